@@ -16,7 +16,7 @@ info:
 
     **Levels.** Clients should ignore unknown fields of answers. For those that do not, a field marked `x-api-level: N` is sent only
     if the request has the header `Unibus-Api-Level` with N or more. This holds for every route, and for problems. Level 1, the
-    default, has the fields of unibus 0.1, level 2 those of 0.2, and level 3 those of 0.3.
+    default, has the fields of unibus 0.1, level 2 those of 0.2, level 3 those of 0.3, and level 4 those of 0.4.
     A node answers a level above its own with the fields that it
     has, and a value that is not a whole number from 1 on with 400 `http-400`.
 
@@ -2380,6 +2380,7 @@ components:
         bus_auth: { type: string, enum: ["off", soft, enforce] }
         tls: { $ref: "#/components/schemas/StatusTls" }
         backup: { $ref: "#/components/schemas/StatusBackup", x-api-level: 2 }
+        damage: { $ref: "#/components/schemas/StatusDamage", x-api-level: 4 }
         denials:
           type: array
           description: |
@@ -2412,7 +2413,7 @@ components:
       properties:
         kind:
           type: string
-          description: "`quorum`, `store`, `bus`, `nodes`, `replicas`, `histories`, `files`, `versions`, `clocks`, `modes`, `certificate`, `disk`, `backup`, `cluster`, or a later one."
+          description: "`quorum`, `store`, `bus`, `nodes`, `replicas`, `histories`, `files`, `versions`, `clocks`, `modes`, `certificate`, `disk`, `damage`, `backup`, `cluster`, or a later one."
         severity: { type: string, enum: [critical, warning] }
         text: { type: string }
         advice: { type: string }
@@ -2582,6 +2583,34 @@ components:
           description: Logins that wait for an answer of the store; with bus-auth `enforce`.
         pid: { type: integer, minimum: 1 }
         monitoring: { type: string, format: uri }
+    StatusDamage:
+      type: object
+      required: [blocks_checked, found, repairs, replicas]
+      additionalProperties: false
+      properties:
+        blocks_checked: { type: boolean, description: False with a version of nats-server whose blocks this node cannot check. }
+        found: { type: integer, format: int64, minimum: 0, description: How often this node has found damage since its start. }
+        repairs: { type: integer, format: int64, minimum: 0, description: How many replicas it has set aside since its start. }
+        replicas:
+          type: array
+          description: The damaged replicas on all nodes.
+          items:
+            type: object
+            required: [node, stream, state, fault, first_sequence, last_sequence, found_at, rooms, room_count]
+            additionalProperties: false
+            properties:
+              node: { type: string }
+              stream: { type: string, description: "The name of the stream, `_meta_` for the list of streams, or `unibus.db`." }
+              state:
+                type: string
+                description: "`damaged`, `copying`, `lost` if no replica is whole, `accepted`, or a later one."
+              fault: { type: string, description: The first fault that was found. }
+              first_sequence: { type: integer, format: int64, description: No earlier record of the stream is affected. }
+              last_sequence: { type: integer, format: int64, description: No later record is affected. }
+              found_at: { type: string, format: date-time }
+              rooms: { type: array, items: { type: string }, description: Up to ten of the rooms that can be affected. }
+              room_count: { type: integer, format: int64, minimum: 0 }
+              obstacle: { type: string, description: Why the repair waits. }
     StatusBackup:
       type: object
       description: Missing without `--backup-dir`.

@@ -50,6 +50,7 @@ public final class JoinNegotiation {
     private final PeerProbes probes;
     private final TimeSource timing;
     private volatile long begun;
+    private Optional<String> reasonToAwaitQuorum = Optional.empty();
     /** The time at which another node was last heard for the first time, or heard to have joined. */
     private volatile long changed;
 
@@ -94,6 +95,11 @@ public final class JoinNegotiation {
         this.newCluster = newCluster;
         this.probes = probes;
         this.timing = TimeSource.system();
+    }
+
+    /** Makes this node wait like one with an empty disk, since it must not vote either. */
+    public void requireQuorumOfOthers(String reason) {
+        reasonToAwaitQuorum = Optional.of(reason);
     }
 
     /**
@@ -198,6 +204,11 @@ public final class JoinNegotiation {
     }
 
     private JoinPolicy.Decision decide(List<String> silent) {
+        if (reasonToAwaitQuorum.isPresent()
+                && fresh().stream().noneMatch(other -> other.claim().quorum())) {
+            return new JoinPolicy.Decision.Wait(reasonToAwaitQuorum.get()
+                    + ", so it joins once a majority works without it: start the other nodes");
+        }
         boolean ownIsListed = disks.containsValue(disk.disk());
         return new JoinPolicy(
                         ownName, ownIsListed ? peers.size() : peers.size() + 1, newCluster, timing.millisSince(changed))

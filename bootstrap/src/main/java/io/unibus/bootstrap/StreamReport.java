@@ -1,6 +1,8 @@
 package io.unibus.bootstrap;
 
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The state of a stream, as reported by one server.
@@ -9,15 +11,22 @@ import java.util.List;
  * @param configured the configured number of replicas
  * @param followers the followers, as the leader sees them
  * @param maxBytes the limit of its size; 0 if it has none
+ * @param firstExpiry when its oldest message expires; empty if messages have no age limit
  */
-public record StreamReport(String leader, int configured, List<ReplicaReport> followers, Digest digest, long maxBytes) {
+public record StreamReport(
+        String leader,
+        int configured,
+        List<ReplicaReport> followers,
+        Digest digest,
+        long maxBytes,
+        Optional<Instant> firstExpiry) {
     public StreamReport {
         followers = List.copyOf(followers);
     }
 
     /** Creates the report of a group whose size has no limit. */
     public StreamReport(String leader, int configured, List<ReplicaReport> followers, Digest digest) {
-        this(leader, configured, followers, digest, 0);
+        this(leader, configured, followers, digest, 0, Optional.empty());
     }
 
     /**

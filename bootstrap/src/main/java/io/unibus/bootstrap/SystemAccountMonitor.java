@@ -11,6 +11,7 @@ import io.unibus.store.errors.StoreException;
 import io.unibus.store.kv.ConnectionSource;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -97,7 +98,11 @@ public final class SystemAccountMonitor implements ServerMonitor {
 
     /** Returns the report of this node's own server, without asking any other. */
     public Optional<ServerReport> ownReport() {
-        return ownAnswer("JSZ", streamsOfAccount).map(SystemAccountMonitor::report);
+        return ownReport(LIMIT);
+    }
+
+    public Optional<ServerReport> ownReport(Duration limit) {
+        return ownAnswer("JSZ", streamsOfAccount, limit).map(SystemAccountMonitor::report);
     }
 
     private static Predicate<List<JsonValue>> areFrom(Collection<String> servers) {
@@ -143,13 +148,13 @@ public final class SystemAccountMonitor implements ServerMonitor {
     }
 
     private Optional<JsonValue> own(String question) {
-        return ownAnswer(question, NOTHING).map(SystemAccountMonitor::data);
+        return ownAnswer(question, NOTHING, LIMIT).map(SystemAccountMonitor::data);
     }
 
-    private Optional<JsonValue> ownAnswer(String question, byte[] body) {
+    private Optional<JsonValue> ownAnswer(String question, byte[] body, Duration limit) {
         return ownId().flatMap(id -> {
             try {
-                @Nullable Message answer = system.connection().request(SERVER + id + "." + question, body, LIMIT);
+                @Nullable Message answer = system.connection().request(SERVER + id + "." + question, body, limit);
                 return answer == null ? Optional.empty() : parse(answer);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -259,7 +264,16 @@ public final class SystemAccountMonitor implements ServerMonitor {
                         JsonValueUtils.readLong(state, "last_seq", 0),
                         JsonValueUtils.readLong(state, "num_subjects", 0),
                         JsonValueUtils.readLong(state, "num_deleted", 0)),
-                Math.max(0, JsonValueUtils.readLong(JsonValueUtils.readObject(stream, "config"), "max_bytes", 0)));
+                Math.max(0, JsonValueUtils.readLong(JsonValueUtils.readObject(stream, "config"), "max_bytes", 0)),
+                firstExpiry(JsonValueUtils.readObject(stream, "config"), state));
+    }
+
+    private static Optional<Instant> firstExpiry(JsonValue config, JsonValue state) {
+        long maxAge = JsonValueUtils.readLong(config, "max_age", 0);
+        return maxAge <= 0
+                ? Optional.empty()
+                : Optional.ofNullable(JsonValueUtils.readDate(state, "first_ts"))
+                        .map(first -> first.toInstant().plusNanos(maxAge));
     }
 
     private static List<ReplicaReport> followers(JsonValue cluster) {

@@ -9,6 +9,7 @@ import io.unibus.node.audit.AuditLog;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
+import io.unibus.node.damage.DamageKeeper;
 import io.unibus.node.health.HistoryCensus;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.host.DirectoryWatch;
@@ -101,11 +102,15 @@ public final class Node {
             times.measure("join", keeper::join);
         });
         CompletableFuture<Void> busStarted = inBackground("bus-start", () -> times.measure("nats-server", bus::start));
+        DamageKeeper damage = components.damageKeeper();
         if (cluster.isPresent()) { // the store is on the bus
+            shutdown.add("disk repair", STEP_LIMIT, damage::close);
             await(busStarted);
+            damage.start();
             Runnable conversion =
                     () -> SnapshotStores.convertLayoutOne(bus.child()::controlConnection, config.dataDir());
             times.measure("bootstrap", () -> cluster.get().open(conversion));
+            times.measure("buckets", damage::confirmBuckets);
         }
         AuditLog auditLog = components.auditLog();
         shutdown.add("audit log", STEP_LIMIT, auditLog::close);
@@ -127,6 +132,11 @@ public final class Node {
         times.addJvmStart();
 
         await(busStarted);
+        if (cluster.isEmpty()) {
+            damage.start();
+        }
+        shutdown.add("disk monitor", STEP_LIMIT, damage::close);
+        damage.watch(store, components.affectedRooms());
         histories.start();
         files.start();
         HistoryCensus census = components.historyCensus();

@@ -11,6 +11,8 @@ import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.cluster.NodeDirectory;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.control.ControlPlane;
+import io.unibus.node.damage.AffectedRooms;
+import io.unibus.node.damage.DamageKeeper;
 import io.unibus.node.health.HistoryCensus;
 import io.unibus.node.host.NodeInfo;
 import io.unibus.node.http.HttpModule;
@@ -62,6 +64,10 @@ interface NodeComponent {
     ClockKeeper clockKeeper();
 
     HistoryCensus historyCensus();
+
+    DamageKeeper damageKeeper();
+
+    AffectedRooms affectedRooms();
 
     Optional<BackupKeeper> backups();
 

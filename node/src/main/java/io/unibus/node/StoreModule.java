@@ -43,13 +43,17 @@ final class StoreModule {
     @Provides
     @Singleton
     static Store store(
-            NodeConfig config, @Named(BusModule.CONTROL) ConnectionSource account, Optional<ClusterKeeper> cluster) {
+            NodeConfig config,
+            @Named(BusModule.CONTROL) ConnectionSource account,
+            Optional<ClusterKeeper> cluster,
+            StreamDamage damage) {
         if (cluster.isEmpty()) {
             return NodeStore.open(config.dataDir(), config.opTimeout());
         }
         return JetStreamStore.open(
                 account,
-                JetStreamStoreOptions.of(config.name(), config.opTimeout(), config.maxStaleness()),
+                JetStreamStoreOptions.of(config.name(), config.opTimeout(), config.maxStaleness())
+                        .withDamage(damage::damagedNodes),
                 cluster.get()::recordStoreWrite);
     }
 

@@ -27,12 +27,14 @@ import io.unibus.node.config.BusAuth;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.StoreKind;
 import io.unibus.node.config.TlsMode;
+import io.unibus.node.disk.StoreGuard;
 import io.unibus.node.tls.NodeTls;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.streams.history.shared.SharedSubjects;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -70,6 +72,7 @@ public final class BusChild {
     private final ReceiptWatch receipts;
     private final ChildConfig childConfig;
     private final ClusterTroubles troubles;
+    private final StoreGuard storeGuard;
     /** Present for a single node. */
     private final Optional<FullStoreRecovery> fullStore;
 
@@ -88,6 +91,7 @@ public final class BusChild {
                 this::historyConnection,
                 this::peersConnection,
                 SharedSubjects.ofNode(config.name()).receipts());
+        this.storeGuard = new StoreGuard(config.dataDir(), InstantSource.system());
         this.troubles = new ClusterTroubles(nanoTime);
         this.fullStore = config.store() == StoreKind.KV
                 ? Optional.empty()
@@ -151,6 +155,7 @@ public final class BusChild {
             tls.ownTrust().ifPresent(builder::probeTls);
             NatsServer server = builder.listener(this::childChanged)
                     .logListener(this::childSaid)
+                    .storeListener(storeGuard)
                     .build();
             Supplier<String> url = () -> urlOf(server);
             Consumer<Connection> followLogins = system -> enforced.ifPresent(access -> access.follow(system));
@@ -186,6 +191,7 @@ public final class BusChild {
 
     private void childSaid(LogLine line) {
         troubles.said(line);
+        storeGuard.said(line);
         fullStore.ifPresent(recovery -> recovery.said(line));
     }
 
@@ -284,6 +290,18 @@ public final class BusChild {
      */
     public Connection systemConnection() {
         return connection(started().system());
+    }
+
+    /** Returns the connection to the system account, and first logs in if the configuration has not needed it so far. */
+    public Connection systemConnectionOnDemand() {
+        if (!isLoggedInToSystem()) {
+            throw new StoreUnavailableException("the node cannot log in to its nats-server now", null);
+        }
+        return systemConnection();
+    }
+
+    public StoreGuard storeGuard() {
+        return storeGuard;
     }
 
     /** Returns the connection to the account of the peers. */

@@ -52,6 +52,7 @@ final class CommandOverview {
                             new Entry("status", "Show the state of a node and its cluster."),
                             new Entry("console", "Watch a node and its cluster in a browser."),
                             new Entry("check", "Print the health of a cluster in one line, for monitoring."),
+                            new Entry("verify", "Check the disk of a node for damage, and repair it."),
                             new Entry("peers", "List who is connected."),
                             new Entry("user", "Manage who may use the bus."),
                             new Entry("snapshot", "Export, check and import backups."),

@@ -50,6 +50,7 @@ import io.unibus.node.cli.operator.InitCommand;
 import io.unibus.node.cli.operator.PeersCommand;
 import io.unibus.node.cli.operator.StatusCommand;
 import io.unibus.node.cli.operator.UserCommand;
+import io.unibus.node.cli.operator.VerifyCommand;
 import io.unibus.node.cli.snapshot.MigrateCommand;
 import io.unibus.node.cli.snapshot.SnapshotCommand;
 import io.unibus.node.config.ConfigurationException;
@@ -112,6 +113,7 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
             StatusCommand.class,
             PeersCommand.class,
             CheckCommand.class,
+            VerifyCommand.class,
             ConsoleCommand.class,
             ClusterCommand.class,
             InitCommand.class,

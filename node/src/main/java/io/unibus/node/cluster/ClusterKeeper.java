@@ -203,9 +203,12 @@ public final class ClusterKeeper implements AutoCloseable {
     private ClusterAdmission negotiate(DiskRecord record) {
         JoinNegotiation negotiation =
                 new JoinNegotiation(config.name(), listen, record, peers, config.newCluster(), probes);
+        MetaRepair repair = MetaRepair.before(negotiation, bus.child().storeGuard(), config.repairsDisk());
         try (RouteMeeting meeting = bus.child().meet()) {
             ServiceManager.notifyReady(); // the other hosts may not even be set up yet
-            return negotiation.await(new RouteMeetingAdapter(meeting), config.bootstrapTimeout());
+            ClusterAdmission admitted = negotiation.await(new RouteMeetingAdapter(meeting), config.bootstrapTimeout());
+            repair.approve();
+            return admitted;
         }
     }
 

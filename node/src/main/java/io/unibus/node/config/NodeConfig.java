@@ -26,6 +26,7 @@ import org.slf4j.event.Level;
  * @param newCluster whether a node without data may create a new cluster although other nodes are missing
  * @param maxStaleness how old a quorum's confirmation may be when a decision is based on it; with zero each decision
  *     asks for its own
+ * @param repairsDisk whether damaged replicas are copied again without a command
  * @param backup empty when the node makes no backups
  * @param jsonLog whether each line of the log is a JSON object
  * @param featureStates the effective state of each flag
@@ -53,6 +54,7 @@ public record NodeConfig(
         HistoryLimits historyLimits,
         FileLimits fileLimits,
         UserLimits userLimits,
+        boolean repairsDisk,
         Optional<BackupConfig> backup,
         DebugMode natsDebug,
         Level logLevel,

@@ -102,6 +102,7 @@ public final class NodeConfigLoader {
                         NodeOption.FILE_MAX_BYTES.flag(),
                         NodeOption.USER_MAX_FILE_BYTES.flag()),
                 userLimits(),
+                option(NodeOption.DISK_REPAIR, true, NodeConfigLoader::isAutomatic),
                 backup(),
                 debugMode(),
                 option(NodeOption.LOG_LEVEL, Level.INFO, NodeConfigLoader::logLevel),
@@ -475,6 +476,14 @@ public final class NodeConfigLoader {
             case "json" -> true;
             case "text" -> false;
             default -> throw new IllegalArgumentException("it must be text or json");
+        };
+    }
+
+    private static boolean isAutomatic(String text) {
+        return switch (text) {
+            case "auto" -> true;
+            case "manual" -> false;
+            default -> throw new IllegalArgumentException("it must be auto or manual");
         };
     }
 

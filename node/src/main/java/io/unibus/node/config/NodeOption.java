@@ -95,6 +95,10 @@ public enum NodeOption {
     USER_MAX_HISTORY_BYTES("SIZE", "unlimited", "Maximum total size of the histories of such a user's rooms."),
     USER_MAX_FILE_BYTES("SIZE", "unlimited", "Maximum total size of the files that such a user has stored."),
     USER_MAX_CHANGES("N", "unlimited", "Most new rooms, invitations and rekeys of such a user in a minute."),
+    DISK_REPAIR(
+            "auto|manual",
+            "auto",
+            "Whether a node of a cluster copies a damaged replica again by itself, or only at `unibus verify --repair`."),
     BACKUP_DIR("DIR", "none", "Directory for regular, verified snapshots."),
     BACKUP_EVERY("TIME", "6h", "Time between them, such as 30m or 1d."),
     BACKUP_KEEP("N", "28", "How many of them are kept."),

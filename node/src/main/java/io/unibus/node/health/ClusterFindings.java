@@ -135,7 +135,7 @@ final class ClusterFindings {
             return Optional.of(Finding.critical(
                     Kind.REPLICAS,
                     "the replicas differ, so the store of a node is damaged",
-                    "Make a backup. Then start the damaged node with an empty data directory."));
+                    "If no node reports its damage within a minute, run on each node: unibus verify"));
         }
         int held = bucket.replicas().size();
         String count = "only " + held + " of " + Math.max(target, bucket.configured()) + " replicas "

@@ -24,6 +24,7 @@ public record Finding(Kind kind, Severity severity, String text, String advice) 
         MODES,
         CERTIFICATE,
         DISK,
+        DAMAGE,
         BACKUP,
         CLUSTER
     }

@@ -62,7 +62,7 @@ public record Health(Verdict verdict, String summary, List<Finding> problems) {
             return new Health(Verdict.NOT_READY, "This node cannot serve now.", problems);
         }
         String summary = cluster.filter(facts -> facts.state().clusterSize() > 1)
-                .map(Health::tolerance)
+                .map(facts -> tolerance(facts, problems.stream().anyMatch(problem -> problem.kind() == Kind.DAMAGE)))
                 .orElse(problems.isEmpty() ? "The node works." : "The node works, but needs attention.");
         return new Health(problems.isEmpty() ? Verdict.HEALTHY : Verdict.DEGRADED, summary, problems);
     }
@@ -79,11 +79,14 @@ public record Health(Verdict verdict, String summary, List<Finding> problems) {
                         "The node restarts its nats-server by itself. If that lasts, read the log of this node.");
     }
 
-    private static String tolerance(ClusterFacts facts) {
+    private static String tolerance(ClusterFacts facts, boolean isDamaged) {
         int more = facts.tolerance();
         if (more > 0) {
             return "The cluster works, and survives the loss of any "
                     + Sentences.byNumber(more, "one node.", more + " nodes.");
+        }
+        if (isDamaged) {
+            return "The cluster works, but the loss of one more node can lose data.";
         }
         return facts.state().tolerance() > 0
                 ? "The cluster works, but a history would not survive the loss of one more node."

@@ -4,6 +4,8 @@ import io.unibus.bootstrap.health.ClusterState;
 import io.unibus.node.backup.BackupKeeper;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
+import io.unibus.node.damage.DamagedReplica;
+import io.unibus.node.damage.KnownDamage;
 import io.unibus.node.tls.NodeTls;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -20,6 +22,7 @@ public final class HealthCheck {
     private final HistoryCensus census;
     private final NodeTls tls;
     private final Optional<BackupKeeper> backups;
+    private final KnownDamage damage;
     private final InstantSource clock;
 
     /**
@@ -33,7 +36,8 @@ public final class HealthCheck {
             Optional<ClusterState> cluster,
             int tolerance,
             Optional<Histories> histories,
-            Optional<DiskSpace> disk) {}
+            Optional<DiskSpace> disk,
+            List<DamagedReplica> damage) {}
 
     @Inject
     public HealthCheck(
@@ -42,7 +46,9 @@ public final class HealthCheck {
             HistoryCensus census,
             NodeTls tls,
             Optional<BackupKeeper> backups,
+            KnownDamage damage,
             InstantSource clock) {
+        this.damage = damage;
         this.config = config;
         this.cluster = cluster;
         this.census = census;
@@ -62,7 +68,8 @@ public final class HealthCheck {
         Optional<ClusterFacts> facts = cluster.map(this::facts);
         Optional<Histories> histories = census.latest();
         Optional<DiskSpace> disk = DiskSpace.of(config.dataDir());
-        List<Finding> ofHost = new ArrayList<>();
+        List<DamagedReplica> damaged = damage.all();
+        List<Finding> ofHost = new ArrayList<>(DamageFindings.of(damaged));
         disk.ifPresent(space -> ofHost.addAll(HostFindings.of(space)));
         histories.flatMap(all -> all.shared().lackOfSpace()).ifPresent(ofHost::add);
         tls.report().ifPresent(report -> ofHost.addAll(HostFindings.of(report, now)));
@@ -73,7 +80,8 @@ public final class HealthCheck {
                 facts.map(ClusterFacts::state),
                 facts.map(ClusterFacts::tolerance).orElse(0),
                 histories,
-                disk);
+                disk,
+                damaged);
     }
 
     private ClusterFacts facts(ClusterKeeper keeper) {

@@ -7,6 +7,7 @@ import io.unibus.bootstrap.health.ReplicaSurvey;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
+import io.unibus.node.damage.KnownDamage;
 import io.unibus.protocol.RoomId;
 import io.unibus.streams.file.FileIndex;
 import io.unibus.streams.history.shared.SharedHistories;
@@ -47,6 +48,7 @@ public final class HistoryCensus implements AutoCloseable {
     private final SharedHistories shared;
     private final long fileMaxBytes;
     private final Optional<ClusterKeeper> cluster;
+    private final KnownDamage damage;
     private final InstantSource clock;
     private final PeriodicTask task =
             new PeriodicTask("history-census", log, "the histories", this::gatherIfDue, () -> TICK_MILLIS);
@@ -64,7 +66,9 @@ public final class HistoryCensus implements AutoCloseable {
             FileIndex files,
             SharedHistories shared,
             Optional<ClusterKeeper> cluster,
+            KnownDamage damage,
             InstantSource clock) {
+        this.damage = damage;
         this.ownName = config.name();
         this.client = new JetStreamClient(() -> bus.child().historyConnection(), System::nanoTime);
         this.files = files;
@@ -87,9 +91,10 @@ public final class HistoryCensus implements AutoCloseable {
         return latest;
     }
 
-    /** Returns the number of nodes, whichever they are, that can fail with all buckets and histories still writable. */
+    /** Returns the number of nodes, whichever they are, that can fail with all buckets and histories still writable and whole. */
     public int tolerance(ClusterState state) {
-        return latest.map(histories -> histories.toleranceIn(state)).orElse(state.tolerance());
+        int ofReplicas = latest.map(histories -> histories.toleranceIn(state)).orElse(state.tolerance());
+        return Math.max(0, ofReplicas - damage.mostDamagedNodes());
     }
 
     private void gatherIfDue() throws InterruptedException {

@@ -6,8 +6,10 @@ import io.unibus.bootstrap.health.ReplicaSurvey;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.cluster.ClusterSurvey;
 import io.unibus.node.config.NodeConfig;
+import io.unibus.node.damage.KnownDamage;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import javax.inject.Inject;
@@ -15,10 +17,12 @@ import javax.inject.Inject;
 /** Finds out whether a node may be stopped. Asks the servers anew each time, which can take some seconds. Thread-safe. */
 public final class StopCheck {
     private final String ownName;
+    private final KnownDamage damage;
     private final Optional<ClusterKeeper> cluster;
 
     @Inject
-    public StopCheck(NodeConfig config, Optional<ClusterKeeper> cluster) {
+    public StopCheck(NodeConfig config, Optional<ClusterKeeper> cluster, KnownDamage damage) {
+        this.damage = damage;
         this.ownName = config.name();
         this.cluster = cluster.filter(keeper -> config.cluster().isPresent());
     }
@@ -36,7 +40,10 @@ public final class StopCheck {
             if (buckets.meta().filter(meta -> isKnownToLack(meta, node)).isPresent()) {
                 return Outcome.refused(new Rejection.NodeNotFound(node));
             }
-            return new Outcome.Done<>(StopVerdict.of(node, buckets, survey.histories(buckets.servers())));
+            ReplicaSurvey histories = survey.histories(buckets.servers());
+            List<String> reasons = new ArrayList<>(DamageFindings.againstStop(node, damage.all(), buckets, histories));
+            reasons.addAll(StopVerdict.of(node, buckets, histories).reasons());
+            return new Outcome.Done<>(new StopVerdict(node, reasons));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return unsafe(node, "The node that was asked is stopping.");

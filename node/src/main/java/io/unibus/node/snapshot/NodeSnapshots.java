@@ -1,11 +1,13 @@
 package io.unibus.node.snapshot;
 
+import io.nats.client.Connection;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.config.BackupConfig;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.StoreKind;
-import io.unibus.store.kv.DamagedReplicas;
+import io.unibus.protocol.RoomId;
 import io.unibus.store.snapshot.HistoriesAndFiles;
+import io.unibus.store.snapshot.PlacedPolicy;
 import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotFile;
 import io.unibus.store.snapshot.SnapshotHistory;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import javax.inject.Inject;
@@ -50,13 +53,15 @@ public final class NodeSnapshots {
                 () -> Optional.of(HistoryAccount.of(bus)))) {
             SnapshotSummary written = readRecords(records -> {
                 try {
+                    Map<RoomId, PlacedPolicy> rooms = SnapshotHistory.placesIn(records);
                     return SnapshotFile.write(
                             out,
                             SnapshotFile.Coding.PLAIN,
                             records,
-                            new HistoriesAndFiles(
-                                    histories.of(SnapshotHistory.placesIn(records)),
-                                    histories.files(records, FileScope.ALL)),
+                            new DamagedHistories(
+                                    new HistoriesAndFiles(histories.of(rooms), histories.files(records, FileScope.ALL)),
+                                    rooms,
+                                    () -> ExportChecks.ofRunning(bus.child().controlConnection())),
                             progress);
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
@@ -73,7 +78,8 @@ public final class NodeSnapshots {
     private <T> T readRecords(Function<SnapshotSource, T> work) {
         if (config.store() == StoreKind.KV) {
             SqliteLibrary.unpackInto(config.dataDir().resolve("bin")); // the records are sorted in a temporary database
-            return SnapshotStores.readCluster(bus.child().controlConnection(), DamagedReplicas.NONE, work);
+            Connection control = bus.child().controlConnection();
+            return SnapshotStores.readCluster(control, ExportChecks.ofBuckets(control), work);
         }
         try (SnapshotSource records = SnapshotStores.ofDatabase(config.dataDir().resolve("unibus.db"))) {
             return work.apply(records);

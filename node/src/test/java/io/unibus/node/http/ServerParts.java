@@ -18,6 +18,7 @@ import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.DenialCounter;
 import io.unibus.node.control.InvitationControl;
 import io.unibus.node.control.InvitationRedeemer;
+import io.unibus.node.damage.KnownDamage;
 import io.unibus.node.health.HealthCheck;
 import io.unibus.node.health.HistoryCensus;
 import io.unibus.node.health.StopCheck;
@@ -103,6 +104,7 @@ public final class ServerParts {
                 new HistoryLimits(10L << 30, 64, 10L << 30),
                 new FileLimits(10L << 30, OptionalLong.empty(), "total", "user"),
                 UserLimits.NONE,
+                true,
                 Optional.empty(),
                 DebugMode.OFF,
                 Level.INFO,
@@ -142,11 +144,12 @@ public final class ServerParts {
                 keepers,
                 nodeClock);
         SharedHistories shared = TestHistories.of(store).shared();
-        HistoryCensus census =
-                new HistoryCensus(config, bus, new FileIndex(System::nanoTime), shared, Optional.empty(), clock);
+        KnownDamage damage = new KnownDamage(System::nanoTime);
+        HistoryCensus census = new HistoryCensus(
+                config, bus, new FileIndex(System::nanoTime), shared, Optional.empty(), damage, clock);
         ReadinessCheck readiness = new ReadinessCheck(store, bus, System::nanoTime, config);
         this.metrics = new HttpMetrics(
-                info, bus, Optional.empty(), denials, readiness, census, keepers, store, Optional.empty());
+                info, bus, Optional.empty(), denials, readiness, census, keepers, store, damage, Optional.empty());
         StoreIndex index = new StoreIndex(store, System::nanoTime);
         UsageReader usage = new UsageReader(census, bus, shared);
         this.routes = new ApiRoutes(
@@ -172,8 +175,8 @@ public final class ServerParts {
                         tls,
                         Optional.empty(),
                         readiness,
-                        new HealthCheck(config, Optional.empty(), census, tls, Optional.empty(), clock),
-                        new StopCheck(config, Optional.empty()),
+                        new HealthCheck(config, Optional.empty(), census, tls, Optional.empty(), damage, clock),
+                        new StopCheck(config, Optional.empty(), damage),
                         metrics,
                         denials,
                         store,

@@ -17,7 +17,9 @@ public interface ProgressListener {
         WRITE_HISTORIES("writing histories"),
         VERIFY_HISTORIES("verifying histories"),
         CHECK_FILES("checking chunks of files"),
-        WRITE_FILES("writing chunks of files");
+        WRITE_FILES("writing chunks of files"),
+        /** Counts bytes instead of records. */
+        CHECK_DISK("checking the disk");
 
         private final String description;
 

@@ -1,6 +1,7 @@
 package io.unibus.streams.file;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.protocol.RoomId;
 import io.unibus.store.kv.Deadline;
 import io.unibus.streams.jetstream.Freshness;
 import io.unibus.streams.jetstream.StreamUnavailableException;
@@ -14,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /** The records of all files in memory, without their descriptors. Each reading fetches what has changed. Thread-safe. */
 public final class FileIndex {
@@ -47,6 +49,14 @@ public final class FileIndex {
     /** Returns the usage as of the last reading, without waiting. */
     public Usage usage() {
         return usage;
+    }
+
+    /** Returns the rooms with files as of the last reading, without waiting. */
+    public Set<RoomId> rooms() {
+        return files.values().stream()
+                .filter(FileRecord::takesSpace)
+                .map(file -> file.key().room())
+                .collect(Collectors.toSet());
     }
 
     /** @throws StreamUnavailableException when the changes cannot be read in time; the next reading continues this one */

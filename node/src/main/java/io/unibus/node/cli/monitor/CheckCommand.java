@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
         description = {
             "Print the health of a node and its cluster in one line, for Nagios, Icinga and the like.",
             "",
-            "It covers quorum, replicas, versions, clocks, certificate, disk, backup, and modes that differ."
+            "It covers quorum, replicas, versions, clocks, certificate, disk space, damage, backup, and modes that differ."
                     + " `unibus status` says what to do."
         },
         footer = {

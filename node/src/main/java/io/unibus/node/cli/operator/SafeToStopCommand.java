@@ -36,8 +36,8 @@ import picocli.CommandLine.Parameters;
             "Exit with 0 only if every bucket and history keeps its quorum without a node; otherwise print the reasons,"
                     + " and exit with 75.",
             "",
-            "The command asks the servers for their current state. A replica that is missing or"
-                    + " behind does not count. The check takes no lock, so stop one node at a time."
+            "The command asks the servers for their current state. A replica that is missing,"
+                    + " behind or damaged does not count. The check takes no lock, so stop one node at a time."
         },
         footer = {
             "",

@@ -5,7 +5,10 @@ import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.node.bus.ControlAccount;
 import io.unibus.node.bus.PeerPause;
+import io.unibus.node.damage.DamagedReplica;
 import io.unibus.node.host.DataDirectory;
+import io.unibus.node.snapshot.DamagedHistories;
+import io.unibus.node.snapshot.ExportChecks;
 import io.unibus.node.snapshot.HistoryAccount;
 import io.unibus.node.snapshot.HistorySnapshot;
 import io.unibus.node.snapshot.RecordSupport;
@@ -25,6 +28,7 @@ import io.unibus.streams.history.transfer.HistoryConflictException;
 import io.unibus.streams.history.transfer.HistoryExport;
 import io.unibus.streams.history.transfer.HistoryImport;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -45,6 +49,7 @@ final class BusMigration implements MessageMigration, AutoCloseable {
     private Optional<Imports> copying = Optional.empty();
     private MessageReport report = MessageReport.NONE;
     private boolean isSupported;
+    private boolean isDiskChecked;
 
     private record Imports(HistoryImport histories, FileImport files) {}
 
@@ -155,6 +160,7 @@ final class BusMigration implements MessageMigration, AutoCloseable {
                 report = transferHistories(rooms.size(), HistorySource.NONE, isDryRun);
                 return;
             }
+            requireWholeDisk(directory, rooms);
             try (FileExport files = FileExport.begin(source.get());
                     HistoryExport export = HistoryExport.begin(source.get(), directory)) {
                 files.list();
@@ -162,6 +168,23 @@ final class BusMigration implements MessageMigration, AutoCloseable {
                         .with(transferFiles(files.of(records, fileScope), isDryRun));
             }
         }
+    }
+
+    /** Checks the disk only once, so that the check does not lengthen the pause of the peers. */
+    private void requireWholeDisk(Optional<Path> directory, Map<RoomId, PlacedPolicy> rooms) {
+        if (isDiskChecked) {
+            return;
+        }
+        List<DamagedReplica> damage = node.map(account -> ExportChecks.ofRunning(account.connection()))
+                .or(() -> directory.map(ExportChecks::ofStopped))
+                .orElse(List.of());
+        DamagedHistories.openDamage(damage, rooms).stream().findFirst().ifPresent(failure -> {
+            throw new FatalException(
+                    ExitCode.CONFIGURATION,
+                    "the migration would hide a loss, since " + failure.reason()
+                            + ". To do: restore a backup or accept the loss first, or give --no-histories");
+        });
+        isDiskChecked = true;
     }
 
     private MessageReport transferHistories(int rooms, HistorySource histories, boolean isDryRun) {

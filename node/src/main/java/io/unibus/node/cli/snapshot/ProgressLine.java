@@ -25,6 +25,7 @@ final class ProgressLine implements ProgressListener {
     private static final Duration SHORTEST_FOR_RATE = Duration.ofMillis(500);
 
     private static final int WIDTH = 78;
+    private static final int BAR_WIDTH = 30;
     /** The time to wait until a finished line is removed, so that other output does not follow it. */
     private static final Duration REMOVAL_LIMIT = Duration.ofMillis(200);
 
@@ -66,7 +67,9 @@ final class ProgressLine implements ProgressListener {
             return;
         }
         shown = now;
-        String line = line(current, done, total, Duration.ofNanos(now - begun));
+        String line = current == Step.CHECK_DISK
+                ? bar(current, done, total)
+                : line(current, done, total, Duration.ofNanos(now - begun));
         boolean finished = done == total && total > 0;
         Future<?> printed = printer.submit(() -> {
             terminal.print("\r" + line + " ".repeat(Math.max(0, WIDTH - line.length())));
@@ -88,6 +91,18 @@ final class ProgressLine implements ProgressListener {
         } catch (ExecutionException | TimeoutException e) {
             // The terminal is gone or accepts nothing: the work goes on.
         }
+    }
+
+    private static String bar(Step step, long done, long total) {
+        int filled = (int) (BAR_WIDTH * done / Math.max(1, total));
+        return String.format(
+                Locale.ROOT,
+                "%s [%s%s] %,d of %,d MiB",
+                step,
+                "#".repeat(filled),
+                ".".repeat(BAR_WIDTH - filled),
+                done >> 20,
+                total >> 20);
     }
 
     private static String line(Step step, long done, long total, Duration took) {

@@ -10,7 +10,9 @@ import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.Identity;
 import io.unibus.client.SealedStream;
 import io.unibus.client.SealingException;
+import io.unibus.node.damage.DamagedReplica;
 import io.unibus.node.host.DataDirectory;
+import io.unibus.node.snapshot.ExportChecks;
 import io.unibus.node.snapshot.HistoryAccount;
 import io.unibus.node.snapshot.HistorySnapshot;
 import io.unibus.node.snapshot.RescuedBuckets;
@@ -116,7 +118,8 @@ public final class SnapshotCommand extends BaseCommand {
             SnapshotOutput output = new SnapshotOutput(file, coding, histories, progress);
             try (HistorySnapshot messages = HistorySnapshot.take(
                     output.scratch(), store.ownDirectory(), () -> store.openHistories(!histories.isLeftOut()))) {
-                SnapshotOutput.Written written = store.read(records -> output.write(records, messages));
+                SnapshotOutput.Written written =
+                        store.read(records -> output.write(records, messages, store::checkDisk));
                 print(this, json, written.manifest(), written.messages(), "snapshot written to " + file);
                 return written.messages().conclude(spec.commandLine().getErr(), PARTIAL);
             }
@@ -313,11 +316,13 @@ public final class SnapshotCommand extends BaseCommand {
             Path directory = dataDir.toAbsolutePath().normalize();
             SnapshotOutput output = new SnapshotOutput(file, SnapshotFile.Coding.PLAIN, histories, progress);
             SnapshotOutput.Written written = RescuedBuckets.read(directory, records -> {
+                List<DamagedReplica> damage = ExportChecks.ofStopped(directory);
+                ExportChecks.requireWholeBuckets(damage);
                 try (HistorySnapshot messages = HistorySnapshot.take(
                         output.scratch(),
                         Optional.of(directory),
                         () -> histories.isLeftOut() ? Optional.empty() : HistoryAccount.ofCopy(directory))) {
-                    return output.write(records, messages);
+                    return output.write(records, messages, () -> damage);
                 }
             });
             print(this, json, written.manifest(), written.messages(), "snapshot written to " + file);

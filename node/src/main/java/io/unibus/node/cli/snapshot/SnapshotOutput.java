@@ -1,5 +1,7 @@
 package io.unibus.node.cli.snapshot;
 
+import io.unibus.node.damage.DamagedReplica;
+import io.unibus.node.snapshot.DamagedHistories;
 import io.unibus.node.snapshot.HistorySnapshot;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.snapshot.HistoriesAndFiles;
@@ -14,19 +16,24 @@ import io.unibus.store.snapshot.SnapshotSource;
 import io.unibus.store.snapshot.SnapshotSummary;
 import io.unibus.streams.history.transfer.HistoryImport;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The new file of {@code snapshot export} or {@code rescue}. */
 record SnapshotOutput(Path file, SnapshotFile.Coding coding, HistoryOption option, ProgressListener progress) {
     record Written(SnapshotManifest manifest, MessageReport messages) {}
 
     /** Writes the file. If it has histories or stored files, and is not encrypted for another, reads it again and compares. */
-    Written write(SnapshotSource records, HistorySnapshot messages) {
+    Written write(SnapshotSource records, HistorySnapshot messages, Supplier<List<DamagedReplica>> diskCheck) {
         Map<RoomId, PlacedPolicy> rooms = SnapshotHistory.placesIn(records);
         HistorySource histories = option.isLeftOut()
                 ? HistorySource.NONE
-                : new HistoriesAndFiles(messages.of(rooms), messages.files(records, option.files()));
+                : new DamagedHistories(
+                        new HistoriesAndFiles(messages.of(rooms), messages.files(records, option.files())),
+                        rooms,
+                        diskCheck);
         SnapshotSummary summary = SnapshotFile.write(file, coding, records, histories, progress);
         if (coding.equals(SnapshotFile.Coding.PLAIN) && (!histories.histories().isEmpty() || summary.files() > 0)) {
             requireWritten(summary);

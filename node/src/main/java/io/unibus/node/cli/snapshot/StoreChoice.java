@@ -11,11 +11,12 @@ import io.unibus.node.bus.ControlAccount;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import io.unibus.node.config.StoreKind;
+import io.unibus.node.damage.DamagedReplica;
 import io.unibus.node.host.DataDirectory;
+import io.unibus.node.snapshot.ExportChecks;
 import io.unibus.node.snapshot.HistoryAccount;
 import io.unibus.node.snapshot.RecordSupport;
 import io.unibus.node.snapshot.SnapshotStores;
-import io.unibus.store.kv.DamagedReplicas;
 import io.unibus.store.snapshot.Comparison;
 import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotSource;
@@ -23,6 +24,7 @@ import io.unibus.streams.history.stream.HistorySubjects;
 import io.unibus.streams.history.transfer.HistoryImport;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -103,7 +105,7 @@ public final class StoreChoice {
             }
         }
         try (ControlAccount account = bus.get()) {
-            return SnapshotStores.readCluster(account.connection(), DamagedReplicas.NONE, work);
+            return SnapshotStores.readCluster(account.connection(), ExportChecks.ofBuckets(account.connection()), work);
         }
     }
 
@@ -115,15 +117,31 @@ public final class StoreChoice {
      */
     public Optional<HistoryAccount> openHistories(boolean mayCopy) {
         Optional<Path> directory = ownDirectory();
-        Optional<ControlAccount> bus = directory.isEmpty()
-                ? logInToCluster()
-                : directory.flatMap(DataDirectory::findRunning).map(StoreChoice::logIn);
+        Optional<ControlAccount> bus = logInToNode(directory);
         if (bus.isEmpty()) {
             return mayCopy ? directory.flatMap(HistoryAccount::ofCopy) : Optional.empty();
         }
         try (ControlAccount account = bus.get()) {
             return Optional.of(HistoryAccount.beside(account));
         }
+    }
+
+    /** Checks the disk of the node whose store is used, and returns the damage that is known then. */
+    List<DamagedReplica> checkDisk() {
+        Optional<Path> directory = ownDirectory();
+        Optional<ControlAccount> bus = logInToNode(directory);
+        if (bus.isEmpty()) {
+            return directory.map(ExportChecks::ofStopped).orElse(List.of());
+        }
+        try (ControlAccount account = bus.get()) {
+            return ExportChecks.ofRunning(account.connection());
+        }
+    }
+
+    private Optional<ControlAccount> logInToNode(Optional<Path> ownDirectory) {
+        return ownDirectory.isEmpty()
+                ? logInToCluster()
+                : ownDirectory.flatMap(DataDirectory::findRunning).map(StoreChoice::logIn);
     }
 
     /** Returns the data directory of the single node whose store is used. */

@@ -17,8 +17,10 @@ import io.unibus.node.bus.system.ServerStatistics;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.control.DenialCounter;
 import io.unibus.node.control.DenialReason;
+import io.unibus.node.damage.KnownDamage;
 import io.unibus.node.health.HistoryCensus;
 import io.unibus.node.host.NodeInfo;
+import io.unibus.node.overview.DamageMetrics;
 import io.unibus.node.overview.UsageMetrics;
 import io.unibus.store.RecordCounts;
 import io.unibus.store.Store;
@@ -63,6 +65,7 @@ public final class HttpMetrics {
             HistoryCensus census,
             KeeperServices keepers,
             Store store,
+            KnownDamage damage,
             Optional<BackupKeeper> backups) {
         this.bus = bus;
         gauge(
@@ -112,6 +115,7 @@ public final class HttpMetrics {
                 "Connections to this node's bus through /bus, logged in or not.",
                 () -> bus.relayed().count());
         watchServer();
+        DamageMetrics.register(registry, info.name(), damage, bus.child().storeGuard());
         UsageMetrics.register(registry, bus.roster().local(), census, keepers);
         GaugeWithCallback.builder()
                 .name("unibus_records")

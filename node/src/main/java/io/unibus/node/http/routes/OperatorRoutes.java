@@ -7,6 +7,8 @@ import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.control.DenialCounter;
+import io.unibus.node.damage.DamagedReplica;
+import io.unibus.node.disk.StoreGuard;
 import io.unibus.node.health.HealthCheck;
 import io.unibus.node.health.Histories;
 import io.unibus.node.health.StopCheck;
@@ -28,6 +30,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.inject.Inject;
@@ -107,6 +110,7 @@ public final class OperatorRoutes {
             json.field("ready", report.isReady());
             writeChecks(json, report.details());
             json.since(ApiLevel.V2, later -> writeHealth(found, later));
+            json.since(ApiLevel.V4, later -> later.object("damage", fields -> writeDamage(found.damage(), fields)));
             json.object("node", node -> {
                 node.field("name", info.name());
                 node.field("version", info.version());
@@ -145,6 +149,14 @@ public final class OperatorRoutes {
 
     Outcome<StopVerdict> safeToStop(RouteRequest request) {
         return stops.judge(request.node());
+    }
+
+    private void writeDamage(List<DamagedReplica> replicas, JsonWriter json) {
+        StoreGuard guard = bus.child().storeGuard();
+        json.field("blocks_checked", guard.untestedVersion().isEmpty());
+        json.field("found", guard.findings());
+        json.field("repairs", guard.repairs());
+        json.array("replicas", replicas, DamagedReplica::writeFields);
     }
 
     private String clusterName() {

@@ -16,6 +16,7 @@ import io.unibus.streams.jetstream.StreamUnavailableException;
 import io.unibus.streams.keeper.KeeperServices;
 import io.unibus.streams.keeper.NodeClock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -152,6 +153,10 @@ public final class SharedHistories implements AutoCloseable {
     }
 
     /** Returns what a room stores, without asking. That includes expired messages until their purge. */
+    public List<RoomId> roomsIn(int shard) {
+        return index.roomsIn(shard);
+    }
+
     public HistorySize sizeOf(RoomId room) {
         return index.find(room).map(SharedIndex.Known::size).orElse(HistorySize.ZERO);
     }

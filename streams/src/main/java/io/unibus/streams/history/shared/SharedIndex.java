@@ -9,6 +9,7 @@ import io.unibus.store.RoomState;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -238,6 +239,13 @@ final class SharedIndex {
     synchronized Map<Integer, Long> roomsByShard() {
         return byShard.entrySet().stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, shard -> shard.getValue().rooms));
+    }
+
+    synchronized List<RoomId> roomsIn(int shard) {
+        return entries.values().stream()
+                .filter(entry -> entry.room.shard() == shard)
+                .map(entry -> entry.room.id())
+                .toList();
     }
 
     synchronized long messages() {

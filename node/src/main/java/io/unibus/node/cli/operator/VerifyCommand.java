@@ -1,0 +1,229 @@
+package io.unibus.node.cli.operator;
+
+import io.nats.client.Connection;
+import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.options.BaseCommand;
+import io.unibus.cli.options.JsonOption;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.PrintableText;
+import io.unibus.node.bus.ControlAccount;
+import io.unibus.node.cli.snapshot.InterruptibleWork;
+import io.unibus.node.cli.snapshot.StoreChoice;
+import io.unibus.node.damage.CheckProgress;
+import io.unibus.node.damage.DamagedReplica;
+import io.unibus.node.damage.DamagedReplica.State;
+import io.unibus.node.damage.DiskReport;
+import io.unibus.node.damage.DiskRequest;
+import io.unibus.node.damage.DiskRequest.Action;
+import io.unibus.node.damage.StoppedNodeCheck;
+import io.unibus.node.host.DataDirectory;
+import io.unibus.store.kv.Deadline;
+import io.unibus.store.snapshot.ProgressListener;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code unibus verify}: checks the disk of the node on this host now. */
+@Command(
+        name = "verify",
+        description = {
+            "Read all data of the node on this host, and compare it with its checksums and with the other replicas. The"
+                    + " node may run or be stopped.",
+            "",
+            "A running node also reports the damage that the other nodes have found on their disks."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  unibus verify --data-dir /var/lib/unibus",
+            "  unibus verify --repair",
+            "",
+            "Exit codes: 0 all is whole, 1 damage, 75 not all could be checked."
+        })
+public final class VerifyCommand extends BaseCommand implements Callable<Integer> {
+    private static final long POLL_MILLIS = 500;
+
+    @Option(
+            names = "--data-dir",
+            converter = ArgumentConverters.ToDirectory.class,
+            paramLabel = "DIR",
+            defaultValue = "${env:UNIBUS_DATA_DIR:-./unibus-data}",
+            description = "Data directory of the node. Default: UNIBUS_DATA_DIR, or ./unibus-data.")
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private Path dataDir;
+
+    @Option(
+            names = "--repair",
+            description = "Make the running node copy its damaged replicas again from whole ones, and wait for that.")
+    private boolean repairs;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            converter = ArgumentConverters.ToTimeout.class,
+            description = "The longest wait with --repair. The repair goes on afterwards. Default: 10m.")
+    private Duration timeout = Duration.ofMinutes(10);
+
+    @Option(
+            names = "--accept-loss",
+            description = "Go on without the data of which no whole copy is left. Backups are then complete again, and"
+                    + " in time displace those that still have that data.")
+    private boolean acceptsLoss;
+
+    @Mixin
+    private final JsonOption json = new JsonOption();
+
+    @Override
+    public Integer call() {
+        return InterruptibleWork.run(spec.commandLine().getErr(), "The check is not complete", listener -> {
+            DiskReport report = verify(listener);
+            json.print(out(), report::writeFields, () -> print(report, out()));
+            if (report.isWhole()) {
+                return ExitCode.OK.code();
+            }
+            boolean isDamaged = report.replicas().stream().anyMatch(DamagedReplica::isOpen);
+            return (isDamaged ? ExitCode.UNEXPECTED : ExitCode.TRY_AGAIN).code();
+        });
+    }
+
+    private DiskReport verify(ProgressListener listener) {
+        CheckProgress progress = (done, total) -> listener.at(ProgressListener.Step.CHECK_DISK, done, total);
+        try {
+            Optional<DataDirectory.RunningNode> node = DataDirectory.findRunning(dataDir);
+            DiskReport report = node.isPresent() ? verifyRunning(node.get(), progress) : verifyStopped(progress);
+            progress.at(report.bytes() + 1, report.bytes() + 1); // removes the bar
+            return report;
+        } catch (IOException e) {
+            throw new FatalException(
+                    ExitCode.TRY_AGAIN, dataDir + " cannot be checked (" + e.getMessage() + "): try again", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("interrupted");
+        }
+    }
+
+    private DiskReport verifyStopped(CheckProgress progress) throws IOException {
+        if (Stream.of("unibus.db", "jetstream").map(dataDir::resolve).allMatch(Files::notExists)) {
+            throw new FatalException(
+                    ExitCode.CONFIGURATION, dataDir + " holds no data of a node: name its directory with --data-dir");
+        }
+        if (repairs || acceptsLoss) {
+            throw new FatalException(
+                    ExitCode.UNAVAILABLE,
+                    "no node runs in " + dataDir + ", and --repair and --accept-loss need one: start it first");
+        }
+        DiskReport[] report = new DiskReport[1];
+        DataDirectory.readWhileUnused(dataDir, () -> {
+            try {
+                report[0] = StoppedNodeCheck.run(dataDir, progress);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CancellationException("interrupted");
+            }
+        });
+        return report[0];
+    }
+
+    private DiskReport verifyRunning(DataDirectory.RunningNode node, CheckProgress progress)
+            throws IOException, InterruptedException {
+        DiskReport checked;
+        try (ControlAccount account = StoreChoice.logIn(node)) {
+            checked = ask(account.connection(), Action.CHECK, progress);
+            if (acceptsLoss) {
+                checked = checked.knowing(acceptLosses(account.connection(), checked));
+            }
+            if (!repairs || !isRepairable(checked)) {
+                return checked;
+            }
+            ask(account.connection(), Action.REPAIR, CheckProgress.NONE);
+        }
+        return awaitRepair(node, checked);
+    }
+
+    /** Has each node accept the losses that this command has seen, and no others. */
+    private static DiskReport acceptLosses(Connection control, DiskReport seen)
+            throws IOException, InterruptedException {
+        List<DamagedReplica> lost = seen.replicas().stream()
+                .filter(replica -> replica.state() == State.LOST)
+                .toList();
+        DiskRequest request = new DiskRequest(
+                Action.ACCEPT_LOSS, lost.stream().map(DamagedReplica::stream).toList());
+        for (String node : lost.stream().map(DamagedReplica::node).distinct().toList()) {
+            request.ask(control, node, CheckProgress.NONE);
+        }
+        return ask(control, Action.REPORT, CheckProgress.NONE);
+    }
+
+    private static boolean isRepairable(DiskReport report) {
+        return report.replicas().stream()
+                .anyMatch(replica ->
+                        replica.node().equals(report.node()) && replica.isOpen() && replica.state() != State.LOST);
+    }
+
+    /** Logs in anew for each question, since a repair restarts the node's server. */
+    private DiskReport awaitRepair(DataDirectory.RunningNode node, DiskReport checked) throws InterruptedException {
+        DiskReport latest = checked;
+        String told = "";
+        for (Deadline end = Deadline.in(timeout, System::nanoTime); isRepairable(latest) && !end.hasPassed(); ) {
+            Thread.sleep(POLL_MILLIS);
+            try (ControlAccount account = StoreChoice.logIn(node)) {
+                latest = checked.knowing(ask(account.connection(), Action.REPORT, CheckProgress.NONE));
+            } catch (IOException | FatalException restarting) {
+                continue;
+            }
+            String obstacle = latest.replicas().stream()
+                    .filter(replica -> replica.node().equals(checked.node()))
+                    .map(DamagedReplica::obstacle)
+                    .filter(clause -> !clause.isEmpty())
+                    .findFirst()
+                    .orElse(told);
+            if (!obstacle.equals(told)) {
+                told = obstacle;
+                spec.commandLine().getErr().println(PrintableText.of("waiting: " + obstacle));
+            }
+        }
+        return latest;
+    }
+
+    private static DiskReport ask(Connection control, Action action, CheckProgress progress)
+            throws IOException, InterruptedException {
+        return DiskRequest.of(action)
+                .ask(control, progress)
+                .orElseThrow(() -> new FatalException(
+                        ExitCode.UNAVAILABLE,
+                        "the running node is older than unibus 0.4, and cannot check its disk: upgrade or stop it"));
+    }
+
+    private static void print(DiskReport report, PrintWriter out) {
+        for (DamagedReplica replica : report.replicas()) {
+            out.println(PrintableText.of((replica.isOpen() ? "DAMAGED" : "Accepted loss") + " on " + replica.node()
+                    + ": " + replica.subject() + ", where " + replica.fault().text() + "."));
+        }
+        report.replicas().stream()
+                .filter(DamagedReplica::isOpen)
+                .map(DamagedReplica::advice)
+                .distinct()
+                .forEach(advice -> out.println(PrintableText.of("To do: " + advice)));
+        report.unchecked().forEach(clause -> out.println(PrintableText.of("NOT CHECKED: " + clause + ".")));
+        if (report.isWhole()) {
+            out.printf(
+                    Locale.ROOT,
+                    "%s on %s is whole: %,.1f MiB of streams were read.%n",
+                    report.replicas().isEmpty() ? "All data" : "All other data",
+                    PrintableText.of(report.node()),
+                    report.bytes() / (double) (1 << 20));
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package io.unibus.node.damage;
+
+import io.unibus.bootstrap.health.PeriodicTask;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the whole disk at a limited rate: soon after the start, and then again and again. Closed by whoever started it. */
+final class BackgroundCheck implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(BackgroundCheck.class);
+    private static final long BYTES_PER_SECOND = 16L << 20;
+    private static final long FIRST_PAUSE_MILLIS = 2_000;
+    private static final Duration MIN_PAUSE = Duration.ofMinutes(5);
+    private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
+
+    /** The pause is this many times as long as the pass before it. */
+    private static final int PAUSE_FACTOR = 30;
+
+    private final DiskCheck check;
+    private final Optional<Duration> period;
+    private final PeriodicTask task = new PeriodicTask("disk-check", log, "the disk", this::pass, this::pauseMillis);
+    private Duration pause = AFTER_FAILURE;
+
+    /** @param period replaces all pauses */
+    BackgroundCheck(DiskCheck check, Optional<Duration> period) {
+        this.check = check;
+        this.period = period;
+    }
+
+    void start() {
+        task.startAfter(FIRST_PAUSE_MILLIS);
+    }
+
+    private void pass() throws InterruptedException {
+        long begun = System.nanoTime();
+        long[] last = {0, begun};
+        DiskCheck.Result result = check.run(stream -> true, (done, total) -> {
+            // Each step waits for its own bytes, so that a slow moment is not made up for.
+            long due = TimeUnit.SECONDS.toNanos(done - last[0]) / BYTES_PER_SECOND;
+            TimeUnit.NANOSECONDS.sleep(due - (System.nanoTime() - last[1]));
+            last[0] = done;
+            last[1] = System.nanoTime();
+        });
+        Duration took = Duration.ofNanos(System.nanoTime() - begun);
+        log.debug("{} bytes of the disk were checked in {}, all but {}", result.bytes(), took, result.unchecked());
+        Duration least = result.unchecked().isEmpty() ? MIN_PAUSE : AFTER_FAILURE;
+        Duration share = took.multipliedBy(result.unchecked().isEmpty() ? PAUSE_FACTOR : 1);
+        pause = share.compareTo(least) > 0 ? share : least;
+    }
+
+    private long pauseMillis() {
+        return period.orElse(pause).toMillis();
+    }
+
+    @Override
+    public void close() {
+        task.close();
+    }
+}

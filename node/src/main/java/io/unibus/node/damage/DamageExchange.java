@@ -1,0 +1,157 @@
+package io.unibus.node.damage;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.nats.client.Connection;
+import io.nats.client.Dispatcher;
+import io.nats.client.Message;
+import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.JsonWriter;
+import io.unibus.store.errors.StoreException;
+import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.thread.DaemonWorker;
+import java.time.DateTimeException;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Publishes this node's damage each second, collects that of the others, and answers {@link DiskRequest}s. It needs no quorum.
+ * Thread-safe; closed by whoever started it.
+ */
+final class DamageExchange implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(DamageExchange.class);
+    private static final String REPORTS = "unibus.disk.report";
+    private static final String TO_ALL = "unibus.disk.tell";
+    private static final long PROGRESS_MILLIS = 200;
+
+    /** A check of the whole disk must leave threads to the checks that starts and repairs wait for. */
+    private static final int CHECKS_AT_ONCE = 4;
+
+    /** Answers a request. Only a check may take long. */
+    interface Responder {
+        DiskReport answer(DiskRequest request, CheckProgress progress) throws InterruptedException;
+    }
+
+    private final String ownName;
+    private final ConnectionSource control;
+    private final KnownDamage known;
+    private final Supplier<List<DamagedReplica>> own;
+    private final Responder responder;
+    private final DaemonWorker timer = new DaemonWorker("disk-reports");
+    private final DaemonWorker checks = new DaemonWorker("disk-requests");
+
+    @GuardedBy("this")
+    private @Nullable Connection subscribed;
+
+    DamageExchange(
+            String ownName,
+            ConnectionSource control,
+            KnownDamage known,
+            Supplier<List<DamagedReplica>> own,
+            Responder responder) {
+        this.ownName = ownName;
+        this.control = control;
+        this.known = known;
+        this.own = own;
+        this.responder = responder;
+    }
+
+    void start() {
+        checks.setCorePoolSize(CHECKS_AT_ONCE);
+        announce();
+        var unused = timer.scheduleWithFixedDelay(this::announce, 1, 1, TimeUnit.SECONDS);
+    }
+
+    /** Notes and publishes the present damage of this node. */
+    synchronized void announce() {
+        List<DamagedReplica> replicas = own.get();
+        known.put(ownName, replicas);
+        try {
+            Connection connection = control.connection();
+            if (!connection.equals(subscribed)) { // after a reconnect, the client library renews subscriptions itself
+                Dispatcher dispatcher = connection.createDispatcher();
+                dispatcher.subscribe(REPORTS, this::heard);
+                dispatcher.subscribe(DiskRequest.subjectOf(ownName), this::asked);
+                dispatcher.subscribe(TO_ALL, this::asked);
+                subscribed = connection;
+            }
+            connection.publish(
+                    REPORTS, JsonWriter.object(new DiskReport(ownName, replicas, List.of(), 0, false)::writeFields));
+        } catch (StoreException | IllegalStateException | IllegalArgumentException e) {
+            log.debug("the state of the disk was not published", e);
+        }
+    }
+
+    /** Sends a request to all nodes, and wants no answer. */
+    void tellAll(DiskRequest request) {
+        publish(TO_ALL, request.toJson());
+    }
+
+    private void heard(Message message) {
+        try {
+            DiskReport report = DiskReport.parse(JsonObject.parse(message.getData()));
+            if (!report.node().equals(ownName)) {
+                known.put(report.node(), report.replicas());
+            }
+        } catch (IllegalArgumentException | DateTimeException e) {
+            log.debug("a report about a disk is not understood", e);
+        }
+    }
+
+    private void asked(Message message) {
+        try {
+            DiskRequest request = DiskRequest.parse(message.getData());
+            if (request.action() != DiskRequest.Action.CHECK) {
+                answer(message, request, CheckProgress.NONE);
+                return;
+            }
+            AtomicReference<long[]> progress = new AtomicReference<>(new long[2]);
+            Future<?> signs = timer.scheduleWithFixedDelay(
+                    () -> {
+                        long[] now = progress.get();
+                        publish(message.getReplyTo(), DiskRequest.progressReply(now[0], now[1]));
+                    },
+                    PROGRESS_MILLIS,
+                    PROGRESS_MILLIS,
+                    TimeUnit.MILLISECONDS);
+            checks.execute(() -> {
+                try {
+                    answer(message, request, (done, total) -> progress.set(new long[] {done, total}));
+                } finally {
+                    signs.cancel(false);
+                }
+            });
+        } catch (IllegalArgumentException e) {
+            log.debug("a request about the disk is not understood", e);
+        }
+    }
+
+    private void answer(Message message, DiskRequest request, CheckProgress progress) {
+        try {
+            publish(message.getReplyTo(), JsonWriter.object(responder.answer(request, progress)::writeFields));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void publish(@Nullable String subject, byte[] body) {
+        try {
+            if (subject != null) {
+                control.connection().publish(subject, body);
+            }
+        } catch (StoreException | IllegalStateException | IllegalArgumentException e) {
+            log.debug("a message about the disk was not sent", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        timer.end();
+        checks.end();
+    }
+}

@@ -1,0 +1,219 @@
+package io.unibus.node.damage;
+
+import io.unibus.bootstrap.health.PeriodicTask;
+import io.unibus.node.bus.BusChild;
+import io.unibus.node.bus.NodeBus;
+import io.unibus.node.config.NodeConfig;
+import io.unibus.node.config.StoreKind;
+import io.unibus.node.damage.DiskRequest.Action;
+import io.unibus.node.disk.DamageEntry;
+import io.unibus.node.disk.DamageEntry.Phase;
+import io.unibus.node.disk.StoreGuard;
+import io.unibus.node.disk.StreamKinds;
+import io.unibus.store.Store;
+import io.unibus.store.errors.StoreException;
+import io.unibus.store.jetstream.JetStreamStore;
+import io.unibus.store.records.Bucket;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import javax.inject.Inject;
+import javax.inject.Singleton;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the checks of this node's disk, the exchange with the other nodes, and the repairs. Thread-safe; closed by whoever started it.
+ * Call {@link #start} when the bus runs, {@link #confirmBuckets} before a replicated store opens, and {@link #watch} afterwards.
+ */
+@Singleton
+public final class DamageKeeper implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(DamageKeeper.class);
+    private static final long LEAD_MILLIS = 250;
+    private static final long REPAIR_MILLIS = 500;
+    private static final long NAMING_MILLIS = 500;
+    private static final Duration COMPARISON_PAUSE = Duration.ofSeconds(15);
+
+    /** A node that is silent for this long does not hold up the start of this one. */
+    private static final Duration CONFIRMATION_SILENCE = Duration.ofSeconds(2);
+
+    private final String ownName;
+    private final BusChild child;
+    private final StoreGuard guard;
+    private final KnownDamage known;
+    private final ServerSurveys servers;
+    private final DiskCheck check;
+    private final Optional<ReplicaRepair> repair;
+    private final Suspicions suspicions;
+    private final BackgroundCheck background;
+    private final DamageExchange exchange;
+    private final List<PeriodicTask> clusterTasks;
+    private final PeriodicTask naming =
+            new PeriodicTask("disk-rooms", log, "the damaged rooms", this::nameRooms, () -> NAMING_MILLIS);
+    private final Map<String, List<String>> rooms = new ConcurrentHashMap<>();
+    private volatile Optional<AffectedRooms> roomNames = Optional.empty();
+
+    @Inject
+    DamageKeeper(NodeConfig config, NodeBus bus, KnownDamage known, InstantSource clock) {
+        Optional<Duration> period =
+                Optional.ofNullable(Long.getLong("unibus.verify.period-millis")).map(Duration::ofMillis);
+        this.ownName = config.name();
+        this.child = bus.child();
+        this.guard = child.storeGuard();
+        this.known = known;
+        this.servers = new ServerSurveys(child::systemConnectionOnDemand);
+        this.check = new DiskCheck(
+                guard,
+                servers,
+                config.cluster().map(it -> new ReplicaComparison(ownName, servers::all, known::imperfectNodes, clock)),
+                Optional.of(config.dataDir().resolve(DamageEntry.DATABASE))
+                        .filter(file -> config.store() != StoreKind.KV));
+        this.repair = config.cluster()
+                .map(it -> new ReplicaRepair(ownName, config.repairsDisk(), child, servers, known, check));
+        this.suspicions = new Suspicions(guard, check);
+        this.background = new BackgroundCheck(check, period);
+        this.exchange = new DamageExchange(ownName, child::controlConnection, known, this::ownReplicas, this::answer);
+        this.clusterTasks = repair.map(it -> List.of(
+                        task("disk-leads", it::yieldLeads, LEAD_MILLIS),
+                        task("disk-repair", it::advance, REPAIR_MILLIS),
+                        task("disk-comparison", () -> check.compare(stream -> true), COMPARISON_PAUSE.toMillis())))
+                .orElse(List.of());
+    }
+
+    private static PeriodicTask task(String name, PeriodicTask.Check work, long pauseMillis) {
+        PeriodicTask.Check whileConnected = () -> {
+            try {
+                work.check();
+            } catch (StoreException | IllegalStateException notConnected) {
+                log.debug("{} cannot reach the server", name, notConnected);
+            }
+        };
+        return new PeriodicTask(name, log, "the replicas", whileConnected, () -> pauseMillis);
+    }
+
+    /** Begins to report the damage that is known, and to repair it. */
+    public void start() {
+        guard.untestedVersion().ifPresent(clause -> log.warn("{}", clause));
+        guard.damage().onChange(exchange::announce);
+        guard.onLogLine(suspicions);
+        known.onSuspicion(this::suspect);
+        exchange.start();
+        clusterTasks.forEach(task -> task.startAfter(LEAD_MILLIS));
+    }
+
+    /** Has the other nodes read their buckets, since this node may fill its views from any of them. */
+    public void confirmBuckets() {
+        DiskRequest request = DiskRequest.check(
+                Arrays.stream(Bucket.values()).map(Bucket::stream).toList());
+        for (String node : servers.others()) {
+            try {
+                request.ask(child.controlConnection(), node, CONFIRMATION_SILENCE, CheckProgress.NONE)
+                        .ifPresent(report -> known.put(
+                                node,
+                                report.replicas().stream()
+                                        .filter(replica -> replica.node().equals(node))
+                                        .toList()));
+            } catch (IOException | StoreException e) {
+                log.info("the buckets of another node are not confirmed: {}", e.getMessage());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return;
+            }
+        }
+    }
+
+    /** Begins to check the disk in the background, and to keep the views of the store free of damage. */
+    public void watch(Store store, AffectedRooms names) {
+        if (store instanceof JetStreamStore replicated) {
+            known.onNewDamage(replicated::distrust);
+            // The store has been reading since it opened, before anybody would have told it.
+            known.all().stream()
+                    .filter(DamagedReplica::isOpen)
+                    .map(DamagedReplica::stream)
+                    .forEach(replicated::distrust);
+        }
+        roomNames = Optional.of(names);
+        naming.start();
+        background.start();
+    }
+
+    private void suspect(String stream) {
+        if (suspicions.add(stream) && repair.isPresent()) {
+            exchange.tellAll(new DiskRequest(Action.SUSPECT, List.of(stream)));
+        }
+    }
+
+    private void nameRooms() {
+        List<String> streams =
+                guard.damage().entries().stream().map(DamageEntry::stream).toList();
+        rooms.keySet().retainAll(streams);
+        for (String stream : streams) {
+            roomNames.ifPresent(names -> rooms.put(stream, names.of(stream)));
+        }
+    }
+
+    private List<DamagedReplica> ownReplicas() {
+        return guard.damage().entries().stream()
+                .map(entry -> DamagedReplica.of(
+                        ownName,
+                        entry,
+                        isLost(entry),
+                        rooms.getOrDefault(entry.stream(), AffectedRooms.byName(entry.stream())),
+                        repair.map(it -> it.obstacleOf(entry.stream())).orElse("")))
+                .toList();
+    }
+
+    private boolean isLost(DamageEntry entry) {
+        return repair.map(it -> it.isLost(entry.stream())).orElse(true);
+    }
+
+    /** Does what a request asks for, and returns the damage that is known then. */
+    public DiskReport answer(DiskRequest request, CheckProgress progress) throws InterruptedException {
+        Predicate<String> streams = request.streams().isEmpty() ? stream -> true : request.streams()::contains;
+        DiskCheck.Result result = new DiskCheck.Result(List.of(), 0);
+        switch (request.action()) {
+            case REPORT -> {}
+            case CHECK -> result = check.run(streams, progress);
+            case SUSPECT -> request.streams().forEach(suspicions::add);
+            case REPAIR -> repair.ifPresent(ReplicaRepair::request);
+            case ACCEPT_LOSS -> acceptLosses(streams);
+        }
+        if (request.action() == Action.CHECK && request.streams().isEmpty()) {
+            nameRooms();
+        }
+        exchange.announce();
+        return new DiskReport(
+                ownName,
+                known.all(),
+                result.unchecked(),
+                result.bytes(),
+                repair.filter(ReplicaRepair::isRepairing).isPresent());
+    }
+
+    private void acceptLosses(Predicate<String> streams) {
+        for (DamageEntry entry : guard.damage().entries()) {
+            if (entry.phase() == Phase.DAMAGED
+                    && isLost(entry)
+                    && streams.test(entry.stream())
+                    && !StreamKinds.decidesAccess(entry.stream())) {
+                guard.damage().change(entry.stream(), Phase.ACCEPTED);
+                log.warn("the operator has accepted the loss in {}", entry.stream());
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        background.close();
+        naming.close();
+        clusterTasks.forEach(PeriodicTask::close);
+        suspicions.close();
+        exchange.close();
+    }
+}

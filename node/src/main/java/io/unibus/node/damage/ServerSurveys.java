@@ -1,0 +1,64 @@
+package io.unibus.node.damage;
+
+import io.unibus.bootstrap.ServerReport;
+import io.unibus.bootstrap.StreamReport;
+import io.unibus.bootstrap.SystemAccountMonitor;
+import io.unibus.bootstrap.health.ReplicaSurvey;
+import io.unibus.node.bus.NodeBus;
+import io.unibus.store.kv.ConnectionSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Asks the servers for the streams of both accounts together. Thread-safe; each call has a time limit. */
+final class ServerSurveys {
+    private static final Duration LIMIT = Duration.ofSeconds(3);
+
+    private final SystemAccountMonitor control;
+    private final SystemAccountMonitor history;
+
+    ServerSurveys(ConnectionSource system) {
+        this.control = new SystemAccountMonitor(system, NodeBus.CONTROL);
+        this.history = new SystemAccountMonitor(system, NodeBus.HISTORY);
+    }
+
+    /** Returns the report of this node's server; empty if it does not answer. */
+    Optional<ServerReport> own() {
+        return control.ownReport(LIMIT)
+                .flatMap(buckets -> history.ownReport(LIMIT).flatMap(histories -> merge(buckets, histories)));
+    }
+
+    /** Returns the reports of all servers that answer. */
+    List<ServerReport> all() {
+        List<ServerReport> buckets = control.reports();
+        List<ServerReport> merged = new ArrayList<>();
+        for (ServerReport histories :
+                history.reportsOf(buckets.stream().map(ServerReport::name).toList(), LIMIT)) {
+            buckets.forEach(report -> merge(report, histories).ifPresent(merged::add));
+        }
+        return merged;
+    }
+
+    /** Returns the names of the servers to which this node's has a route. */
+    Set<String> others() {
+        return control.connectedPeers().orElse(Set.of());
+    }
+
+    ReplicaSurvey replicas() throws InterruptedException {
+        return ReplicaSurvey.take(this::all);
+    }
+
+    private static Optional<ServerReport> merge(ServerReport one, ServerReport other) {
+        if (!one.id().equals(other.id())) {
+            return Optional.empty();
+        }
+        Map<String, StreamReport> streams = new HashMap<>(one.streams());
+        streams.putAll(other.streams());
+        return Optional.of(new ServerReport(
+                one.name(), one.id(), one.version(), one.metaLeader(), one.metaSize(), one.metaFollowers(), streams));
+    }
+}

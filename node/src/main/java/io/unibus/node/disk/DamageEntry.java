@@ -1,0 +1,74 @@
+package io.unibus.node.disk;
+
+import io.unibus.embeddednats.internal.FileFault;
+import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.JsonWriter;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The damage to this node's replica of one stream.
+ *
+ * @param faults not empty
+ * @param foundAt when the last of the faults was found
+ */
+public record DamageEntry(String stream, List<FileFault> faults, Instant foundAt, Phase phase) {
+    /** Takes the place of a stream's name for the database of a single node. */
+    public static final String DATABASE = "unibus.db";
+
+    public enum Phase {
+        DAMAGED,
+        /** The replica was set aside, and its new copy is not verified yet. */
+        COPYING,
+        ACCEPTED
+    }
+
+    public DamageEntry {
+        faults = List.copyOf(faults);
+    }
+
+    /** Returns the first fault, with a range that covers all. */
+    public FileFault summary() {
+        List<FileFault> ranges = faults.stream().filter(FileFault::hasRecords).toList();
+        return new FileFault(
+                faults.get(0).text(),
+                ranges.stream().mapToLong(FileFault::first).min().orElse(1),
+                ranges.stream().mapToLong(FileFault::last).max().orElse(0));
+    }
+
+    /** Returns whether a fault is known already. Its range can change when its neighbours are trimmed. */
+    boolean covers(FileFault fault) {
+        return faults.stream()
+                .anyMatch(known -> known.text().equals(fault.text())
+                        ? !fault.hasRecords()
+                                || fault.within(known.first(), known.last()).hasRecords()
+                        : fault.hasRecords() && known.first() <= fault.first() && fault.last() <= known.last());
+    }
+
+    DamageEntry in(Phase next) {
+        return new DamageEntry(stream, faults, foundAt, next);
+    }
+
+    void writeFields(JsonWriter json) {
+        json.field("stream", stream);
+        json.field("found_at", foundAt);
+        json.field("phase", phase.name().toLowerCase(Locale.ROOT));
+        json.array("faults", faults, (fault, object) -> {
+            object.field("text", fault.text());
+            object.field("first", fault.first());
+            object.field("last", fault.last());
+        });
+    }
+
+    static DamageEntry parse(JsonObject json) {
+        return new DamageEntry(
+                json.requiredString("stream"),
+                json.objects("faults").stream()
+                        .map(fault -> new FileFault(
+                                fault.requiredString("text"), fault.requiredLong("first"), fault.requiredLong("last")))
+                        .toList(),
+                json.requiredInstant("found_at"),
+                Phase.valueOf(json.requiredString("phase").toUpperCase(Locale.ROOT)));
+    }
+}

@@ -1,0 +1,215 @@
+package io.unibus.node.disk;
+
+import io.unibus.embeddednats.LogLine;
+import io.unibus.embeddednats.LogListener;
+import io.unibus.embeddednats.NatsBinary;
+import io.unibus.embeddednats.ServerTrouble;
+import io.unibus.embeddednats.StoreListener;
+import io.unibus.embeddednats.internal.FileFault;
+import io.unibus.embeddednats.internal.ReadListener;
+import io.unibus.embeddednats.internal.ReplicaFolder;
+import io.unibus.embeddednats.internal.StopRecord;
+import io.unibus.node.disk.DamageEntry.Phase;
+import io.unibus.store.kv.Deadline;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks after the server's store between two children: it records the files at each end, checks them before each start, and sets
+ * aside the replicas whose repair is approved. Thread-safe.
+ */
+public final class StoreGuard implements StoreListener, LogListener {
+    private static final Logger log = LoggerFactory.getLogger(StoreGuard.class);
+
+    /** After this time, the state of the other nodes on which an approval rests is too old. */
+    private static final Duration APPROVAL_LIFETIME = Duration.ofSeconds(30);
+
+    private final Path store;
+    private final Supplier<String> serverVersion;
+    private final DamageFile damage;
+    private final SetAsideArea setAside;
+    private final AtomicBoolean isChecked = new AtomicBoolean();
+    private final AtomicReference<Optional<Approval>> approval = new AtomicReference<>(Optional.empty());
+    private final AtomicLong findings = new AtomicLong();
+    private final AtomicLong repairs = new AtomicLong();
+    private volatile boolean hasWriteFailed;
+    private volatile LogListener logListener = line -> {};
+
+    private record Approval(Set<String> streams, Deadline end) {}
+
+    public StoreGuard(Path dataDir, InstantSource clock) {
+        this(dataDir, clock, () -> NatsBinary.bundled().version());
+    }
+
+    StoreGuard(Path dataDir, InstantSource clock, Supplier<String> serverVersion) {
+        this.store = dataDir.resolve("jetstream");
+        this.serverVersion = serverVersion;
+        this.damage = new DamageFile(store, clock);
+        this.setAside = new SetAsideArea(store);
+    }
+
+    public Path store() {
+        return store;
+    }
+
+    public DamageFile damage() {
+        return damage;
+    }
+
+    public SetAsideArea setAside() {
+        return setAside;
+    }
+
+    /** Returns why the server's files are neither checked nor repaired; mostly nothing. */
+    public Optional<String> untestedVersion() {
+        String version = serverVersion.get();
+        return ReplicaFolder.TESTED_VERSIONS.contains(version)
+                ? Optional.empty()
+                : Optional.of("the blocks of nats-server " + version + " are not checked or repaired, because unibus"
+                        + " was not tested with that version");
+    }
+
+    /** Records faults of a stream, and logs them if they are new. */
+    public void found(String stream, List<FileFault> faults) {
+        if (damage.add(stream, faults)) {
+            findings.incrementAndGet();
+            log.error(
+                    "{} is damaged on this node's disk: {}. To do: see `unibus status`",
+                    stream,
+                    faults.get(0).text());
+            damage.save();
+        }
+    }
+
+    /** Returns how often this process has found damage. */
+    public long findings() {
+        return findings.get();
+    }
+
+    /** Returns how many replicas this process has set aside. */
+    public long repairs() {
+        return repairs.get();
+    }
+
+    /** Checks the store for the next child, unless that was done already. The caller holds the lock of the data directory. */
+    public void checkBeforeStart() {
+        if (isChecked.getAndSet(true) || untestedVersion().isPresent()) {
+            return;
+        }
+        damage.load();
+        try {
+            StoppedCheck check = StoppedCheck.of(store);
+            List<ReplicaFolder> folders = ReplicaFolder.in(store);
+            forgetAllBut(folders);
+            for (ReplicaFolder folder : folders) {
+                found(folder.stream(), check.beforeStart(folder));
+            }
+        } catch (IOException e) {
+            log.warn("the files of nats-server cannot be checked before its start: {}", e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Forgets the damage of streams that are gone. One that is being copied may not have a folder yet. */
+    public void forgetAllBut(List<ReplicaFolder> folders) {
+        Set<String> present = folders.stream().map(ReplicaFolder::stream).collect(Collectors.toSet());
+        damage.entries().stream()
+                .filter(entry -> entry.phase() != Phase.COPYING
+                        && !entry.stream().equals(DamageEntry.DATABASE)
+                        && !present.contains(entry.stream()))
+                .forEach(damage::remove);
+    }
+
+    /** Reads all files of a stopped node, and returns their damage together with the known one. Writes nothing. */
+    public List<DamageEntry> checkStopped(ReadListener listener) throws IOException, InterruptedException {
+        damage.load();
+        StoppedCheck check = StoppedCheck.of(store);
+        for (ReplicaFolder folder : ReplicaFolder.in(store)) {
+            damage.add(folder.stream(), check.whole(folder, listener));
+        }
+        return damage.entries();
+    }
+
+    /** Lets the next start set replicas aside, if it comes soon. */
+    public void approveRepair(Set<String> streams) {
+        approval.set(Optional.of(new Approval(Set.copyOf(streams), Deadline.in(APPROVAL_LIFETIME, System::nanoTime))));
+    }
+
+    /** Returns whether a repair waits for the next start, or its copy is not verified yet. */
+    public boolean isRepairing() {
+        return approval.get().filter(given -> !given.end().hasPassed()).isPresent()
+                || damage.entries().stream().anyMatch(entry -> entry.phase() == Phase.COPYING);
+    }
+
+    @Override
+    public void beforeStart() {
+        Optional<Approval> given = approval.get().filter(it -> !it.end().hasPassed());
+        checkBeforeStart();
+        given.ifPresent(it -> it.streams().forEach(this::moveAside));
+        approval.set(Optional.empty());
+        isChecked.set(false);
+        hasWriteFailed = false;
+        try {
+            StopRecord.delete(store);
+        } catch (IOException e) {
+            log.warn("the list of nats-server's files cannot be deleted: {}", e.toString());
+        }
+    }
+
+    private void moveAside(String stream) {
+        try {
+            Path copy = setAside.add(stream);
+            repairs.incrementAndGet();
+            damage.change(stream, Phase.COPYING);
+            log.warn("the replica of {} is set aside in {}, and is copied again from a whole one", stream, copy);
+        } catch (IOException e) {
+            log.error("the damaged replica of {} cannot be moved: {}. To do: replace the disk", stream, e.toString());
+        }
+    }
+
+    @Override
+    public void afterEnd() {
+        try {
+            if (Files.isDirectory(store)) {
+                StopRecord.write(store);
+            }
+        } catch (IOException e) {
+            log.info("the files of nats-server cannot be listed for its next start: {}", e.toString());
+        }
+    }
+
+    /** Returns whether the present child has failed to write, so that its counts may be ahead of its files. */
+    public boolean hasWriteFailed() {
+        return hasWriteFailed;
+    }
+
+    /** Sets who else reads the log of the children. */
+    public void onLogLine(LogListener next) {
+        logListener = next;
+    }
+
+    @Override
+    public void said(LogLine line) {
+        if (ServerTrouble.of(line)
+                .map(ServerTrouble::kind)
+                .filter(kind -> kind == ServerTrouble.Kind.STORE_FULL || kind == ServerTrouble.Kind.STORE_FAILED)
+                .isPresent()) {
+            hasWriteFailed = true;
+        }
+        logListener.said(line);
+    }
+}
