@@ -104,7 +104,7 @@ export interface Message extends Content {
   readonly index?: number;
   /** Names this message in `after` and `before`. */
   readonly cursor?: string;
-  /** Is true if messages before this one have expired unread. */
+  /** Is true if messages before this one have expired unread, or were lost by a damaged disk. */
   readonly afterLoss?: boolean;
 }
 
@@ -381,7 +381,7 @@ type RoomEvent =
   | ({ kind: 'invitation' } & Invitation)
   | ({ kind: 'member-joined' | 'member-revoked' } & Member)
   | { kind: 'member-removed'; endpoint: string; author: string }
-  | { kind: 'loss'; cause: 'expired' | 'rolled-back' | 'too-slow'; frames: number; detail: string }
+  | { kind: 'loss'; cause: 'expired' | 'rolled-back' | 'too-slow' | 'damaged'; frames: number; detail: string }
   | { kind: 'missing'; sender: string; frames: number }
   | { kind: 'refused'; reason: string; claimedSender?: string; detail: string }
   | { kind: 'false-checkpoint'; author?: string }

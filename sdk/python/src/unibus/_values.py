@@ -184,7 +184,7 @@ class Message(Content):
     index: int | None
     cursor: str | None
     after_loss: bool = False
-    """True if messages before this one have expired unread."""
+    """True if messages before this one have expired unread, or were lost by a damaged disk."""
     file: FileNotice | None = None
     """The file that this message announces."""
 

@@ -31,8 +31,8 @@ public interface ClientListener {
     }
 
     /**
-     * Handles that messages are lost for a reader: they expired before they were read, the history went back, or the
-     * handlers were too slow.
+     * Handles that messages are lost for a reader: they expired before they were read, the history went back or was
+     * damaged, or the handlers were too slow.
      */
     default void onLoss(MessageLoss loss) {
         ClientLog.warn("{0}", loss.detail());

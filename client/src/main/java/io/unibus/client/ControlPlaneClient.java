@@ -6,6 +6,7 @@ import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.http.HistoryStorage;
 import io.unibus.client.internal.http.HttpFileStorage;
 import io.unibus.client.internal.http.HttpQueueStorage;
+import io.unibus.client.internal.http.LostPositions;
 import io.unibus.client.internal.http.NodeHttp;
 import io.unibus.client.internal.http.QueueStorage;
 import io.unibus.client.internal.http.RequestSigner;
@@ -270,7 +271,8 @@ public final class ControlPlaneClient {
                         position(answer, "Unibus-Through-Sequence"),
                         position(answer, "Unibus-First-Sequence"),
                         position(answer, "Unibus-Last-Sequence"))
-                .with(HistoryStorage.ofHeader(answer.headers().firstValue("Unibus-Shared-History")));
+                .with(HistoryStorage.ofHeader(answer.headers().firstValue("Unibus-Shared-History")))
+                .with(read(() -> LostPositions.ofHeader(answer.headers().firstValue("Unibus-Lost-Sequences"))));
     }
 
     private static long position(HttpResponse<byte[]> answer, String header) {

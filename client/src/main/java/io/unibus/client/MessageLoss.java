@@ -20,7 +20,13 @@ public record MessageLoss(RoomId room, Cause cause, long frames) {
         ROLLED_BACK,
 
         /** They came faster than the handlers took them, in a room without history. */
-        TOO_SLOW
+        TOO_SLOW,
+
+        /**
+         * The disks of the nodes were damaged, and no copy of them is left. The number of frames is an upper limit: a node cannot
+         * always tell which room a lost frame was of.
+         */
+        DAMAGED
     }
 
     /** Returns a sentence for people. */
@@ -32,6 +38,9 @@ public record MessageLoss(RoomId room, Cause cause, long frames) {
                 "the history of room " + room + " went back by " + count
                         + ", as after a restore: reading continues with what was stored since";
             case TOO_SLOW -> "dropped " + count + " of messages in room " + room + ", since the handlers are too slow";
+            case DAMAGED ->
+                "a damaged disk has lost up to " + count + " of messages in room " + room
+                        + ": reading continues after them";
         };
     }
 }

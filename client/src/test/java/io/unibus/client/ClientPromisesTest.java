@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import static io.unibus.client.MessageLoss.Cause.DAMAGED;
 import static io.unibus.client.MessageLoss.Cause.EXPIRED;
 import static io.unibus.client.MessageLoss.Cause.ROLLED_BACK;
 import static io.unibus.client.SimulatedWorld.withHistory;
@@ -148,6 +149,26 @@ final class ClientPromisesTest {
         settle();
         assertThat(bob.texts(room)).containsExactly("read", "kept");
         assertThat(bob.losses).containsExactly(new MessageLoss(room.id(), EXPIRED, 2));
+        assertThat(carol.losses).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void framesThatABadDiskHasLostAreReportedOnce(boolean isEncrypted) {
+        SimulatedRoom room = startIn(withHistory(isEncrypted));
+        say(alice, room, "read");
+        bob.stop();
+
+        say(alice, room, "expired", "lost first", "kept", "lost between", "kept too", "lost last");
+        room.history().trimTo(4);
+        room.history().damaged().addAll(List.of(3L, 5L, 7L));
+        world.settle(); // without the judge, which knows no bad disks
+        say(alice, room, "live");
+
+        world.settle();
+        assertThat(bob.texts(room)).containsExactly("read", "kept", "kept too", "live");
+        MessageLoss one = new MessageLoss(room.id(), DAMAGED, 1);
+        assertThat(bob.losses).containsExactly(new MessageLoss(room.id(), EXPIRED, 1), one, one, one);
         assertThat(carol.losses).isEmpty();
     }
 

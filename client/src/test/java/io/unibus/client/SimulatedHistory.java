@@ -9,6 +9,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** The stream of a room with history. Remembers every frame that it ever had, with the verdict of {@link VerdictModel}. */
 final class SimulatedHistory {
@@ -44,6 +46,7 @@ final class SimulatedHistory {
 
     private final List<Entry> everStored = new ArrayList<>();
     private final Set<Entry> everExpired = new HashSet<>();
+    private final SortedSet<Long> damaged = new TreeSet<>();
     private long capacity = Long.MAX_VALUE;
     private int expired;
     private int copiedEntries;
@@ -93,6 +96,11 @@ final class SimulatedHistory {
         expired = Math.max(expired, entries.size() - kept);
         everExpired.addAll(entries.subList(0, expired));
         time.note("the history has expired up to " + expired);
+    }
+
+    /** Returns the positions that a bad disk has lost, to which a test may add. */
+    SortedSet<Long> damaged() {
+        return damaged;
     }
 
     void copy() {

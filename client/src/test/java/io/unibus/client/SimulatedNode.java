@@ -173,14 +173,18 @@ final class SimulatedNode {
                 .limit(Math.min(FRAMES_OF_PAGE, Long.parseLong(parts[3])))
                 .toList();
         ByteArrayOutputStream records = new ByteArrayOutputStream();
-        frames.forEach(frame -> records.writeBytes(encode(frame)));
+        frames.stream()
+                .filter(frame -> !history.damaged().contains(frame.position()))
+                .forEach(frame -> records.writeBytes(encode(frame)));
+        Map<String, Object> headers = new HashMap<>(Map.of(
+                "Unibus-First-Sequence", history.first(),
+                "Unibus-Last-Sequence", history.last(),
+                "Unibus-Through-Sequence", after + frames.size()));
+        history.damaged()
+                .forEach(lost ->
+                        headers.merge("Unibus-Lost-Sequences", lost + "-" + lost, (some, more) -> some + "," + more));
         return InProcessResponse.of(
-                sent,
-                new Answer(200, "application/vnd.unibus.history", records.toByteArray()),
-                Map.of(
-                        "Unibus-First-Sequence", history.first(),
-                        "Unibus-Last-Sequence", history.last(),
-                        "Unibus-Through-Sequence", after + frames.size()));
+                sent, new Answer(200, "application/vnd.unibus.history", records.toByteArray()), headers);
     }
 
     static byte[] encode(StoredFrame frame) {

@@ -82,7 +82,7 @@ public final class ClientEvents implements ClientListener {
                         .with("detail", loss.detail()));
         if (loss.cause() == MessageLoss.Cause.TOO_SLOW) {
             watchers.forEach(watcher -> watcher.overrun(loss.room()));
-        } else if (loss.cause() == MessageLoss.Cause.EXPIRED) {
+        } else if (loss.cause() == MessageLoss.Cause.EXPIRED || loss.cause() == MessageLoss.Cause.DAMAGED) {
             watchers.forEach(watcher -> watcher.expired(loss.room()));
         }
     }

@@ -944,7 +944,7 @@ components:
         mine: {type: boolean}
         sent_at: {type: string, format: date-time}
         replay: {type: boolean}
-        after_loss: {type: boolean, description: Messages before this one have expired unread.}
+        after_loss: {type: boolean, description: Messages before this one have expired unread or were lost by a damaged disk.}
         type: {type: string}
         text: {type: string}
         data: {type: string}

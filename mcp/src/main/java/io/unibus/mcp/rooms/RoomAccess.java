@@ -196,6 +196,7 @@ final class RoomAccess implements AutoCloseable {
                     loss.room(),
                     switch (loss.cause()) {
                         case EXPIRED -> "Some messages have expired from the history before they were read.";
+                        case DAMAGED -> "Some messages may be lost, since the disk of a node was damaged.";
                         case TOO_SLOW -> "Some messages came too fast, and were dropped.";
                         case ROLLED_BACK ->
                             "The history went back, as after a restore, so cursors may skip messages: read without one.";

@@ -62,6 +62,11 @@ final class EncryptedHistoryDecoder implements HistoryDecoder {
         }
     }
 
+    @Override
+    public void followsLoss() {
+        gaps.forget();
+    }
+
     private void noteBegun(Epoch epoch) {
         if (!hasAccepted
                 && begunBefore.filter(known -> known.compareTo(epoch) >= 0).isEmpty()) {

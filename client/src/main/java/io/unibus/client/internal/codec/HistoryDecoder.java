@@ -24,6 +24,9 @@ public interface HistoryDecoder extends AutoCloseable {
     /** Takes the frame before the first one as a hint for {@link #dependsOnEarlier}. It need not be genuine. */
     default void beginsAfter(StoredFrame frame) {}
 
+    /** Notes that frames before the next one were reported as lost, so that they are not reported as missing too. */
+    default void followsLoss() {}
+
     /** Returns whether the verdict on a frame may depend on frames before the first one that this decoder was given. */
     default boolean dependsOnEarlier(StoredFrame frame) {
         return false;

@@ -38,6 +38,11 @@ public final class SessionGaps {
         past.greatest.forEach((session, number) -> greatest.merge(session, number, Math::max));
     }
 
+    /** Makes the next frame of each session count as its first. */
+    void forget() {
+        greatest.clear();
+    }
+
     /**
      * Records an accepted frame. The first one of a session shows no gap, since this client may have subscribed later.
      */

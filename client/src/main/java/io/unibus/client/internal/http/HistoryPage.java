@@ -18,18 +18,24 @@ import java.util.List;
  *     read what follows it
  * @param first the position of the oldest frame that the history still has; at most 1 if none has expired
  * @param last the last position of the whole history at the time of the request
+ * @param lost positions that the page covers, or that lie directly before the oldest frame
  */
-public record HistoryPage(List<StoredFrame> frames, long through, long first, long last, HistoryStorage storage) {
+public record HistoryPage(
+        List<StoredFrame> frames, long through, long first, long last, HistoryStorage storage, LostPositions lost) {
     public HistoryPage {
         frames = List.copyOf(frames);
     }
 
     public HistoryPage(List<StoredFrame> frames, long through, long first, long last) {
-        this(frames, through, first, last, HistoryStorage.OWN_STREAM);
+        this(frames, through, first, last, HistoryStorage.OWN_STREAM, LostPositions.NONE);
     }
 
     public HistoryPage with(HistoryStorage other) {
-        return new HistoryPage(frames, through, first, last, other);
+        return new HistoryPage(frames, through, first, last, other, lost);
+    }
+
+    public HistoryPage with(LostPositions other) {
+        return new HistoryPage(frames, through, first, last, storage, other);
     }
 
     /**

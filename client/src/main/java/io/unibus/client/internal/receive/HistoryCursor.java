@@ -9,6 +9,7 @@ import io.unibus.client.internal.codec.HistoryDecoder;
 import io.unibus.client.internal.codec.RoomCodec;
 import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.http.HistoryPages;
+import io.unibus.client.internal.http.LostPositions;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.state.MessagePosition;
 import io.unibus.client.internal.state.RoomMarks;
@@ -48,6 +49,7 @@ final class HistoryCursor implements AutoCloseable {
     private Optional<FrameAnchor> anchor;
     private boolean isAnchorLarge;
     private long pageThrough;
+    private LostPositions pageLost = LostPositions.NONE;
     private long pageFetchedAt;
     private int lateAnswers;
     private long beginning;
@@ -176,9 +178,9 @@ final class HistoryCursor implements AutoCloseable {
             while (!page.isEmpty() && page.element().position() <= position) {
                 page.remove();
             }
-            // Positions that a page leaves out are not for this member.
+            // Positions that a page leaves out are not for this member, or are lost.
             long withheld = page.isEmpty() ? pageThrough : page.element().position() - 1;
-            position = Math.max(position, Math.min(withheld, until));
+            skipTo(Math.max(position, Math.min(withheld, until)));
             if (position < until && !page.isEmpty()) {
                 return Optional.of(page.element());
             }
@@ -190,16 +192,31 @@ final class HistoryCursor implements AutoCloseable {
         return Optional.empty();
     }
 
+    private void skipTo(long later) {
+        if (!pageLost.ranges().isEmpty() && pageLost.countBetween(position, later) > 0) {
+            decoder.followsLoss();
+            report(MessageLoss.Cause.DAMAGED, pageLost.countBetween(Math.max(position, handled), later));
+        }
+        position = later;
+    }
+
+    private void report(MessageLoss.Cause cause, long frames) {
+        if (frames > 0) {
+            context.reports().lost(cause, frames);
+        }
+    }
+
     /** Fetches the next page, and returns whether the history continues after it. */
     private boolean fetchPage() {
         HistoryPage fetched = context.pages().after(position);
         beginning = fetched.beginning();
         isComplete |= fetched.first() > begunAfter;
-        long expired = fetched.beginning() - Math.max(position, handled);
-        if (expired > 0) {
-            context.reports().lost(MessageLoss.Cause.EXPIRED, expired);
-            handled = fetched.beginning();
-        }
+        pageLost = fetched.lost();
+        long passed = Math.max(position, handled);
+        long damaged = pageLost.countBetween(passed, beginning);
+        report(MessageLoss.Cause.EXPIRED, beginning - passed - damaged);
+        report(MessageLoss.Cause.DAMAGED, damaged);
+        handled = beginning > passed ? beginning : handled;
         page.addAll(fetched.frames());
         decoder.prepare(fetched.frames());
         pageThrough = Math.min(fetched.through(), fetched.last());

@@ -31,14 +31,15 @@ public record ReadStart(
 
     /**
      * Returns the position after which a reader without a saved one begins. The beginning is the oldest frame that is
-     * left: those before it are no loss.
+     * left: those before it are no loss, unless damage has taken them.
      *
      * @param now the time of the call that began the reading
      */
     public MessagePosition resolve(HistoryPages pages, HistoryPage range, Instant now) {
         return switch (kind) {
             case NOW -> MessagePosition.endOf(range.last());
-            case AFTER -> after.position() == 0 ? MessagePosition.endOf(range.beginning()) : after;
+            case AFTER ->
+                after.position() == 0 ? MessagePosition.endOf(range.lost().before(range.beginning())) : after;
             case AGO -> MessagePosition.endOf(pages.before(now.minus(ago)));
         };
     }
