@@ -10,12 +10,8 @@ record BucketStatus(String name, Optional<String> leader, boolean quorum, boolea
 
     /** Returns the buckets as that node sees them; an empty list when it shows none. */
     static List<BucketStatus> of(ClusterNode node) {
-        Http.Answer answer = Http.get(node.hostUrl(), "/status");
-        if (answer.status() != 200) {
-            return List.of();
-        }
-        return answer.json()
-                .object("cluster")
+        return node.status()
+                .flatMap(status -> status.object("cluster"))
                 .map(cluster -> cluster.objects("buckets").stream()
                         .map(BucketStatus::read)
                         .toList())

@@ -46,7 +46,8 @@ final class ChaosIT {
 
     @Test
     void nothingIsLostAndNobodyIsWronglyAdmitted() {
-        FaultStage stage = FaultStage.start(() -> scenario.aCluster().withNodes(NODES));
+        FaultStage stage =
+                FaultStage.start(() -> scenario.aCluster().withNodes(NODES).withQuickChecks());
         try (Workload workload = Workload.on(stage.cluster(), CLIENTS, random).withRaces()) {
             long deadline = System.nanoTime() + Settings.chaos().toNanos();
             while (System.nanoTime() - deadline < 0) {
@@ -56,6 +57,7 @@ final class ChaosIT {
             workload.stop();
             judge(workload);
         }
+        DamageReports.requireNoneLogged(stage.cluster());
         stage.assumeAllKinds();
     }
 

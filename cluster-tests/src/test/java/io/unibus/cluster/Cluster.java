@@ -80,6 +80,11 @@ final class Cluster {
             return this;
         }
 
+        /** Makes the nodes check their disks again and again, so that each fault meets a check. */
+        Builder withQuickChecks() {
+            return environment("UNIBUS_JAVA_OPTS", Unibus.QUICK_CHECKS);
+        }
+
         /** Sets an option of every node. */
         Builder with(String flag, String value) {
             options.put(flag, value);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.ProblemException;
+import io.unibus.protocol.JsonObject;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -182,6 +183,13 @@ final class ClusterNode {
     /** Returns whether the node says that it is ready now. */
     boolean isReady() {
         return Http.isReady(trust.isPresent() ? hostUrl() : url());
+    }
+
+    /** Returns its {@code /status}; empty if it gives none. */
+    Optional<JsonObject> status() {
+        return Optional.of(Http.getAllFields(hostUrl(), "/status"))
+                .filter(answer -> answer.status() == 200)
+                .map(Http.Answer::json);
     }
 
     /** Returns what the node has written to standard error since its first start. */

@@ -48,11 +48,15 @@ final class ControlLogin implements AuthHandler {
 
     /** Connects to the account that holds the histories of rooms, over TLS. */
     static Connection toHistory(String address, Path clusterKey, SSLContext trust) {
+        return overTls(address, clusterKey, trust, "HISTORY");
+    }
+
+    static Connection overTls(String address, Path clusterKey, SSLContext trust, String account) {
         return to(
                 Options.builder().server("tls://" + address).sslContext(trust).connectionTimeout(TLS_LOGIN_LIMIT),
                 address,
                 clusterKey,
-                "HISTORY");
+                account);
     }
 
     /** Connects to the system account, in which each server reports on itself. */

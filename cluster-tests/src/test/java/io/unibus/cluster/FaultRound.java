@@ -1,11 +1,13 @@
 package io.unibus.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** One fault from its beginning until all nodes serve again. */
+/** One fault from its beginning until all nodes serve again. No node may take it for damage to its disk. */
 final class FaultRound {
     /** The faults during which the nats-servers of the victims still count for the quorum. */
     private static final Set<FaultKind> LEAVES_SERVERS = Set.of(
@@ -36,6 +38,11 @@ final class FaultRound {
         victims.forEach(victim -> kind.strike(cluster, victim));
         long struck = System.nanoTime();
         meanwhile.run();
+        if (kind == FaultKind.UNREAD_LOG) {
+            victims.forEach(victim -> assertThat(DamageReports.findings(victim).orElse(0L))
+                    .as("false alarms of %s", victim)
+                    .isZero());
+        }
         long healing = System.nanoTime();
         victims.forEach(victim -> kind.undo(cluster, victim));
         victims.forEach(ClusterNode::awaitReady);
@@ -43,6 +50,7 @@ final class FaultRound {
         if (!kind.sparesData()) {
             cluster.awaitReplicas(cluster.size());
         }
+        DamageReports.requireNoneLogged(cluster);
         Timeline.print("recovered from " + kind);
         return new Fault(kind.toString(), numbers(victims), withoutQuorum(), begin, struck, healing, System.nanoTime());
     }

@@ -1,5 +1,7 @@
 package io.unibus.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.unibus.store.records.Bucket;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,9 +17,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * Causes each {@link FaultKind} once on a cluster with {@code --bus-auth enforce} and {@code --tls auto}, under writes to the control
  * plane and a {@link PeerWorkload}. A fault lasts until all of that work has gone on in spite of it. Nothing acknowledged may be lost.
+ * Then one {@link DiskHarm} must be found and repaired.
  *
  * <p>The random choices are the same in each run, unless {@code -Dunibus.seed=N} picks others. Long variant: {@code
- * -Dunibus.rounds=20}. {@code -Dunibus.chaos.kinds=STOP,KILL_HOST} runs only those kinds.
+ * -Dunibus.rounds=20}. {@code -Dunibus.chaos.kinds=STOP,KILL_HOST} runs only those kinds. {@code -Dunibus.harms=30} causes
+ * so many harms of all kinds, and no other fault.
  */
 @Tag("long")
 @Tag("alone")
@@ -40,14 +44,23 @@ final class FaultSuiteIT {
         FaultStage stage = FaultStage.start(() -> PeerWorkload.aCluster(scenario));
         Cluster cluster = stage.cluster();
         cluster.awaitReplicas(cluster.size());
+        List<String> reportsOfHarms;
         try (PeerWorkload peers = new PeerWorkload(cluster, scenario.directory("peers"), random)) {
             peers.prepare(QUEUE_LOGS);
             try (FaultyWorker worker = new FaultyWorker(cluster, peers, scenario.directory("worker"));
                     Workload workload = Workload.besidePeers(cluster, random)) {
                 peers.begin();
-                for (int round = 0; round < Settings.rounds(); round++) {
-                    strikeEachKind(stage, workload, peers, worker);
+                HarmRounds harms = new HarmRounds(scenario, workload, peers, random);
+                if (Settings.harms() > 0) {
+                    harms.causeRandom(Settings.harms());
+                } else {
+                    for (int round = 0; round < Settings.rounds(); round++) {
+                        strikeEachKind(stage, workload, peers, worker);
+                    }
+                    harms.causeLasting();
                 }
+                Timeline.print("in all " + harms.counts());
+                reportsOfHarms = DamageReports.logged(cluster);
                 peers.awaitProgress("after the last fault");
                 workload.stop();
                 Timeline.print(peers.stopAndJudge());
@@ -55,6 +68,7 @@ final class FaultSuiteIT {
             }
             peers.judgeAfter(() -> restoreOnEmptyDisks(cluster));
         }
+        assertThat(DamageReports.logged(cluster)).as("reports of damage").isEqualTo(reportsOfHarms);
         stage.assumeAllKinds();
     }
 

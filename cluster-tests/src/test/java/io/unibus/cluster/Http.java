@@ -1,5 +1,7 @@
 package io.unibus.cluster;
 
+import io.unibus.protocol.ApiLevel;
+import io.unibus.protocol.Headers;
 import io.unibus.protocol.JsonObject;
 import java.io.IOException;
 import java.net.URI;
@@ -24,8 +26,17 @@ final class Http {
     }
 
     static Answer get(URI node, String path) {
-        HttpRequest request =
-                HttpRequest.newBuilder(node.resolve(path)).timeout(LIMIT).build();
+        return send(HttpRequest.newBuilder(node.resolve(path)));
+    }
+
+    /** Asks for all fields that the node knows. */
+    static Answer getAllFields(URI node, String path) {
+        return send(HttpRequest.newBuilder(node.resolve(path))
+                .header(Headers.API_LEVEL, Integer.toString(ApiLevel.latest().number())));
+    }
+
+    private static Answer send(HttpRequest.Builder builder) {
+        HttpRequest request = builder.timeout(LIMIT).build();
         try {
             var response = CLIENT.send(request, BodyHandlers.ofString());
             return new Answer(response.statusCode(), response.body());

@@ -76,7 +76,7 @@ final class PeerWorkload implements AutoCloseable {
 
     /** Returns the options of a cluster for this work. */
     static Cluster.Builder aCluster(Scenario scenario) {
-        return scenario.aCluster().secured().with("--history-streams", "0");
+        return scenario.aCluster().secured().withQuickChecks().with("--history-streams", "0");
     }
 
     /**

@@ -49,6 +49,7 @@ final class RollingUpgradeIT {
                 workload.judge();
             }
         }
+        DamageReports.requireNoneLogged(cluster);
     }
 
     private Cluster startReleased() {

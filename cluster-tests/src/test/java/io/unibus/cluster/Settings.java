@@ -43,6 +43,11 @@ final class Settings {
         return Integer.getInteger("unibus.rounds", 1);
     }
 
+    /** Returns how many harms to disks the fault suite causes in place of its other faults; 0 if it causes those. */
+    static int harms() {
+        return Integer.getInteger("unibus.harms", 0);
+    }
+
     /** Returns how many hosts of three are lost with their disks, one after the other. */
     static int replacedHosts() {
         return Integer.getInteger("unibus.replaced.hosts", 1);

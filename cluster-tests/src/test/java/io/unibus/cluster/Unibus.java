@@ -26,6 +26,10 @@ final class Unibus {
     /** The Java options of a node whose test waits for a pass of a keeper. */
     static final String QUICK_KEEPERS = SHORT_LIVED + " -Dunibus.keeper.period-millis=500";
 
+    /** The Java options of a node that checks its disk again and again. */
+    static final String QUICK_CHECKS =
+            SHORT_LIVED + " -Dunibus.verify.period-millis=" + DamageReports.PERIOD.toMillis();
+
     Unibus(Path logs) {
         this.logs = logs;
     }

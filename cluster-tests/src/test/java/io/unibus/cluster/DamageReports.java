@@ -1,0 +1,56 @@
+package io.unibus.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.protocol.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads what nodes say of damage to their disks, without making them check anything. */
+final class DamageReports {
+    /** The pause between two checks in the background, with {@link Cluster.Builder#withQuickChecks}. */
+    static final Duration PERIOD = Duration.ofSeconds(2);
+
+    static final String FINDING = "is damaged";
+    private static final String REPAIR = "is set aside";
+
+    private DamageReports() {}
+
+    /** Returns the lines about damage and repairs that the nodes have logged since their first starts. */
+    static List<String> logged(Cluster cluster) {
+        return cluster.nodes().stream()
+                .flatMap(node -> node.log()
+                        .lines()
+                        .filter(line -> line.contains(FINDING) || line.contains(REPAIR))
+                        .map(line -> node + ": " + line))
+                .toList();
+    }
+
+    static long loggedRepairs(ClusterNode node) {
+        return node.log()
+                .lines()
+                .filter(line -> line.contains("Z WARN ") && line.contains(REPAIR))
+                .count();
+    }
+
+    static void requireNoneLogged(Cluster cluster) {
+        assertThat(logged(cluster)).as("false alarms of damage").isEmpty();
+    }
+
+    /** Returns how often the running process of a node has found damage; empty if it does not say. */
+    static Optional<Long> findings(ClusterNode node) {
+        return damage(node).map(damage -> damage.requiredLong("found"));
+    }
+
+    /** Returns whether a node answers, and knows of no damaged replica. */
+    static boolean showsNone(ClusterNode node) {
+        return damage(node)
+                .filter(damage -> damage.objects("replicas").isEmpty())
+                .isPresent();
+    }
+
+    private static Optional<JsonObject> damage(ClusterNode node) {
+        return node.status().flatMap(status -> status.object("damage"));
+    }
+}

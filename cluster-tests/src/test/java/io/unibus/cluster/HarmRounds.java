@@ -1,0 +1,150 @@
+package io.unibus.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * Causes one {@link DiskHarm} after the other under traffic, and requires after each that the cluster becomes whole by itself. Traffic can
+ * trim or overwrite a damaged record before anybody sees it, so harms and repairs are counted apart.
+ */
+final class HarmRounds {
+    private static final Duration REPAIR_LIMIT = Duration.ofMinutes(3);
+    private static final Duration POLL = Duration.ofMillis(200);
+
+    /** The time of a check besides its reading: it asks servers, and confirms a doubt. */
+    private static final Duration CHECK_OVERHEAD = Duration.ofSeconds(3);
+
+    /** Half the rate at which a node checks in the background, since the machine is busy. */
+    private static final long CHECKED_BYTES_PER_SECOND = 8L << 20;
+
+    private final Scenario scenario;
+    private final Cluster cluster;
+    private final Workload workload;
+    private final PeerWorkload peers;
+    private final Random seeds;
+    private int harms;
+
+    HarmRounds(Scenario scenario, Workload workload, PeerWorkload peers, Random seeds) {
+        this.scenario = scenario;
+        this.cluster = workload.cluster();
+        this.workload = workload;
+        this.peers = peers;
+        this.seeds = seeds;
+    }
+
+    /** Causes one harm, which its node must find and repair, while no other node repairs anything. */
+    void causeLasting() throws IOException {
+        ClusterNode victim = cause(DiskHarm.lasting(seeds), true).orElseThrow();
+        assertThat(victim.log()).as("the log of %s", victim).contains(DamageReports.FINDING);
+        assertThat(DamageReports.loggedRepairs(victim))
+                .as("repairs of %s", victim)
+                .isPositive();
+        assertThat(cluster.others(victim))
+                .allMatch(node -> DamageReports.loggedRepairs(node) == 0, "has repaired nothing");
+        cluster.others(victim).forEach(this::verify);
+    }
+
+    /** Causes so many harms of all kinds. One that finds no file to damage does not count. */
+    void causeRandom(int count) throws IOException {
+        while (harms < count) {
+            int before = harms;
+            for (DiskHarm harm : DiskHarm.ofEachPart(seeds)) {
+                if (harms < count) {
+                    cause(harm, false);
+                }
+            }
+            assertThat(harms).as("harms that were done").isGreaterThan(before);
+        }
+        cluster.nodes().forEach(this::verify);
+    }
+
+    /** Returns the counts in words, which {@code dev/soak} reads. */
+    String counts() {
+        return harms + " harms to disks, " + repairs() + " repairs";
+    }
+
+    private long repairs() {
+        return cluster.nodes().stream().mapToLong(DamageReports::loggedRepairs).sum();
+    }
+
+    /** Returns the victim when all is whole again; empty if it had no such file. */
+    private Optional<ClusterNode> cause(DiskHarm harm, boolean isLasting) throws IOException {
+        Random random = new Random(seeds.nextLong()); // how many numbers a harm takes depends on the data
+        cluster.nodes().forEach(cluster::awaitSafeToStop);
+        HarmTarget target = HarmTarget.choose(cluster, harm, random);
+        ClusterNode victim = target.victim();
+        int logged = victim.log().length();
+        long findings = harm.isStopped()
+                ? 0
+                : Await.value("the status of " + victim, REPAIR_LIMIT, () -> DamageReports.findings(victim));
+        long begin = System.nanoTime();
+        if (harm.isStopped()) {
+            victim.stop();
+        }
+        Optional<StoredRecord> damaged = target.damage(random);
+        long struck = System.nanoTime();
+        Timeline.print(
+                harm + ": " + damaged.map(StoredRecord::toString).orElse("nothing to damage in " + target.directory()));
+        if (harm.isStopped()) {
+            victim.restart();
+        }
+        if (damaged.isPresent()) {
+            harms++;
+            awaitFinding(victim, findings, isLasting ? REPAIR_LIMIT : twoChecksOf(victim));
+        }
+        awaitWhole();
+        verify(victim);
+        expectErrors(victim.log().substring(logged));
+        workload.history()
+                .add(new Fault(
+                        "disk harm", Set.of(victim.number()), Set.of(), begin, struck, struck, System.nanoTime()));
+        peers.awaitProgress("after " + harm);
+        workload.awaitWrites(cluster.nodes(), "after " + harm);
+        Timeline.print("all is whole after " + counts());
+        return damaged.map(record -> victim);
+    }
+
+    /** Returns the time for the rest of a check that is under way, and for a whole one. */
+    private static Duration twoChecksOf(ClusterNode node) {
+        long bytes = StoredRecord.bytesBelow(node.dataDirectory().resolve("jetstream"));
+        return DamageReports.PERIOD
+                .plus(CHECK_OVERHEAD)
+                .plusSeconds(bytes / CHECKED_BYTES_PER_SECOND)
+                .multipliedBy(2);
+    }
+
+    /** Waits for a new finding, but does not fail without one: {@link #verify} then decides whether the damage is gone. */
+    private static void awaitFinding(ClusterNode victim, long before, Duration limit) {
+        long begin = System.nanoTime();
+        while (DamageReports.findings(victim).orElse(before) == before && System.nanoTime() - begin < limit.toNanos()) {
+            Await.pause(POLL);
+        }
+    }
+
+    private void awaitWhole() {
+        Await.until("all nodes to show no damage", REPAIR_LIMIT, () -> {
+            Await.pause(POLL);
+            return cluster.nodes().stream().allMatch(DamageReports::showsNone);
+        });
+        cluster.awaitRecovered();
+        cluster.nodes().forEach(cluster::awaitSafeToStop);
+    }
+
+    /** Requires success at the first try, so damage that only this command finds fails the test. */
+    private void verify(ClusterNode node) {
+        cluster.operate(node, "verify", "--json");
+    }
+
+    /** Allows the errors that a victim and its server have logged about a harm, except those that report a bug. */
+    private void expectErrors(String log) {
+        scenario.expectError(DamageReports.FINDING); // a follower can copy a hole before its leader has noticed it
+        log.lines()
+                .filter(line -> line.contains("Z ERROR ") && !line.contains("please report"))
+                .forEach(scenario::expectError);
+    }
+}
