@@ -62,6 +62,13 @@ groups:
         annotations:
           summary: "nats-server of {{ $labels.instance }} keeps ending"
           description: "The node log has the last lines of nats-server."
+      - alert: UnibusDiskDamaged
+        # A repair can end between two scrapes, and its disk still needs a look.
+        expr: max without (stream, state) (unibus_damaged_replica) > 0 or increase(unibus_disk_repairs_total[1h]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has damaged {{ or $labels.what \"data, which was repaired\" }}"
+          description: "Check that disk. `unibus status` says what else to do."
       - alert: UnibusBackupOld
         expr: unibus_backup_age_seconds > unibus_backup_interval_seconds + 3600
         for: 30m
