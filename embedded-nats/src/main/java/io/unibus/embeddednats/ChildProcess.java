@@ -155,6 +155,10 @@ final class ChildProcess {
         return "nats-server (pid " + pid() + ") " + how;
     }
 
+    boolean hasSucceeded() {
+        return process.exitValue() == 0;
+    }
+
     /**
      * Returns whether the child exited because it cannot run: it refused its configuration, or could not be executed.
      * The same start would fail again.

@@ -8,6 +8,10 @@ public interface StoreListener {
     /** Runs before each child is started. */
     default void beforeStart() {}
 
-    /** Runs after each child has ended, for whatever reason. */
-    default void afterEnd() {}
+    /**
+     * Runs after each child has ended, for whatever reason.
+     *
+     * @param wasOrderly whether it had been ready, and has closed its store
+     */
+    default void afterEnd(boolean wasOrderly) {}
 }

@@ -246,12 +246,14 @@ final class Supervisor implements Runnable {
         }
         lifecycle.launched(child.pid(), child::kill);
         child.onExit(lifecycle::wake);
+        boolean wasReady = false;
         try {
             Optional<Failure> notReady = awaitReady(child, startLimit.plus(store.readingTime()));
             if (notReady.isPresent()) {
                 termination.terminate(child);
                 return notReady;
             }
+            wasReady = lifecycle.serverId().isPresent();
             awaitEndOrRequest(child);
             return lifecycle.endRequested() ? endAsRequested(child) : Optional.of(failureOfEnded(child));
         } finally {
@@ -259,7 +261,7 @@ final class Supervisor implements Runnable {
             child.output().awaitEnd(OUTPUT_LIMIT_MILLIS);
             lifecycle.childEnded();
             if (!child.isAlive()) {
-                storeListener.afterEnd();
+                storeListener.afterEnd(wasReady && child.hasSucceeded());
             }
         }
     }

@@ -17,6 +17,7 @@ import io.unibus.node.host.NodeInfo;
 import io.unibus.node.host.ServiceManager;
 import io.unibus.node.http.HttpServer;
 import io.unibus.node.snapshot.SnapshotStores;
+import io.unibus.node.storage.NodeStore;
 import io.unibus.node.tls.NodeTls;
 import io.unibus.protocol.User;
 import io.unibus.store.Store;
@@ -136,7 +137,7 @@ public final class Node {
             damage.start();
         }
         shutdown.add("disk monitor", STEP_LIMIT, damage::close);
-        damage.watch(store, components.affectedRooms());
+        damage.watch(stream -> NodeStore.distrust(store, stream), components.affectedRooms());
         histories.start();
         files.start();
         HistoryCensus census = components.historyCensus();

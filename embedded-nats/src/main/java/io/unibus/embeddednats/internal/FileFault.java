@@ -1,5 +1,8 @@
 package io.unibus.embeddednats.internal;
 
+import java.io.IOException;
+import java.util.stream.Stream;
+
 /**
  * One place of damage in the files of a stream.
  *
@@ -11,6 +14,20 @@ public record FileFault(String text, long first, long last) {
     /** Returns damage that takes no record of the stream. */
     public static FileFault withoutRecords(String text) {
         return new FileFault(text, 1, 0);
+    }
+
+    /**
+     * Returns the damage that a failed access to a file shows.
+     *
+     * @throws IOException the same exception if it shows none, as a lack of permissions or descriptors does
+     */
+    public static FileFault ofReadError(IOException error) throws IOException {
+        String text = String.valueOf(error.getMessage());
+        return Stream.of("Input/output error", "Structure needs cleaning", "Bad message")
+                .filter(text::endsWith)
+                .findFirst()
+                .map(reason -> withoutRecords("a file cannot be read (" + reason + ")"))
+                .orElseThrow(() -> error);
     }
 
     public boolean hasRecords() {

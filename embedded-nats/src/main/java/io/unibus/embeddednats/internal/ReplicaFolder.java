@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * A directory of a store that holds a stream, or the Raft log and snapshots of a stream or of the meta group. The methods throw
  * {@link IOException} when a file cannot be opened, which says nothing about damage.
  *
- * @param stream the name of the stream; {@link #META} for the meta group, and for a Raft log that names none
+ * @param stream the name of the stream; that of the group, such as {@link #META}, if its Raft log names none
  */
 public record ReplicaFolder(Path path, String stream, boolean isRaft) {
     public static final String META = "_meta_";
@@ -36,17 +36,31 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
     public static List<ReplicaFolder> in(Path store) throws IOException {
         List<ReplicaFolder> folders = new ArrayList<>();
         for (Path account : StoreFiles.list(store.resolve("jetstream"))) {
-            for (Path group : StoreFiles.list(account.resolve("_js_"))) {
-                Matcher named = STREAM_OF_GROUP.matcher(descriptionIn(group));
-                folders.add(new ReplicaFolder(group, named.find() ? named.group(1) : META, true));
+            for (Path group : liveFoldersIn(account.resolve("_js_"))) {
+                folders.add(new ReplicaFolder(group, streamOf(group), true));
             }
-            for (Path stream : StoreFiles.list(account.resolve("streams"))) {
-                if (!StoreFiles.nameOf(stream).startsWith(".")) { // the remains of a deleted stream
-                    folders.add(new ReplicaFolder(stream, StoreFiles.nameOf(stream), false));
-                }
+            for (Path stream : liveFoldersIn(account.resolve("streams"))) {
+                folders.add(new ReplicaFolder(stream, StoreFiles.nameOf(stream), false));
             }
         }
         return folders;
+    }
+
+    /** Leaves out what the server is deleting, or was when it was killed. It begins such a name with a dot. */
+    private static List<Path> liveFoldersIn(Path directory) throws IOException {
+        return StoreFiles.list(directory).stream()
+                .filter(folder -> !StoreFiles.nameOf(folder).startsWith("."))
+                .toList();
+    }
+
+    private static String streamOf(Path group) throws IOException {
+        try {
+            Matcher named = STREAM_OF_GROUP.matcher(descriptionIn(group));
+            return named.find() ? named.group(1) : StoreFiles.nameOf(group);
+        } catch (IOException e) {
+            FileFault.ofReadError(e); // the scan of the folder reports it
+            return StoreFiles.nameOf(group);
+        }
     }
 
     private static String descriptionIn(Path folder) throws IOException {

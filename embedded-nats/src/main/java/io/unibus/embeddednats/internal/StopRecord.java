@@ -33,12 +33,25 @@ public final class StopRecord {
         this.changed = changed;
     }
 
-    /** Records a store that no server uses. */
-    public static void write(Path store) throws IOException {
+    /**
+     * Records a store that no server uses.
+     *
+     * @param hasExactIndexes whether the server has just written all indexes. A block that has lost records behind its back is then
+     *     recorded with the size that it should have
+     */
+    public static void write(Path store, boolean hasExactIndexes) throws IOException {
+        Map<String, Long> files = describe(store);
+        for (ReplicaFolder folder : hasExactIndexes ? ReplicaFolder.in(store) : List.<ReplicaFolder>of()) {
+            if (!folder.isRaft()) {
+                String blocks = store.relativize(folder.path()) + "/msgs/";
+                folder.index()
+                        .ifPresent(index -> index.liveBytes()
+                                .forEach((block, bytes) -> files.merge(blocks + block + ".blk", bytes, Math::max)));
+            }
+        }
         StringBuilder lines = new StringBuilder();
-        describe(store)
-                .forEach((file, number) ->
-                        lines.append(number).append(' ').append(file).append('\n'));
+        files.forEach(
+                (file, number) -> lines.append(number).append(' ').append(file).append('\n'));
         Path unfinished = store.resolve(FILE + ".tmp");
         Files.writeString(unfinished, withChecksum(lines.toString()));
         Files.move(unfinished, store.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
@@ -63,7 +76,7 @@ public final class StopRecord {
                     .map(line -> line.split(" ", 2))
                     .forEach(words -> recorded.put(words[1], Long.parseLong(words[0])));
             for (Map.Entry<String, Long> file : describe(store).entrySet()) {
-                if (showsLaterServer(file.getKey(), file.getValue(), recorded)) {
+                if (showsLaterServer(store, file.getKey(), file.getValue(), recorded)) {
                     return new StopRecord(store, new TreeMap<>());
                 }
                 recorded.remove(file.getKey(), file.getValue());
@@ -73,10 +86,17 @@ public final class StopRecord {
     }
 
     /** Returns whether a server that keeps no record has written a file since, as one of an older release does. */
-    private static boolean showsLaterServer(String file, long number, Map<String, Long> recorded) {
+    private static boolean showsLaterServer(Path store, String file, long number, Map<String, Long> recorded)
+            throws IOException {
         Long before = recorded.get(file);
-        return before == null
-                || (file.endsWith(StreamIndex.FILE) ? number != before : !file.endsWith(".idx") && number > before);
+        if (before == null || !file.endsWith(StreamIndex.FILE)) {
+            return before == null || (!file.endsWith(".idx") && number > before);
+        }
+        Path index = store.resolve(file);
+        return number != before
+                && StreamIndex.read(
+                                index, index.getName(index.getNameCount() - 3).toString())
+                        .isPresent();
     }
 
     private static Map<String, Long> describe(Path store) throws IOException {

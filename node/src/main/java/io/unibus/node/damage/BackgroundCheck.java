@@ -14,6 +14,7 @@ final class BackgroundCheck implements AutoCloseable {
     private static final long FIRST_PAUSE_MILLIS = 2_000;
     private static final Duration MIN_PAUSE = Duration.ofMinutes(5);
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
+    private static final int FAILURES_TO_WARN = 3;
 
     /** The pause is this many times as long as the pass before it. */
     private static final int PAUSE_FACTOR = 30;
@@ -22,6 +23,7 @@ final class BackgroundCheck implements AutoCloseable {
     private final Optional<Duration> period;
     private final PeriodicTask task = new PeriodicTask("disk-check", log, "the disk", this::pass, this::pauseMillis);
     private Duration pause = AFTER_FAILURE;
+    private int failures;
 
     /** @param period replaces all pauses */
     BackgroundCheck(DiskCheck check, Optional<Duration> period) {
@@ -45,8 +47,13 @@ final class BackgroundCheck implements AutoCloseable {
         });
         Duration took = Duration.ofNanos(System.nanoTime() - begun);
         log.debug("{} bytes of the disk were checked in {}, all but {}", result.bytes(), took, result.unchecked());
-        Duration least = result.unchecked().isEmpty() ? MIN_PAUSE : AFTER_FAILURE;
-        Duration share = took.multipliedBy(result.unchecked().isEmpty() ? PAUSE_FACTOR : 1);
+        failures = result.unchecked().isEmpty() ? 0 : failures + 1;
+        if (failures == FAILURES_TO_WARN) {
+            log.warn("the disk is not fully checked: {}", result.unchecked().get(0));
+        }
+        boolean triesSoon = failures > 0 && failures < FAILURES_TO_WARN;
+        Duration least = triesSoon ? AFTER_FAILURE : MIN_PAUSE;
+        Duration share = took.multipliedBy(triesSoon ? 1 : PAUSE_FACTOR);
         pause = share.compareTo(least) > 0 ? share : least;
     }
 

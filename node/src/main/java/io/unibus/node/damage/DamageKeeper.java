@@ -10,9 +10,7 @@ import io.unibus.node.disk.DamageEntry;
 import io.unibus.node.disk.DamageEntry.Phase;
 import io.unibus.node.disk.StoreGuard;
 import io.unibus.node.disk.StreamKinds;
-import io.unibus.store.Store;
 import io.unibus.store.errors.StoreException;
-import io.unibus.store.jetstream.JetStreamStore;
 import io.unibus.store.records.Bucket;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.inject.Inject;
 import javax.inject.Singleton;
@@ -128,16 +127,18 @@ public final class DamageKeeper implements AutoCloseable {
         }
     }
 
-    /** Begins to check the disk in the background, and to keep the views of the store free of damage. */
-    public void watch(Store store, AffectedRooms names) {
-        if (store instanceof JetStreamStore replicated) {
-            known.onNewDamage(replicated::distrust);
-            // The store has been reading since it opened, before anybody would have told it.
-            known.all().stream()
-                    .filter(DamagedReplica::isOpen)
-                    .map(DamagedReplica::stream)
-                    .forEach(replicated::distrust);
-        }
+    /**
+     * Begins to check the disk in the background.
+     *
+     * @param distrust makes the store read a stream again, if it has a view of it
+     */
+    public void watch(Consumer<String> distrust, AffectedRooms names) {
+        known.onNewDamage(distrust);
+        // The store has been reading since it opened, before anybody would have told it.
+        known.all().stream()
+                .filter(DamagedReplica::isOpen)
+                .map(DamagedReplica::stream)
+                .forEach(distrust);
         roomNames = Optional.of(names);
         naming.start();
         background.start();
@@ -198,7 +199,7 @@ public final class DamageKeeper implements AutoCloseable {
 
     private void acceptLosses(Predicate<String> streams) {
         for (DamageEntry entry : guard.damage().entries()) {
-            if (entry.phase() == Phase.DAMAGED
+            if (entry.phase() != Phase.ACCEPTED
                     && isLost(entry)
                     && streams.test(entry.stream())
                     && !StreamKinds.decidesAccess(entry.stream())) {

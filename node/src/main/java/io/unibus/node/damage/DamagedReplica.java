@@ -43,7 +43,7 @@ public record DamagedReplica(
     static DamagedReplica of(String node, DamageEntry entry, boolean isLost, List<String> rooms, String obstacle) {
         State state = switch (entry.phase()) {
             case DAMAGED -> isLost ? State.LOST : State.DAMAGED;
-            case COPYING -> State.COPYING;
+            case COPYING -> isLost ? State.LOST : State.COPYING;
             case ACCEPTED -> State.ACCEPTED;
         };
         return new DamagedReplica(

@@ -7,8 +7,8 @@ import io.unibus.node.disk.DamageEntry;
 import io.unibus.node.disk.DamageEntry.Phase;
 import io.unibus.node.disk.StoreGuard;
 import io.unibus.node.disk.StreamKinds;
+import io.unibus.node.storage.NodeStore;
 import io.unibus.store.errors.StoreException;
-import io.unibus.store.sqlite.DatabaseCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ final class DiskCheck {
 
     private void checkDatabase(Path file, List<String> unchecked) {
         try {
-            List<String> faults = DatabaseCheck.faultsOf(file);
+            List<String> faults = NodeStore.faultsOf(file);
             guard.found(
                     DamageEntry.DATABASE,
                     faults.stream().map(FileFault::withoutRecords).toList());
@@ -97,7 +97,9 @@ final class DiskCheck {
                 }
             } catch (IOException e) {
                 unchecked.add(folder.stream() + " cannot be checked: " + e.getMessage());
-                return;
+                if (!check.isServerAnswering()) {
+                    return;
+                }
             }
         }
     }

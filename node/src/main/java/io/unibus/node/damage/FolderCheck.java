@@ -7,9 +7,11 @@ import io.unibus.embeddednats.internal.BlockScan;
 import io.unibus.embeddednats.internal.FileFault;
 import io.unibus.embeddednats.internal.ReadListener;
 import io.unibus.embeddednats.internal.ReplicaFolder;
+import io.unibus.node.disk.DamageEntry;
 import io.unibus.node.disk.StreamKinds;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +39,19 @@ final class FolderCheck {
 
     /** @throws IOException when the folder could not be checked */
     List<FileFault> faultsOf(ReplicaFolder folder, ReadListener listener) throws IOException, InterruptedException {
+        try {
+            return read(folder, listener);
+        } catch (IOException e) {
+            return List.of(FileFault.ofReadError(e));
+        }
+    }
+
+    /** Returns whether the server has answered the last question. */
+    boolean isServerAnswering() {
+        return latest.isPresent();
+    }
+
+    private List<FileFault> read(ReplicaFolder folder, ReadListener listener) throws IOException, InterruptedException {
         ServerReport before = latest.isPresent() ? latest.get() : ask();
         BlockScan scan = folder.scan(Map.of(), listener);
         if (judge(folder, before, scan, before).isEmpty()) { // spares a request for each idle stream
@@ -66,7 +81,7 @@ final class FolderCheck {
     }
 
     private ServerReport ask() throws IOException {
-        latest = server.get();
+        latest = server.get().or(server); // a busy server gets a second chance
         return latest.orElseThrow(() -> new IOException("nats-server does not answer"));
     }
 
@@ -93,14 +108,20 @@ final class FolderCheck {
         List<FileFault> faults =
                 StreamKinds.faultsOf(folder, scan, first, later.get().lastSequence());
         long grown = later.get().lastSequence() - last;
-        if (!faults.isEmpty() || grown < 0 || later.get().messages() == 0 || hasWriteFailed.getAsBoolean()) {
+        if (grown < 0 || later.get().messages() <= grown || hasWriteFailed.getAsBoolean()) {
             return faults;
         }
-        if (scan.highest() < last && first <= last && later.get().messages() > grown) {
-            return List.of(new FileFault("its last records are gone", Math.max(first, scan.highest() + 1), last));
+        List<FileFault> all = new ArrayList<>(faults);
+        if (scan.highest() < last && first <= last && faults.stream().noneMatch(fault -> fault.last() >= last)) {
+            all.add(new FileFault("its last records are gone", Math.max(first, scan.highest() + 1), last));
         }
-        return scan.mostMessagesIn(first, last) < later.get().messages() - grown
-                ? List.of(new FileFault("its blocks lack records that the server counts", first, last))
-                : List.of();
+        long explained = all.stream()
+                .filter(FileFault::hasRecords)
+                .mapToLong(fault -> fault.last() - fault.first() + 1)
+                .sum();
+        if (scan.mostMessagesIn(first, last) + explained < later.get().messages() - grown) {
+            all.add(new FileFault(DamageEntry.SHORTFALL, first, last));
+        }
+        return all;
     }
 }

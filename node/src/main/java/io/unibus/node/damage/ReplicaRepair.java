@@ -77,7 +77,7 @@ final class ReplicaRepair {
     }
 
     boolean isRepairing() {
-        return isClaiming || guard.isRepairing();
+        return isClaiming || guard.hasApprovedRepair() || !lost.containsAll(streamsIn(Phase.COPYING));
     }
 
     private List<String> streamsIn(Phase phase) {
@@ -155,7 +155,7 @@ final class ReplicaRepair {
     }
 
     private void beginRepairs() throws IOException, InterruptedException {
-        if (!child.isReady() || (guard.isRepairing() && streamsIn(Phase.COPYING).isEmpty())) {
+        if (!child.isReady() || guard.hasApprovedRepair()) {
             return;
         }
         RepairPolicy policy = policy();

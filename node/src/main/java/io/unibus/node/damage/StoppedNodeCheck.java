@@ -4,7 +4,7 @@ import io.unibus.embeddednats.internal.FileFault;
 import io.unibus.embeddednats.internal.ReplicaFolder;
 import io.unibus.node.disk.DamageEntry;
 import io.unibus.node.disk.StoreGuard;
-import io.unibus.store.sqlite.DatabaseCheck;
+import io.unibus.node.storage.NodeStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ public final class StoppedNodeCheck {
             guard.damage()
                     .add(
                             DamageEntry.DATABASE,
-                            DatabaseCheck.faultsOf(database).stream()
+                            NodeStore.faultsOf(database).stream()
                                     .map(FileFault::withoutRecords)
                                     .toList());
         }

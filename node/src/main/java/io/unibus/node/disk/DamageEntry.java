@@ -17,6 +17,9 @@ public record DamageEntry(String stream, List<FileFault> faults, Instant foundAt
     /** Takes the place of a stream's name for the database of a single node. */
     public static final String DATABASE = "unibus.db";
 
+    /** The fault of which only a count tells, so that its range is that of the whole stream. */
+    public static final String SHORTFALL = "its blocks lack records that the server counts";
+
     public enum Phase {
         DAMAGED,
         /** The replica was set aside, and its new copy is not verified yet. */
@@ -43,7 +46,10 @@ public record DamageEntry(String stream, List<FileFault> faults, Instant foundAt
                 .anyMatch(known -> known.text().equals(fault.text())
                         ? !fault.hasRecords()
                                 || fault.within(known.first(), known.last()).hasRecords()
-                        : fault.hasRecords() && known.first() <= fault.first() && fault.last() <= known.last());
+                        : !known.text().equals(SHORTFALL)
+                                && fault.hasRecords()
+                                && known.first() <= fault.first()
+                                && fault.last() <= known.last());
     }
 
     DamageEntry in(Phase next) {

@@ -30,15 +30,27 @@ final class StoppedCheck {
      * server would read them too, and drop all that follows a bad record.
      */
     List<FileFault> beforeStart(ReplicaFolder folder) throws IOException, InterruptedException {
-        boolean canWait = !folder.isRaft()
-                && !StreamKinds.isBucket(folder.stream())
-                && record.shortenedBlocks(folder).isEmpty()
-                && folder.isIndexCurrent()
-                && folder.checkHeads().isEmpty();
-        return canWait ? List.of() : whole(folder, ReadListener.NONE);
+        try {
+            boolean canWait = !folder.isRaft()
+                    && !StreamKinds.isBucket(folder.stream())
+                    && record.shortenedBlocks(folder).isEmpty()
+                    && folder.isIndexCurrent()
+                    && folder.checkHeads().isEmpty();
+            return canWait ? List.of() : read(folder, ReadListener.NONE);
+        } catch (IOException e) {
+            return List.of(FileFault.ofReadError(e));
+        }
     }
 
     List<FileFault> whole(ReplicaFolder folder, ReadListener listener) throws IOException, InterruptedException {
+        try {
+            return read(folder, listener);
+        } catch (IOException e) {
+            return List.of(FileFault.ofReadError(e));
+        }
+    }
+
+    private List<FileFault> read(ReplicaFolder folder, ReadListener listener) throws IOException, InterruptedException {
         Map<Long, String> shortened = record.shortenedBlocks(folder);
         BlockScan scan = folder.scan(shortened, listener);
         Optional<StreamIndex> index = folder.index();

@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
 public final class StoreGuard implements StoreListener, LogListener {
     private static final Logger log = LoggerFactory.getLogger(StoreGuard.class);
 
+    /** The end of the clause of {@link #untestedVersion}. */
+    public static final String UNTESTED = "because unibus was not tested with that version";
+
     /** After this time, the state of the other nodes on which an approval rests is too old. */
     private static final Duration APPROVAL_LIFETIME = Duration.ofSeconds(30);
 
@@ -78,8 +81,7 @@ public final class StoreGuard implements StoreListener, LogListener {
         String version = serverVersion.get();
         return ReplicaFolder.TESTED_VERSIONS.contains(version)
                 ? Optional.empty()
-                : Optional.of("the blocks of nats-server " + version + " are not checked or repaired, because unibus"
-                        + " was not tested with that version");
+                : Optional.of("the blocks of nats-server " + version + " are not checked or repaired, " + UNTESTED);
     }
 
     /** Records faults of a stream, and logs them if they are new. */
@@ -149,10 +151,9 @@ public final class StoreGuard implements StoreListener, LogListener {
         approval.set(Optional.of(new Approval(Set.copyOf(streams), Deadline.in(APPROVAL_LIFETIME, System::nanoTime))));
     }
 
-    /** Returns whether a repair waits for the next start, or its copy is not verified yet. */
-    public boolean isRepairing() {
-        return approval.get().filter(given -> !given.end().hasPassed()).isPresent()
-                || damage.entries().stream().anyMatch(entry -> entry.phase() == Phase.COPYING);
+    /** Returns whether a repair waits for the next start. */
+    public boolean hasApprovedRepair() {
+        return approval.get().filter(given -> !given.end().hasPassed()).isPresent();
     }
 
     @Override
@@ -182,10 +183,10 @@ public final class StoreGuard implements StoreListener, LogListener {
     }
 
     @Override
-    public void afterEnd() {
+    public void afterEnd(boolean wasOrderly) {
         try {
             if (Files.isDirectory(store)) {
-                StopRecord.write(store);
+                StopRecord.write(store, wasOrderly && !hasWriteFailed);
             }
         } catch (IOException e) {
             log.info("the files of nats-server cannot be listed for its next start: {}", e.toString());

@@ -9,6 +9,7 @@ import io.unibus.node.damage.DiskReport;
 import io.unibus.node.damage.DiskRequest;
 import io.unibus.node.damage.DiskRequest.Action;
 import io.unibus.node.damage.StoppedNodeCheck;
+import io.unibus.node.disk.StoreGuard;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.DamagedReplicas;
 import io.unibus.store.records.Bucket;
@@ -68,7 +69,13 @@ public final class ExportChecks {
 
     private static Optional<DiskReport> run(Check check) {
         try {
-            return check.run();
+            Optional<DiskReport> report = check.run();
+            for (String clause : report.map(DiskReport::unchecked).orElse(List.of())) {
+                if (!clause.endsWith(StoreGuard.UNTESTED)) {
+                    throw new IOException(clause);
+                }
+            }
+            return report;
         } catch (IOException e) {
             throw new StoreUnavailableException("the disk cannot be checked: " + e.getMessage() + "; try again", e);
         } catch (InterruptedException e) {

@@ -13,12 +13,14 @@ import io.unibus.store.errors.StoreUnusableException;
 import io.unibus.store.jetstream.JetStreamStore;
 import io.unibus.store.jetstream.JetStreamStoreOptions;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.sqlite.DatabaseCheck;
 import io.unibus.store.sqlite.SqliteLibrary;
 import io.unibus.store.sqlite.SqliteStore;
 import io.unibus.store.sqlite.SqliteUserLookup;
 import io.unibus.store.transfer.MigrationMarker;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 
 /** Opens stores, for the node itself and for commands on its host. */
@@ -101,6 +103,18 @@ public final class NodeStore {
             throw new FatalException(ExitCode.CONFIGURATION, String.valueOf(e.getMessage()), e);
         } catch (StoreUnavailableException e) {
             throw new FatalException(ExitCode.TRY_AGAIN, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Returns clauses that say what is damaged in a database; none if it is whole. */
+    public static List<String> faultsOf(Path database) {
+        return DatabaseCheck.faultsOf(database);
+    }
+
+    /** Makes a store read a stream again, if it has a view of it. */
+    public static void distrust(Store store, String stream) {
+        if (store instanceof JetStreamStore replicated) {
+            replicated.distrust(stream);
         }
     }
 }
