@@ -16,6 +16,7 @@ import java.util.Arrays;
  * subject, the length of its headers (4, only with headers), headers, data and checksum (8). Numbers are little endian. The checksum
  * covers all but the three lengths.
  */
+@SuppressWarnings("ByteBufferBackingArray") // each buffer wraps a whole array
 final class BlockReader implements AutoCloseable {
     enum Kind {
         MESSAGE,
