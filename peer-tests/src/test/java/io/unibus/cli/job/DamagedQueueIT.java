@@ -74,13 +74,14 @@ final class DamagedQueueIT {
         node = TestNode.start(directory.resolve("data"), Map.of());
         alice = connect(Identity.create(directory.resolve("alice.seed")));
         fillWithAllKinds(create("middle"));
-        for (String name : List.of("end", "block", "catalog", "checkpoint", "content")) {
+        for (String name : List.of("end", "block", "catalog", "young", "checkpoint", "content")) {
             JobQueue jobs = create(name).jobs();
             jobBeforeCheckpoint = jobs.submit("wait", "one").id();
             jobs.submit("wait", "two");
         }
         trim("catalog");
         trim("checkpoint");
+        addResults("young", 2);
         addResults("content", 2);
         alice.close();
         node.close();
@@ -89,6 +90,7 @@ final class DamagedQueueIT {
         flip("ROOM_", "end", "", 1);
         Files.delete(blocks("ROOM_", "block").get(0));
         flip("QUEUE_", "catalog", ".catalog", -1);
+        flip("QUEUE_", "young", ".catalog", -1);
         flip("QUEUE_", "checkpoint", ".p.", -1);
         flip("ROOM_", "content", "", 0);
         node = TestNode.start(directory.resolve("data"), Map.of());
@@ -220,7 +222,7 @@ final class DamagedQueueIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"end, one", "block,", "catalog, one two", "checkpoint, one two"})
+    @CsvSource({"end, one", "block,", "catalog, one two", "young, one two", "checkpoint, one two"})
     void queueSaysThatItIsDamagedAndTheRestIsSaved(String queue, @Nullable String left) {
         assertThatThrownBy(() -> alice.room(queue).jobs().submit("wait", "three"))
                 .isInstanceOfSatisfying(

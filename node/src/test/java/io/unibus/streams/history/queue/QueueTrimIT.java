@@ -260,7 +260,7 @@ final class QueueTrimIT {
         trim(queue.stream, LATER);
 
         assertThatThrownBy(() -> access(queue.stream).checkpoints()).isInstanceOf(QueueDamagedException.class);
-        assertThatThrownBy(() -> upload(queue.append(1, 20))).isInstanceOf(QueueDamagedException.class);
+        assertThatThrownBy(() -> upload(queue.append(1, 20))).hasMessageContaining("is lost");
         assertThat(access(queue.stream).remainingCheckpoints(ALICE)).isEqualTo(listed);
     }
 

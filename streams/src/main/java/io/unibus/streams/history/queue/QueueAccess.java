@@ -83,7 +83,8 @@ public final class QueueAccess {
         HistoryRange log = stream.log().range();
         requireImported(log, catalog);
         if (isCutOff(log, catalog)) {
-            throw confirmedCutOff();
+            losses.confirmLoss(room, stream);
+            throw new QueueDamagedException(room, "it has lost the beginning of its log, or its list of checkpoints");
         }
         if (log.last() < catalog.newest() || hasLostFrameAfter(catalog.newest())) {
             throw new QueueDamagedException(room, "its log has lost frames after its newest checkpoint");
@@ -118,15 +119,12 @@ public final class QueueAccess {
         return StrayCheckpoint.findAll(catalog, stream);
     }
 
-    /** Returns whether no checkpoint reaches the log. The catalog is read again, since a trim may have followed the given one. */
+    /** Returns whether the catalog is lost, or names no checkpoint that reaches the log. */
     private boolean isCutOff(HistoryRange log, QueueCatalog catalog) {
-        return log.first() > catalog.newest() + 1
-                && log.first() > stream.catalog().newest() + 1;
-    }
-
-    private QueueDamagedException confirmedCutOff() {
-        losses.confirmLoss(room, stream);
-        return new QueueDamagedException(room, "it has lost the beginning of its log, or its list of checkpoints");
+        if (log.first() > catalog.newest() + 1) {
+            return log.first() > stream.catalog().newest() + 1; // unless a trim has followed the given catalog
+        }
+        return catalog.equals(QueueCatalog.EMPTY) && stream.hasLostCatalog();
     }
 
     private boolean hasLostFrameAfter(long position) {
@@ -329,12 +327,6 @@ public final class QueueAccess {
     private QueueCatalog update(UnaryOperator<QueueCatalog> change) {
         Set<String> earlier = new HashSet<>();
         QueueCatalog catalog = stream.update(present -> {
-            // A new catalog would hide the loss of the old one, and free the checkpoints that are left.
-            if (present.equals(QueueCatalog.EMPTY) && stream.log().range().first() > 1) {
-                throw isCutOff(stream.log().range(), present)
-                        ? confirmedCutOff()
-                        : new StreamUnavailableException("the list of checkpoints has changed");
-            }
             earlier.addAll(present.uploadIds());
             return change.apply(present);
         });

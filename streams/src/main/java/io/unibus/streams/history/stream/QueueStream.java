@@ -70,12 +70,34 @@ public interface QueueStream {
         return read(Freshness.CONFIRMED).catalog();
     }
 
+    /**
+     * Returns whether the catalog is gone and must not be begun anew. A new one would let the checkpoints of a trimmed log be freed.
+     * And the server stops a stream in which a damaged value is replaced.
+     */
+    default boolean hasLostCatalog() {
+        boolean hasHadOne = hasAny(QueueKeys.CATALOG)
+                || (hasAny(QueueKeys.ALL_PARTS) && log().range().first() > 1);
+        return hasHadOne && read(Freshness.CONFIRMED).revision() == 0;
+    }
+
+    private boolean hasAny(String filter) {
+        Set<String> keys = new HashSet<>();
+        var unused = list(filter, keys::add);
+        return !keys.isEmpty();
+    }
+
     /** Changes the catalog, and returns the result. The change may be applied to its own result. */
     default QueueCatalog update(UnaryOperator<QueueCatalog> change) {
         for (int attemptsLeft = 64; attemptsLeft > 0; attemptsLeft--) {
             Versioned present = read(Freshness.CONFIRMED);
             QueueCatalog next = change.apply(present.catalog());
-            if (next.equals(present.catalog()) || replace(present.revision(), next)) {
+            if (next.equals(present.catalog())) {
+                return next;
+            }
+            if (present.revision() == 0 && hasLostCatalog()) {
+                throw new StreamUnavailableException("the list of checkpoints is lost");
+            }
+            if (replace(present.revision(), next)) {
                 return next;
             }
         }
