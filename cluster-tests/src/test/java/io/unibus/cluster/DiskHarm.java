@@ -44,10 +44,12 @@ record DiskHarm(Part part, Way way, boolean isStopped, boolean isOnLeader) {
 
     /** Returns a harm of each part, in a random order. */
     static List<DiskHarm> ofEachPart(Random random) {
+        List<Way> ways = List.of(Way.values());
         List<DiskHarm> harms = new ArrayList<>();
         for (Part part : Part.values()) {
-            Way way = Way.values()[random.nextInt(Way.values().length)];
-            harms.add(new DiskHarm(part, way, random.nextBoolean(), random.nextBoolean()));
+            Way way = ways.get(random.nextInt(ways.size()));
+            boolean isStopped = random.nextBoolean() && part != Part.RAFT_LOG; // a stop empties that log
+            harms.add(new DiskHarm(part, way, isStopped, random.nextBoolean()));
         }
         Collections.shuffle(harms, random);
         return harms;
