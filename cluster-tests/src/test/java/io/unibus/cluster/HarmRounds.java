@@ -22,6 +22,9 @@ final class HarmRounds {
     /** Half the rate at which a node checks in the background, since the machine is busy. */
     private static final long CHECKED_BYTES_PER_SECOND = 8L << 20;
 
+    /** The exit codes of {@code verify} if it cannot log in, as when it meets a reload of the server, or cannot check all. */
+    private static final Set<Integer> NO_VERDICT = Set.of(69, 75);
+
     private final Scenario scenario;
     private final Cluster cluster;
     private final Workload workload;
@@ -135,9 +138,16 @@ final class HarmRounds {
         cluster.nodes().forEach(cluster::awaitSafeToStop);
     }
 
-    /** Requires success at the first try, so damage that only this command finds fails the test. */
+    /** Requires that the first verdict is "whole", so damage that only this command finds fails the test. */
     private void verify(ClusterNode node) {
-        cluster.operate(node, "verify", "--json");
+        Unibus.Result verdict = Retries.value("a verdict on the disk of " + node, () -> {
+            Unibus.Result result = cluster.on(node, "verify", "--json", "--data-dir=" + node.dataDirectory());
+            if (NO_VERDICT.contains(result.exitCode())) {
+                throw new SetbackException(result.toString());
+            }
+            return result;
+        });
+        assertThat(verdict.exitCode()).as("verify on %s: %s", node, verdict).isZero();
     }
 
     /** Allows the errors that a victim and its server have logged about a harm, except those that report a bug. */
