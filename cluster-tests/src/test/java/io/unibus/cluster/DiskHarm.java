@@ -12,7 +12,7 @@ import java.util.Random;
  * @param isOnLeader whether the node leads the stream or the Raft group until then
  */
 record DiskHarm(Part part, Way way, boolean isStopped, boolean isOnLeader) {
-    /** What the damaged file holds. */
+    /** The kind of data in the damaged file. */
     enum Part {
         BUCKET,
         HISTORY,
@@ -27,7 +27,7 @@ record DiskHarm(Part part, Way way, boolean isStopped, boolean isOnLeader) {
         }
     }
 
-    /** What happens to the file. */
+    /** The kind of damage to the file. */
     enum Way {
         /** A bit flips in the second half of a record. */
         FLIP,
