@@ -46,6 +46,7 @@ final class BlockReader implements AutoCloseable {
     private ByteBuffer record = littleEndian(new byte[1024]);
     private int length;
     private long sequence;
+    private long time;
     private long subjectHash;
 
     private BlockReader(InputStream in, long size, HighwayHash hash) {
@@ -62,11 +63,22 @@ final class BlockReader implements AutoCloseable {
             return new BlockReader(
                     new BufferedInputStream(in, Math.max(1, Math.min(size, BUFFER_BYTES))),
                     size,
-                    new HighwayHash(owner + "-" + number));
+                    hashOf(owner, number));
         } catch (IOException e) {
             in.close();
             throw e;
         }
+    }
+
+    /** Returns a record of the kind {@link Kind#SKIP} for a block. */
+    static byte[] skipRecord(String owner, long number, long sequence, long time) {
+        ByteBuffer skip = littleEndian(new byte[MIN_BYTES]);
+        skip.putInt(MIN_BYTES).putLong(sequence | SKIP_BIT).putLong(time).putShort((short) 0);
+        return skip.putLong(hashOf(owner, number).of(skip.array(), 4, 20)).array();
+    }
+
+    private static HighwayHash hashOf(String owner, long number) {
+        return new HighwayHash(owner + "-" + number);
     }
 
     /** Reads the next record. Nothing follows {@link Kind#UNREADABLE}, {@link Kind#TORN} and {@link Kind#END}. */
@@ -84,7 +96,8 @@ final class BlockReader implements AutoCloseable {
         }
         long marked = record.getLong(4);
         sequence = marked & ~(SKIP_BIT | TOMBSTONE_BIT);
-        if (!isWhole(record)) {
+        time = record.getLong(12);
+        if (!isWhole(record, length)) {
             return Kind.BAD;
         }
         return (marked & TOMBSTONE_BIT) != 0 ? Kind.TOMBSTONE : marked > 0 ? Kind.MESSAGE : Kind.SKIP;
@@ -109,23 +122,44 @@ final class BlockReader implements AutoCloseable {
         if (announced < MIN_BYTES || announced > MAX_BYTES) {
             return Arrays.equals(rest, new byte[rest.length]) ? Kind.TORN : Kind.UNREADABLE; // zeros follow a power cut
         }
-        for (int at = 0; at <= rest.length - MIN_BYTES; at++) {
-            if (at == 0 || (record.getInt(at) & Integer.MAX_VALUE) == rest.length - at) {
-                length = rest.length - at;
-                if (isWhole(littleEndian(Arrays.copyOfRange(rest, at, rest.length)))) {
-                    return Kind.UNREADABLE;
-                }
+        return endsWithRecord(rest) || (rest.length >= MIN_BYTES && isWhole(littleEndian(rest), rest.length))
+                ? Kind.UNREADABLE
+                : Kind.TORN;
+    }
+
+    /** Returns whether the last record of a block is whole, without reading the others. */
+    static boolean hasWholeEnd(Path file, String owner, long number) throws IOException {
+        BlockReader reader = new BlockReader(InputStream.nullInputStream(), 0, hashOf(owner, number));
+        for (int bytes = 1 << 12; bytes <= MAX_BYTES; bytes <<= 3) {
+            byte[] tail = StoreFiles.tail(file, bytes);
+            if (reader.endsWithRecord(tail)) {
+                return true;
+            }
+            if (tail.length < bytes) {
+                break;
             }
         }
-        return Kind.TORN;
+        return false;
+    }
+
+    private boolean endsWithRecord(byte[] bytes) {
+        ByteBuffer numbers = littleEndian(bytes);
+        for (int at = bytes.length - MIN_BYTES; at >= 0; at--) {
+            int size = bytes.length - at;
+            if ((numbers.getInt(at) & Integer.MAX_VALUE) == size
+                    && isWhole(littleEndian(Arrays.copyOfRange(bytes, at, bytes.length)), size)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Checks a record. It moves the parts that the checksum covers together, and so destroys the head. */
-    private boolean isWhole(ByteBuffer whole) {
+    private boolean isWhole(ByteBuffer whole, int size) {
         byte[] bytes = whole.array();
         int subject = Short.toUnsignedInt(whole.getShort(20));
         int shift = whole.getInt(0) < 0 ? Integer.BYTES : 0;
-        int content = length - MIN_BYTES - subject - shift;
+        int content = size - MIN_BYTES - subject - shift;
         if (content < 0 || (shift > 0 && Integer.compareUnsigned(whole.getInt(HEAD_BYTES + subject), content) > 0)) {
             return false;
         }
@@ -136,11 +170,15 @@ final class BlockReader implements AutoCloseable {
         }
         System.arraycopy(bytes, HEAD_BYTES, bytes, HEAD_BYTES + shift, subject);
         System.arraycopy(bytes, 4, bytes, 6 + shift, 2 * Long.BYTES);
-        return hash.isTrailerRight(bytes, 6 + shift, length);
+        return hash.isTrailerRight(bytes, 6 + shift, size);
     }
 
     long sequence() {
         return sequence;
+    }
+
+    long time() {
+        return time;
     }
 
     long subjectHash() {

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
-/** What one pass over the blocks of a stream or a Raft log has found. A server may write and trim meanwhile. Not thread-safe. */
+/** The result of one pass over the blocks of a stream or a Raft log. A server may write and trim meanwhile. Not thread-safe. */
 public final class BlockScan {
     private static final int PAGE = 4_096;
     private static final int MAX_FAULTS = 64;

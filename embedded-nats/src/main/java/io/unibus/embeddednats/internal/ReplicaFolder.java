@@ -84,7 +84,12 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
         return !blocks().isEmpty();
     }
 
-    private NavigableMap<Long, Path> blocks() throws IOException {
+    /** Returns the name of the stream or the Raft group, from which the keys of its checksums are made. */
+    public String owner() {
+        return StoreFiles.nameOf(path);
+    }
+
+    NavigableMap<Long, Path> blocks() throws IOException {
         NavigableMap<Long, Path> blocks = new TreeMap<>();
         for (Path file : StoreFiles.list(path.resolve("msgs"))) {
             blockNumber(file).ifPresent(number -> blocks.put(number, file));
@@ -107,7 +112,7 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
     }
 
     public Optional<StreamIndex> index() throws IOException {
-        return StreamIndex.read(path.resolve("msgs").resolve(StreamIndex.FILE), StoreFiles.nameOf(path));
+        return StreamIndex.read(path.resolve("msgs").resolve(StreamIndex.FILE), owner());
     }
 
     /** Returns whether the index knows the last record. If not, a server that starts cuts each block off at its first bad record. */
@@ -119,14 +124,19 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
                 && Arrays.equals(Arrays.copyOf(index, Long.BYTES), StoreFiles.tail(last.getValue(), Long.BYTES));
     }
 
+    /** Returns whether the last record is whole. A server that starts reads it, and replaces a bad one without a word. */
+    public boolean hasWholeEnd() throws IOException {
+        Map.Entry<Long, Path> last = blocks().lastEntry();
+        return last != null && BlockReader.hasWholeEnd(last.getValue(), owner(), last.getKey());
+    }
+
     /** Checks the small files: the description of a stream, or the snapshots of a Raft group. */
     public List<FileFault> checkHeads() throws IOException {
         List<FileFault> faults = new ArrayList<>();
         if (isRaft) {
             for (Path snapshot : StoreFiles.list(path.resolve("snapshots"))) {
                 byte[] bytes = isSnapshot(snapshot) ? StoreFiles.read(snapshot) : new byte[0];
-                if (bytes.length > 0
-                        && !new HighwayHash(StoreFiles.nameOf(path)).isTrailerRight(bytes, 0, bytes.length)) {
+                if (bytes.length > 0 && !new HighwayHash(owner()).isTrailerRight(bytes, 0, bytes.length)) {
                     faults.add(FileFault.withoutRecords("a snapshot has a wrong checksum"));
                 }
             }
@@ -146,8 +156,7 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
      * @param shortened the faults of blocks that are known to have lost their ends or to be gone, by their numbers
      */
     public BlockScan scan(Map<Long, String> shortened, ReadListener listener) throws IOException, InterruptedException {
-        BlockScan scan =
-                new BlockScan(StoreFiles.nameOf(path), descriptionIn(path).contains("\"max_msgs_per_subject\":1,"));
+        BlockScan scan = new BlockScan(owner(), descriptionIn(path).contains("\"max_msgs_per_subject\":1,"));
         checkHeads().forEach(scan::note);
         NavigableMap<Long, Path> blocks = blocks();
         shortened.keySet().forEach(number -> blocks.put(number, path.resolve("msgs/" + number + ".blk")));

@@ -52,7 +52,7 @@ public final class DamageKeeper implements AutoCloseable {
     private final Suspicions suspicions;
     private final BackgroundCheck background;
     private final DamageExchange exchange;
-    private final List<PeriodicTask> clusterTasks;
+    private final List<PeriodicTask> tasks;
     private final PeriodicTask naming =
             new PeriodicTask("disk-rooms", log, "the damaged rooms", this::nameRooms, () -> NAMING_MILLIS);
     private final Map<String, List<String>> rooms = new ConcurrentHashMap<>();
@@ -75,14 +75,15 @@ public final class DamageKeeper implements AutoCloseable {
                         .filter(file -> config.store() != StoreKind.KV));
         this.repair = config.cluster()
                 .map(it -> new ReplicaRepair(ownName, config.repairsDisk(), child, servers, known, check));
-        this.suspicions = new Suspicions(guard, check);
+        CleaningRestart cleaning = new CleaningRestart(child);
+        this.suspicions = new Suspicions(guard, check, cleaning::hurry);
         this.background = new BackgroundCheck(check, period);
         this.exchange = new DamageExchange(ownName, child::controlConnection, known, this::ownReplicas, this::answer);
-        this.clusterTasks = repair.map(it -> List.of(
+        this.tasks = repair.map(it -> List.of(
                         task("disk-leads", it::yieldLeads, LEAD_MILLIS),
                         task("disk-repair", it::advance, REPAIR_MILLIS),
                         task("disk-comparison", () -> check.compare(stream -> true), COMPARISON_PAUSE.toMillis())))
-                .orElse(List.of());
+                .orElseGet(() -> List.of(task("disk-repair", cleaning::step, REPAIR_MILLIS)));
     }
 
     private static PeriodicTask task(String name, PeriodicTask.Check work, long pauseMillis) {
@@ -100,10 +101,10 @@ public final class DamageKeeper implements AutoCloseable {
     public void start() {
         guard.untestedVersion().ifPresent(clause -> log.warn("{}", clause));
         guard.damage().onChange(exchange::announce);
-        guard.onLogLine(suspicions);
+        suspicions.start();
         known.onSuspicion(this::suspect);
         exchange.start();
-        clusterTasks.forEach(task -> task.startAfter(LEAD_MILLIS));
+        tasks.forEach(task -> task.startAfter(LEAD_MILLIS));
     }
 
     /** Has the other nodes read their buckets, since this node may fill its views from any of them. */
@@ -213,7 +214,7 @@ public final class DamageKeeper implements AutoCloseable {
     public void close() {
         background.close();
         naming.close();
-        clusterTasks.forEach(PeriodicTask::close);
+        tasks.forEach(PeriodicTask::close);
         suspicions.close();
         exchange.close();
     }

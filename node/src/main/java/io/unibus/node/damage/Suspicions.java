@@ -1,57 +1,63 @@
 package io.unibus.node.damage;
 
-import io.unibus.embeddednats.LogLine;
-import io.unibus.embeddednats.LogListener;
 import io.unibus.embeddednats.internal.FileFault;
 import io.unibus.embeddednats.internal.ReplicaFolder;
+import io.unibus.node.disk.BadRecordLine;
 import io.unibus.node.disk.StoreGuard;
 import io.unibus.node.disk.StreamKinds;
 import io.unibus.store.kv.Deadline;
 import io.unibus.store.thread.DaemonWorker;
+import io.unibus.streams.history.stream.HistoryRange;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks a stream at once when a reader or the server finds it wrong. Thread-safe; closed by its creator. */
-final class Suspicions implements LogListener, AutoCloseable {
+/** Checks a stream at once when a reader or the server finds it wrong. Thread-safe; closed by whoever started it. */
+final class Suspicions implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Suspicions.class);
-
-    /** The server cuts the block off at that record, so that no later scan could see it. */
-    private static final Pattern DROPPED =
-            Pattern.compile("Filestore \\[([-\\w]+)] indexCacheBuf corrupt record state .*");
-
-    private static final Pattern UNREADABLE = Pattern.compile("Error loading message for catchup '\\w+ > ([-\\w]+)'.*");
 
     /** A stream rests this many times as long as its check took, so that no member can keep the disk busy. */
     private static final int REST_FACTOR = 10;
 
     private static final Duration MIN_REST = Duration.ofSeconds(5);
     private static final Duration WHILE_WAITING = Duration.ofDays(1);
+    private static final long LOG_MILLIS = 500;
 
     private final StoreGuard guard;
     private final DiskCheck check;
+    private final Runnable whenStuck;
     private final DaemonWorker worker = new DaemonWorker("disk-suspicions");
     private final Map<String, Deadline> resting = new ConcurrentHashMap<>();
 
-    Suspicions(StoreGuard guard, DiskCheck check) {
+    /** @param whenStuck runs when a bad record keeps the server from writing to a stream that has no other replica */
+    Suspicions(StoreGuard guard, DiskCheck check, Runnable whenStuck) {
         this.guard = guard;
         this.check = check;
+        this.whenStuck = whenStuck;
+    }
+
+    void start() {
+        var unused = worker.scheduleWithFixedDelay(
+                () -> guard.takeBadRecords().forEach(this::confirm), 0, LOG_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Begins a check, and returns false if one waits already or has just ended. */
     boolean add(String stream) {
-        resting.values().removeIf(Deadline::hasPassed);
-        if (resting.putIfAbsent(stream, Deadline.in(WHILE_WAITING, System::nanoTime)) != null) {
+        if (!claim(stream)) {
             return false;
         }
         worker.execute(() -> check(stream));
         return true;
+    }
+
+    private boolean claim(String stream) {
+        resting.values().removeIf(Deadline::hasPassed);
+        return resting.putIfAbsent(stream, Deadline.in(WHILE_WAITING, System::nanoTime)) == null;
     }
 
     private void check(String stream) {
@@ -66,29 +72,36 @@ final class Suspicions implements LogListener, AutoCloseable {
         }
     }
 
-    @Override
-    public void said(LogLine line) {
-        Matcher unreadable = UNREADABLE.matcher(line.message());
-        Matcher dropped = DROPPED.matcher(line.message());
-        if (unreadable.matches()) {
-            add(unreadable.group(1));
-        } else if (dropped.matches() && !guard.hasWriteFailed()) {
-            worker.execute(() -> noteDropped(dropped.group(1)));
-        }
-    }
-
-    private void noteDropped(String owner) {
+    /** Looks for the place of the damage, and takes the server's word too, since it may have dropped a whole block. */
+    private void confirm(BadRecordLine line) {
         try {
             for (ReplicaFolder folder : ReplicaFolder.in(guard.store())) {
-                if (folder.path().endsWith(owner) && guard.untestedVersion().isEmpty()) {
-                    FileFault fault = FileFault.withoutRecords("the server has dropped records that it could not read");
-                    guard.found(folder.stream(), StreamKinds.ofStream(folder, List.of(fault)));
-                    check(folder.stream());
+                if (folder.owner().equals(line.owner())) {
+                    long repairs = guard.repairs();
+                    if (claim(folder.stream())) {
+                        check(folder.stream());
+                    }
+                    if (repairs == guard.repairs()) {
+                        guard.found(folder.stream(), StreamKinds.ofStream(folder, List.of(faultOf(folder))));
+                    }
+                    if (line.isStuck() && folder.isWrittenThrough()) {
+                        whenStuck.run();
+                    }
                 }
             }
         } catch (IOException e) {
-            log.warn("nats-server has dropped records of {}, whose files cannot be listed: {}", owner, e.toString());
+            log.warn(
+                    "nats-server cannot read records of {}, whose files cannot be listed: {}",
+                    line.owner(),
+                    e.toString());
         }
+    }
+
+    /** Returns a range that reaches beyond all earlier positions if the server has forgotten them with its only block. */
+    private static FileFault faultOf(ReplicaFolder folder) throws IOException {
+        return StreamKinds.isLog(folder.stream()) && folder.isWrittenThrough() && folder.bytes() == 0
+                ? new FileFault("nats-server has dropped its only block", 1, HistoryRange.firstAfterLoss())
+                : FileFault.withoutRecords("nats-server has met records that it could not read");
     }
 
     @Override

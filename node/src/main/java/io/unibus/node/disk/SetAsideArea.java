@@ -46,7 +46,7 @@ public final class SetAsideArea {
         }
     }
 
-    private Path directoryOf(String stream) {
+    Path directoryOf(String stream) {
         return store.resolve("damaged").resolve(stream);
     }
 }

@@ -5,6 +5,7 @@ import io.unibus.embeddednats.LogListener;
 import io.unibus.embeddednats.NatsBinary;
 import io.unibus.embeddednats.ServerTrouble;
 import io.unibus.embeddednats.StoreListener;
+import io.unibus.embeddednats.internal.BlockCleaner;
 import io.unibus.embeddednats.internal.FileFault;
 import io.unibus.embeddednats.internal.ReadListener;
 import io.unibus.embeddednats.internal.ReplicaFolder;
@@ -19,6 +20,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -49,7 +51,8 @@ public final class StoreGuard implements StoreListener, LogListener {
     private final AtomicLong findings = new AtomicLong();
     private final AtomicLong repairs = new AtomicLong();
     private volatile boolean hasWriteFailed;
-    private volatile LogListener logListener = line -> {};
+    private volatile boolean hasFoundDamage;
+    private final Set<BadRecordLine> badRecords = ConcurrentHashMap.newKeySet();
 
     private record Approval(Set<String> streams, Deadline end) {}
 
@@ -88,12 +91,20 @@ public final class StoreGuard implements StoreListener, LogListener {
     public void found(String stream, List<FileFault> faults) {
         if (damage.add(stream, faults)) {
             findings.incrementAndGet();
+            if (!stream.equals(DamageEntry.DATABASE)) {
+                hasFoundDamage = true;
+            }
             log.error(
                     "{} is damaged on this node's disk: {}. To do: see `unibus status`",
                     stream,
                     faults.get(0).text());
             damage.save();
         }
+    }
+
+    /** Returns whether damage to a stream was found while the present child ran. */
+    public boolean hasFoundDamageSinceStart() {
+        return hasFoundDamage;
     }
 
     /** Returns how often this process has found damage. */
@@ -162,8 +173,11 @@ public final class StoreGuard implements StoreListener, LogListener {
         checkBeforeStart();
         given.ifPresent(it -> it.streams().forEach(this::moveAside));
         approval.set(Optional.empty());
+        damage.entries().forEach(this::dropBadRecords);
         isChecked.set(false);
         hasWriteFailed = false;
+        hasFoundDamage = false;
+        badRecords.clear();
         try {
             StopRecord.delete(store);
         } catch (IOException e) {
@@ -179,6 +193,26 @@ public final class StoreGuard implements StoreListener, LogListener {
             log.warn("the replica of {} is set aside in {}, and is copied again from a whole one", stream, copy);
         } catch (IOException e) {
             log.error("the damaged replica of {} cannot be moved: {}. To do: replace the disk", stream, e.toString());
+        }
+    }
+
+    /** Lets a stream go on that has no whole replica to be copied from. */
+    private void dropBadRecords(DamageEntry entry) {
+        try {
+            for (ReplicaFolder folder : ReplicaFolder.in(store)) {
+                Path originals = setAside.directoryOf(entry.stream());
+                if (folder.owner().equals(entry.stream())
+                        && !folder.isRaft()
+                        && (entry.phase() == Phase.ACCEPTED || folder.isWrittenThrough())
+                        && BlockCleaner.clean(
+                                folder,
+                                folder.isWrittenThrough() ? entry.summary().last() : 0,
+                                originals)) {
+                    log.warn("the bad records of {} are taken out; {} keeps their blocks", entry.stream(), originals);
+                }
+            }
+        } catch (IOException e) {
+            log.warn("the bad records of {} cannot be taken out: {}", entry.stream(), e.toString());
         }
     }
 
@@ -198,19 +232,25 @@ public final class StoreGuard implements StoreListener, LogListener {
         return hasWriteFailed;
     }
 
-    /** Sets who else reads the log of the children. */
-    public void onLogLine(LogListener next) {
-        logListener = next;
+    /** Returns what the children have said of bad records since the last call. */
+    public List<BadRecordLine> takeBadRecords() {
+        List<BadRecordLine> lines = List.copyOf(badRecords);
+        lines.forEach(badRecords::remove);
+        return lines;
     }
 
     @Override
     public void said(LogLine line) {
-        if (ServerTrouble.of(line)
-                .map(ServerTrouble::kind)
-                .filter(kind -> kind == ServerTrouble.Kind.STORE_FULL || kind == ServerTrouble.Kind.STORE_FAILED)
-                .isPresent()) {
-            hasWriteFailed = true;
+        Optional<BadRecordLine> bad = BadRecordLine.of(line);
+        if (bad.isEmpty()) {
+            hasWriteFailed = hasWriteFailed
+                    || ServerTrouble.of(line)
+                            .map(ServerTrouble::kind)
+                            .filter(kind ->
+                                    kind == ServerTrouble.Kind.STORE_FULL || kind == ServerTrouble.Kind.STORE_FAILED)
+                            .isPresent();
+        } else if (!hasWriteFailed && untestedVersion().isEmpty()) {
+            badRecords.add(bad.get());
         }
-        logListener.said(line);
     }
 }

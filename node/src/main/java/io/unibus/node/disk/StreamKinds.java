@@ -9,7 +9,7 @@ import io.unibus.streams.history.stream.StreamNames;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What the name of a stream says about its damage. */
+/** The rules for damage that follow from the name of a stream. */
 public final class StreamKinds {
     private StreamKinds() {}
 

@@ -202,6 +202,42 @@ final class StoreGuardIT {
     }
 
     @Test
+    void serverGoesOnAfterItsBadRecordsAreTakenOut(@TempDir Path directory) throws Exception {
+        BadDiskServer server = new BadDiskServer(directory);
+        server.start();
+        server.connection()
+                .jetStreamManagement()
+                .addStream(stream(SMALL).maxMessages(5).build());
+        for (int number = 1; number <= 5; number++) {
+            server.connection().jetStream().publish(SMALL + ".x", new byte[20]);
+        }
+        server.stop();
+        server.flip(SMALL, 2);
+        server.flip(SMALL, 5);
+        Files.createSymbolicLink(directory.resolve("jetstream"), directory.resolve("store"));
+
+        new StoreGuard(directory, InstantSource.system()).beforeStart();
+
+        server.start();
+        try {
+            JetStreamManagement streams = server.connection().jetStreamManagement();
+            assertThat(streams.getStreamInfo(SMALL).getStreamState().getMsgCount())
+                    .isEqualTo(3);
+            for (int number = 6; number <= 9; number++) {
+                assertThat(server.connection()
+                                .jetStream()
+                                .publish(SMALL + ".x", new byte[20])
+                                .getSeqno())
+                        .isEqualTo(number);
+            }
+            assertThat(streams.getFirstMessage(SMALL, SMALL + ".x").getSeq()).isEqualTo(4);
+        } finally {
+            server.stop();
+        }
+        assertThat(directory.resolve("store/damaged/" + SMALL)).isDirectoryRecursivelyContaining("glob:**/1.blk");
+    }
+
+    @Test
     void filesOfAnUntestedServerAreLeftAlone() throws Exception {
         flip(file("KV_keys", "meta.inf"), 5);
         StoreGuard guard = new StoreGuard(dataDir, InstantSource.system(), () -> "2.99.0");

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Uses three files of one chunk after damage: the first has an unreadable record, and the second an unreadable chunk. */
 @Timeout(60)
+@SuppressWarnings({"NullAway", "NullAway.Init"}) // the server starts before all tests
 final class DamagedFilesIT {
     private static final List<FileRecord> FILES = List.of(file(1), file(2), file(3));
 
