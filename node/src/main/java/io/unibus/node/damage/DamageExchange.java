@@ -13,7 +13,7 @@ import java.time.DateTimeException;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -110,18 +110,19 @@ final class DamageExchange implements AutoCloseable {
                 answer(message, request, CheckProgress.NONE);
                 return;
             }
-            AtomicReference<long[]> progress = new AtomicReference<>(new long[2]);
+            AtomicLong read = new AtomicLong();
+            AtomicLong all = new AtomicLong();
             Future<?> signs = timer.scheduleWithFixedDelay(
-                    () -> {
-                        long[] now = progress.get();
-                        publish(message.getReplyTo(), DiskRequest.progressReply(now[0], now[1]));
-                    },
+                    () -> publish(message.getReplyTo(), DiskRequest.progressReply(read.get(), all.get())),
                     PROGRESS_MILLIS,
                     PROGRESS_MILLIS,
                     TimeUnit.MILLISECONDS);
             checks.execute(() -> {
                 try {
-                    answer(message, request, (done, total) -> progress.set(new long[] {done, total}));
+                    answer(message, request, (done, total) -> {
+                        all.set(total);
+                        read.set(done);
+                    });
                 } finally {
                     signs.cancel(false);
                 }

@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -47,9 +46,9 @@ public final class StoreGuard implements StoreListener, LogListener {
     private final DamageFile damage;
     private final SetAsideArea setAside;
     private final AtomicBoolean isChecked = new AtomicBoolean();
-    private final AtomicReference<Optional<Approval>> approval = new AtomicReference<>(Optional.empty());
     private final AtomicLong findings = new AtomicLong();
     private final AtomicLong repairs = new AtomicLong();
+    private volatile Optional<Approval> approval = Optional.empty();
     private volatile boolean hasWriteFailed;
     private volatile boolean hasFoundDamage;
     private final Set<BadRecordLine> badRecords = ConcurrentHashMap.newKeySet();
@@ -159,20 +158,20 @@ public final class StoreGuard implements StoreListener, LogListener {
 
     /** Lets the next start set replicas aside, if it comes soon. */
     public void approveRepair(Set<String> streams) {
-        approval.set(Optional.of(new Approval(Set.copyOf(streams), Deadline.in(APPROVAL_LIFETIME, System::nanoTime))));
+        approval = Optional.of(new Approval(Set.copyOf(streams), Deadline.in(APPROVAL_LIFETIME, System::nanoTime)));
     }
 
     /** Returns whether a repair waits for the next start. */
     public boolean hasApprovedRepair() {
-        return approval.get().filter(given -> !given.end().hasPassed()).isPresent();
+        return approval.filter(given -> !given.end().hasPassed()).isPresent();
     }
 
     @Override
     public void beforeStart() {
-        Optional<Approval> given = approval.get().filter(it -> !it.end().hasPassed());
+        Optional<Approval> given = approval.filter(it -> !it.end().hasPassed());
         checkBeforeStart();
         given.ifPresent(it -> it.streams().forEach(this::moveAside));
-        approval.set(Optional.empty());
+        approval = Optional.empty();
         damage.entries().forEach(this::dropBadRecords);
         isChecked.set(false);
         hasWriteFailed = false;
