@@ -79,7 +79,8 @@ public final class BlockCleaner {
     private boolean copyWholeRecords(Map.Entry<Long, Path> block, OutputStream out) throws IOException {
         byte[] bytes = Files.readAllBytes(block.getValue());
         boolean isWhole = true;
-        try (BlockReader reader = BlockReader.open(block.getValue(), folder.owner(), block.getKey())) {
+        try (BlockReader reader =
+                BlockReader.open(block.getValue(), folder.owner(), block.getKey(), folder.hasKeys())) {
             for (int at = 0; ; at += reader.length()) {
                 Kind kind = reader.next();
                 if (kind == Kind.END || kind == Kind.TORN || kind == Kind.UNREADABLE) {

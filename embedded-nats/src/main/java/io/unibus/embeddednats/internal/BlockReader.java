@@ -14,7 +14,7 @@ import java.util.Arrays;
  *
  * <p>A record has its length (4 bytes, whose top bit announces headers), sequence (8), time (8), the length of its subject (2), the
  * subject, the length of its headers (4, only with headers), headers, data and checksum (8). Numbers are little endian. The checksum
- * covers all but the three lengths.
+ * covers all but the three lengths. A wrong length of the subject or the headers shows only in the bytes at which these parts end.
  */
 @SuppressWarnings("ByteBufferBackingArray") // each buffer wraps a whole array
 final class BlockReader implements AutoCloseable {
@@ -39,6 +39,10 @@ final class BlockReader implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
     private static final long SKIP_BIT = 1L << 63;
     private static final long TOMBSTONE_BIT = 1L << 62;
+    private static final int END_OF_HEADERS = 0x0a0d0a0d;
+
+    /** Whether only nodes write here, whose headers are regular. */
+    private final boolean hasKeys;
 
     private final InputStream in;
     private final HighwayHash hash;
@@ -49,21 +53,23 @@ final class BlockReader implements AutoCloseable {
     private long time;
     private long subjectHash;
 
-    private BlockReader(InputStream in, long size, HighwayHash hash) {
+    private BlockReader(InputStream in, long size, HighwayHash hash, boolean hasKeys) {
+        this.hasKeys = hasKeys;
         this.in = in;
         this.left = size;
         this.hash = hash;
     }
 
     /** Opens a block of a stream or a Raft log. What is appended later is not read. */
-    static BlockReader open(Path file, String owner, long number) throws IOException {
+    static BlockReader open(Path file, String owner, long number, boolean hasKeys) throws IOException {
         InputStream in = Files.newInputStream(file);
         try {
             int size = in.available();
             return new BlockReader(
                     new BufferedInputStream(in, Math.max(1, Math.min(size, BUFFER_BYTES))),
                     size,
-                    hashOf(owner, number));
+                    hashOf(owner, number),
+                    hasKeys);
         } catch (IOException e) {
             in.close();
             throw e;
@@ -83,6 +89,23 @@ final class BlockReader implements AutoCloseable {
 
     /** Reads the next record. Nothing follows {@link Kind#UNREADABLE}, {@link Kind#TORN} and {@link Kind#END}. */
     Kind next() throws IOException {
+        return next(false);
+    }
+
+    /**
+     * Returns whether lengths and sequences are right up to the end. It is several times as fast as a full check, since it trusts each
+     * record whose sequence follows the one before.
+     */
+    boolean hasSoundHeads() throws IOException {
+        while (true) {
+            Kind kind = next(sequence > 0);
+            if (kind != Kind.MESSAGE && kind != Kind.SKIP && kind != Kind.TOMBSTONE) {
+                return kind == Kind.END;
+            }
+        }
+    }
+
+    private Kind next(boolean trustsSuccessor) throws IOException {
         length = 0;
         if (left == 0) {
             return Kind.END;
@@ -95,6 +118,13 @@ final class BlockReader implements AutoCloseable {
             return judgeRest(announced);
         }
         long marked = record.getLong(4);
+        if (trustsSuccessor
+                && marked == sequence + 1
+                && Short.toUnsignedInt(record.getShort(20))
+                        <= length - MIN_BYTES - (record.getInt(0) < 0 ? Integer.BYTES : 0)) {
+            sequence = marked;
+            return Kind.MESSAGE;
+        }
         sequence = marked & ~(SKIP_BIT | TOMBSTONE_BIT);
         time = record.getLong(12);
         if (!isWhole(record, length)) {
@@ -127,21 +157,6 @@ final class BlockReader implements AutoCloseable {
                 : Kind.TORN;
     }
 
-    /** Returns whether the last record of a block is whole, without reading the others. */
-    static boolean hasWholeEnd(Path file, String owner, long number) throws IOException {
-        BlockReader reader = new BlockReader(InputStream.nullInputStream(), 0, hashOf(owner, number));
-        for (int bytes = 1 << 12; bytes <= MAX_BYTES; bytes <<= 3) {
-            byte[] tail = StoreFiles.tail(file, bytes);
-            if (reader.endsWithRecord(tail)) {
-                return true;
-            }
-            if (tail.length < bytes) {
-                break;
-            }
-        }
-        return false;
-    }
-
     private boolean endsWithRecord(byte[] bytes) {
         ByteBuffer numbers = littleEndian(bytes);
         for (int at = bytes.length - MIN_BYTES; at >= 0; at--) {
@@ -163,8 +178,15 @@ final class BlockReader implements AutoCloseable {
         if (content < 0 || (shift > 0 && Integer.compareUnsigned(whole.getInt(HEAD_BYTES + subject), content) > 0)) {
             return false;
         }
+        int headersEnd = shift == 0 ? 0 : HEAD_BYTES + subject + shift + whole.getInt(HEAD_BYTES + subject);
+        if (hasKeys && shift > 0 && whole.getInt(headersEnd - Integer.BYTES) != END_OF_HEADERS) {
+            return false;
+        }
         subjectHash = 0;
         for (int at = HEAD_BYTES; at < HEAD_BYTES + subject; at++) {
+            if (bytes[at] <= ' ' || bytes[at] == '{' || bytes[at] == '"') {
+                return false;
+            }
             subjectHash = (subjectHash ^ bytes[at]) * 0x9e3779b97f4a7c15L;
             subjectHash ^= subjectHash >>> 29;
         }

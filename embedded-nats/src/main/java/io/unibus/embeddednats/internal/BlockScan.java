@@ -38,7 +38,7 @@ public final class BlockScan {
 
     /** Reads the next block, unless the server has just removed it. */
     void add(Path file, long number, boolean isLast, ReadListener listener) throws IOException, InterruptedException {
-        try (BlockReader block = BlockReader.open(file, owner, number)) {
+        try (BlockReader block = BlockReader.open(file, owner, number, hasKeys)) {
             try {
                 read(block, "block " + number, isLast, listener);
             } catch (IOException e) {
@@ -70,7 +70,7 @@ public final class BlockScan {
                     highest = Math.max(highest, block.sequence());
                     pageOf(block.sequence()).clear((int) (block.sequence() % PAGE));
                 }
-                case BAD -> breakOff("a record in " + name + " has a wrong checksum");
+                case BAD -> breakOff("a record in " + name + " has a wrong checksum or length");
                 case UNREADABLE, TORN, END -> {
                     if (kind == BlockReader.Kind.UNREADABLE || (kind == BlockReader.Kind.TORN && !isLast)) {
                         breakOff("the end of " + name + " cannot be read");

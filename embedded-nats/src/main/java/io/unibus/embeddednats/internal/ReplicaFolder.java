@@ -111,6 +111,11 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
         return descriptionIn(path).contains("\"num_replicas\":1,");
     }
 
+    /** Returns whether a message replaces the earlier one of its subject. */
+    boolean hasKeys() throws IOException {
+        return descriptionIn(path).contains("\"max_msgs_per_subject\":1,");
+    }
+
     public Optional<StreamIndex> index() throws IOException {
         return StreamIndex.read(path.resolve("msgs").resolve(StreamIndex.FILE), owner());
     }
@@ -124,10 +129,15 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
                 && Arrays.equals(Arrays.copyOf(index, Long.BYTES), StoreFiles.tail(last.getValue(), Long.BYTES));
     }
 
-    /** Returns whether the last record is whole. A server that starts reads it, and replaces a bad one without a word. */
-    public boolean hasWholeEnd() throws IOException {
+    /** Checks the heads of the records in the last block. A server that starts reads them, and cuts it off at a bad one without a word. */
+    public boolean hasSoundLastBlock() throws IOException {
         Map.Entry<Long, Path> last = blocks().lastEntry();
-        return last != null && BlockReader.hasWholeEnd(last.getValue(), owner(), last.getKey());
+        if (last == null) {
+            return false;
+        }
+        try (BlockReader reader = BlockReader.open(last.getValue(), owner(), last.getKey(), hasKeys())) {
+            return reader.hasSoundHeads();
+        }
     }
 
     /** Checks the small files: the description of a stream, or the snapshots of a Raft group. */
@@ -156,7 +166,7 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
      * @param shortened the faults of blocks that are known to have lost their ends or to be gone, by their numbers
      */
     public BlockScan scan(Map<Long, String> shortened, ReadListener listener) throws IOException, InterruptedException {
-        BlockScan scan = new BlockScan(owner(), descriptionIn(path).contains("\"max_msgs_per_subject\":1,"));
+        BlockScan scan = new BlockScan(owner(), hasKeys());
         checkHeads().forEach(scan::note);
         NavigableMap<Long, Path> blocks = blocks();
         shortened.keySet().forEach(number -> blocks.put(number, path.resolve("msgs/" + number + ".blk")));

@@ -1,6 +1,8 @@
 package io.unibus.node.damage;
 
+import io.unibus.bootstrap.ServerReport;
 import io.unibus.bootstrap.health.PeriodicTask;
+import io.unibus.embeddednats.internal.FileFault;
 import io.unibus.node.bus.BusChild;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.config.NodeConfig;
@@ -50,6 +52,7 @@ public final class DamageKeeper implements AutoCloseable {
     private final DiskCheck check;
     private final Optional<ReplicaRepair> repair;
     private final Suspicions suspicions;
+    private final StallWatch stalls;
     private final BackgroundCheck background;
     private final DamageExchange exchange;
     private final List<PeriodicTask> tasks;
@@ -77,12 +80,13 @@ public final class DamageKeeper implements AutoCloseable {
                 .map(it -> new ReplicaRepair(ownName, config.repairsDisk(), child, servers, known, check));
         CleaningRestart cleaning = new CleaningRestart(child);
         this.suspicions = new Suspicions(guard, check, cleaning::hurry);
+        this.stalls = new StallWatch(ownName, System::nanoTime);
         this.background = new BackgroundCheck(check, period);
         this.exchange = new DamageExchange(ownName, child::controlConnection, known, this::ownReplicas, this::answer);
         this.tasks = repair.map(it -> List.of(
                         task("disk-leads", it::yieldLeads, LEAD_MILLIS),
                         task("disk-repair", it::advance, REPAIR_MILLIS),
-                        task("disk-comparison", () -> check.compare(stream -> true), COMPARISON_PAUSE.toMillis())))
+                        task("disk-comparison", this::compareCounts, COMPARISON_PAUSE.toMillis())))
                 .orElseGet(() -> List.of(task("disk-repair", cleaning::step, REPAIR_MILLIS)));
     }
 
@@ -143,6 +147,17 @@ public final class DamageKeeper implements AutoCloseable {
         roomNames = Optional.of(names);
         naming.start();
         background.start();
+    }
+
+    private void compareCounts() throws InterruptedException {
+        List<ServerReport> reports = servers.all();
+        for (String stream : stalls.look(reports)) {
+            boolean isKnown = guard.damage().find(stream).isPresent();
+            if (!isKnown && !guard.hasWriteFailed() && guard.untestedVersion().isEmpty()) {
+                guard.found(stream, List.of(FileFault.withoutRecords("nats-server has stopped storing new records")));
+            }
+        }
+        check.compare(stream -> true, reports);
     }
 
     private void suspect(String stream) {

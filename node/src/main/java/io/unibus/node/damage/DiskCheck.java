@@ -1,5 +1,6 @@
 package io.unibus.node.damage;
 
+import io.unibus.bootstrap.ServerReport;
 import io.unibus.embeddednats.internal.FileFault;
 import io.unibus.embeddednats.internal.ReadListener;
 import io.unibus.embeddednats.internal.ReplicaFolder;
@@ -50,7 +51,9 @@ final class DiskCheck {
         try {
             if (untested.isEmpty()) {
                 checkFolders(streams, counter, unchecked);
-                compare(streams);
+                if (comparison.isPresent()) {
+                    compare(streams, servers.all());
+                }
             }
         } catch (IOException e) {
             unchecked.add("the streams cannot be listed: " + e.getMessage());
@@ -113,7 +116,7 @@ final class DiskCheck {
     }
 
     /** Compares the counts of this node's replicas with those of the others, and reads no file. */
-    void compare(Predicate<String> streams) throws InterruptedException {
+    void compare(Predicate<String> streams, List<ServerReport> reports) throws InterruptedException {
         if (comparison.isPresent() && guard.untestedVersion().isEmpty()) {
             Predicate<String> isOpen = stream -> guard.damage()
                     .find(stream)
@@ -121,7 +124,7 @@ final class DiskCheck {
                     .isEmpty();
             comparison
                     .get()
-                    .faultsOf(streams.and(isOpen))
+                    .faultsOf(streams.and(isOpen), reports)
                     .forEach((stream, fault) -> guard.found(stream, List.of(fault)));
         }
     }

@@ -50,17 +50,18 @@ final class ReplicaComparison {
         this.clock = clock;
     }
 
-    /** Returns the faults by stream. Takes one look if all agree, and otherwise some seconds. */
-    Map<String, FileFault> faultsOf(Predicate<String> streams) throws InterruptedException {
+    /** Returns the faults by stream. Returns at once if the first reports agree, and otherwise looks again for some seconds. */
+    Map<String, FileFault> faultsOf(Predicate<String> streams, List<ServerReport> first) throws InterruptedException {
         Map<String, FileFault> faults = new HashMap<>();
         Map<String, Integer> differing = new HashMap<>();
         for (int look = 0; look == 0 || (look < LOOKS && !faults.isEmpty()); look++) {
             Thread.sleep(look == 0 ? 0 : MILLIS_BETWEEN_LOOKS);
             boolean isFirst = look == 0;
-            look(servers.get(), isFirst ? streams : faults::containsKey).forEach((stream, verdict) -> {
-                verdict.ifPresentOrElse(fault -> faults.put(stream, fault), () -> faults.remove(stream));
-                differing.merge(stream, 1, Integer::sum);
-            });
+            look(isFirst ? first : servers.get(), isFirst ? streams : faults::containsKey)
+                    .forEach((stream, verdict) -> {
+                        verdict.ifPresentOrElse(fault -> faults.put(stream, fault), () -> faults.remove(stream));
+                        differing.merge(stream, 1, Integer::sum);
+                    });
         }
         faults.keySet().removeIf(stream -> differing.getOrDefault(stream, 0) < MIN_LOOKS_THAT_DIFFER);
         return faults;

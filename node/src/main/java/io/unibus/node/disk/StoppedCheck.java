@@ -35,7 +35,7 @@ final class StoppedCheck {
                     && !StreamKinds.isBucket(folder.stream())
                     && record.shortenedBlocks(folder).isEmpty()
                     && folder.isIndexCurrent()
-                    && folder.hasWholeEnd()
+                    && folder.hasSoundLastBlock()
                     && folder.checkHeads().isEmpty();
             return canWait ? List.of() : read(folder, ReadListener.NONE);
         } catch (IOException e) {

@@ -105,9 +105,26 @@ final class StoreGuardIT {
 
                 FileFault found = onlyFaultOf(SMALL);
                 assertThat(sequence).as("byte %d: %s", at, found).isBetween(found.first(), found.last());
+                if (at < 12) { // the server would cut the block off at its start
+                    StoreGuard guard = guard();
+                    guard.checkBeforeStart();
+                    assertThat(guard.damage().find(SMALL)).as("byte %d", at).isPresent();
+                    Files.delete(store().resolve("damage.json"));
+                }
             }
         }
         assertThat(sequence).isEqualTo(5);
+    }
+
+    @Test
+    void subjectThatHasGrownIntoItsValueIsFoundBeforeTheStart() throws Exception {
+        flip(file("KV_keys", "msgs/1.blk"), 20 + 22 + "KV_keys.1".length() + 1 + 8, 2);
+        StoreGuard guard = guard();
+
+        guard.checkBeforeStart();
+
+        assertThat(guard.damage().find("KV_keys").orElseThrow().summary().text())
+                .contains("block 1");
     }
 
     @Test
@@ -273,8 +290,12 @@ final class StoreGuardIT {
     }
 
     private void flip(Path file, int at) throws IOException {
+        flip(file, at, 1);
+    }
+
+    private void flip(Path file, int at, int mask) throws IOException {
         byte[] bytes = remember(file);
-        bytes[at] ^= 1;
+        bytes[at] ^= (byte) mask;
         Files.write(file, bytes);
     }
 
