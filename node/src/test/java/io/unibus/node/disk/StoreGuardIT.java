@@ -233,7 +233,14 @@ final class StoreGuardIT {
         server.flip(SMALL, 5);
         Files.createSymbolicLink(directory.resolve("jetstream"), directory.resolve("store"));
 
-        new StoreGuard(directory, InstantSource.system()).beforeStart();
+        StoreGuard guard = new StoreGuard(directory, InstantSource.system());
+        guard.found(
+                SMALL,
+                new StoreGuard(directory, InstantSource.system())
+                        .checkStopped(ReadListener.NONE)
+                        .get(0)
+                        .faults());
+        guard.beforeStart();
 
         server.start();
         try {
