@@ -2594,23 +2594,24 @@ components:
         replicas:
           type: array
           description: The damaged replicas on all nodes.
-          items:
-            type: object
-            required: [node, stream, state, fault, first_sequence, last_sequence, found_at, rooms, room_count]
-            additionalProperties: false
-            properties:
-              node: { type: string }
-              stream: { type: string, description: "The name of the stream, `_meta_` for the list of streams, or `unibus.db`." }
-              state:
-                type: string
-                description: "`damaged`, `copying`, `lost` if no replica is whole, `accepted`, or a later one."
-              fault: { type: string, description: The first fault that was found. }
-              first_sequence: { type: integer, format: int64, description: No earlier record of the stream is affected. }
-              last_sequence: { type: integer, format: int64, description: No later record is affected. }
-              found_at: { type: string, format: date-time }
-              rooms: { type: array, items: { type: string }, description: Up to ten of the rooms that can be affected. }
-              room_count: { type: integer, format: int64, minimum: 0 }
-              obstacle: { type: string, description: Why the repair waits. }
+          items: { $ref: "#/components/schemas/DamagedReplica" }
+    DamagedReplica:
+      type: object
+      required: [node, stream, state, fault, first_sequence, last_sequence, found_at, rooms, room_count]
+      additionalProperties: false
+      properties:
+        node: { type: string }
+        stream: { type: string, description: "The name of the stream, `_meta_` for the list of streams, or `unibus.db`." }
+        state:
+          type: string
+          description: "`damaged`, `copying`, `lost` if no replica is whole, `accepted`, or a later one."
+        fault: { type: string, description: The first fault that was found. }
+        first_sequence: { type: integer, format: int64, description: No earlier record of the stream is affected. }
+        last_sequence: { type: integer, format: int64, description: No later record is affected. }
+        found_at: { type: string, format: date-time }
+        rooms: { type: array, items: { type: string }, description: Up to ten of the rooms that can be affected. }
+        room_count: { type: integer, format: int64, minimum: 0 }
+        obstacle: { type: string, description: Why the repair waits. }
     StatusBackup:
       type: object
       description: Missing without `--backup-dir`.

@@ -41,7 +41,7 @@ final class BlockReader implements AutoCloseable {
     private static final long TOMBSTONE_BIT = 1L << 62;
     private static final int END_OF_HEADERS = 0x0a0d0a0d;
 
-    /** Whether only nodes write here, whose headers are regular. */
+    /** True for a stream to which only nodes write, so that all headers are regular. */
     private final boolean hasKeys;
 
     private final InputStream in;
