@@ -13,7 +13,10 @@ import io.unibus.node.disk.DamageEntry.Phase;
 import io.unibus.node.disk.StoreGuard;
 import io.unibus.node.disk.StreamKinds;
 import io.unibus.store.errors.StoreException;
+import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.records.Bucket;
+import io.unibus.streams.jetstream.JetStreamClient;
+import io.unibus.streams.jetstream.StreamUnavailableException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -40,6 +43,7 @@ public final class DamageKeeper implements AutoCloseable {
     private static final long REPAIR_MILLIS = 500;
     private static final long NAMING_MILLIS = 500;
     private static final Duration COMPARISON_PAUSE = Duration.ofSeconds(15);
+    private static final Duration STATUS_LIMIT = Duration.ofSeconds(2);
 
     /** A node that is silent for this long does not hold up the start of this one. */
     private static final Duration CONFIRMATION_SILENCE = Duration.ofSeconds(2);
@@ -153,11 +157,28 @@ public final class DamageKeeper implements AutoCloseable {
         List<ServerReport> reports = servers.all();
         for (String stream : stalls.look(reports)) {
             boolean isKnown = guard.damage().find(stream).isPresent();
-            if (!isKnown && !guard.hasWriteFailed() && guard.untestedVersion().isEmpty()) {
+            if (!isKnown
+                    && !guard.hasWriteFailed()
+                    && guard.untestedVersion().isEmpty()
+                    && isCurrentForLeader(stream)) {
                 guard.found(stream, List.of(FileFault.withoutRecords("nats-server has stopped storing new records")));
             }
         }
         check.compare(stream -> true, reports);
+    }
+
+    /** Asks for the state of a stream, in which its leader marks the replicas that it is sending records to. */
+    private boolean isCurrentForLeader(String stream) {
+        ConnectionSource account = StreamKinds.isBucket(stream) ? child::controlConnection : child::historyConnection;
+        try {
+            return new JetStreamClient(account, System::nanoTime)
+                    .probeStatus(stream, STATUS_LIMIT)
+                    .filter(status -> status.behind().stream()
+                            .noneMatch(lag -> lag.server().equals(ownName)))
+                    .isPresent();
+        } catch (StreamUnavailableException e) {
+            return false;
+        }
     }
 
     private void suspect(String stream) {
