@@ -222,7 +222,7 @@ final class DamagedQueueIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"end, one", "block,", "catalog, one two", "young, one two", "checkpoint, one two"})
+    @CsvSource({"end, one", "block,", "catalog, one two", "checkpoint, one two"})
     void queueSaysThatItIsDamagedAndTheRestIsSaved(String queue, @Nullable String left) {
         assertThatThrownBy(() -> alice.room(queue).jobs().submit("wait", "three"))
                 .isInstanceOfSatisfying(
@@ -235,6 +235,17 @@ final class DamagedQueueIT {
         assertThat(requestsIn(target).stream().filter(job -> job.service().equals("wait")))
                 .map(job -> job.body().text())
                 .containsExactly(left == null ? new String[0] : left.split(" ", -1));
+    }
+
+    @Test
+    void queueThatWasNeverTrimmedNeedsNoListOfCheckpoints() {
+        JobQueue jobs = alice.room("young").jobs();
+
+        jobs.submit("wait", "three");
+
+        assertThat(requestsIn(jobs).stream().filter(job -> job.service().equals("wait")))
+                .map(job -> job.body().text())
+                .containsExactly("one", "two", "three");
     }
 
     @Test
