@@ -40,6 +40,7 @@ final class BadDiskIT {
         NodeProcess node = scenario.aNode().in(data).start();
         URI url = node.awaitReady().http();
         RoomId room = roomWithSixMessages(url);
+        node.killChild(); // the command outlasts a restart of the server, as in a repair
         assertThat(run(0, data, "verify")).contains("is whole");
 
         flipMiddleOf(blockOf(data, room));

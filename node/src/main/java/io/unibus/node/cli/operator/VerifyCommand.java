@@ -17,6 +17,7 @@ import io.unibus.node.damage.DiskReport;
 import io.unibus.node.damage.DiskRequest;
 import io.unibus.node.damage.DiskRequest.Action;
 import io.unibus.node.damage.StoppedNodeCheck;
+import io.unibus.node.disk.StoreGuard;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.store.kv.Deadline;
 import io.unibus.store.snapshot.ProgressListener;
@@ -54,6 +55,9 @@ import picocli.CommandLine.Option;
         })
 public final class VerifyCommand extends BaseCommand implements Callable<Integer> {
     private static final long POLL_MILLIS = 500;
+
+    /** Outlasts a restart of the server, which the node makes by itself when it has found damage. */
+    private static final Duration RESTART_LIMIT = Duration.ofSeconds(30);
 
     @Option(
             names = "--data-dir",
@@ -138,18 +142,35 @@ public final class VerifyCommand extends BaseCommand implements Callable<Integer
 
     private DiskReport verifyRunning(DataDirectory.RunningNode node, CheckProgress progress)
             throws IOException, InterruptedException {
-        DiskReport checked;
-        try (ControlAccount account = StoreChoice.logIn(node)) {
-            checked = ask(account.connection(), Action.CHECK, progress);
-            if (acceptsLoss) {
-                checked = checked.knowing(acceptLosses(account.connection(), checked));
+        Deadline end = Deadline.in(RESTART_LIMIT, System::nanoTime);
+        while (true) {
+            try {
+                DiskReport checked = checkAndOrder(node, progress);
+                if (end.hasPassed() || checked.unchecked().stream().allMatch(it -> it.endsWith(StoreGuard.UNTESTED))) {
+                    return repairs ? awaitRepair(node, checked) : checked;
+                }
+            } catch (IOException e) {
+                if (end.hasPassed()) {
+                    throw e;
+                }
+            } catch (FatalException e) {
+                if (end.hasPassed() || !(e.getCause() instanceof IOException)) {
+                    throw e;
+                }
             }
-            if (!repairs || !isRepairable(checked)) {
-                return checked;
-            }
-            ask(account.connection(), Action.REPAIR, CheckProgress.NONE);
+            Thread.sleep(POLL_MILLIS);
         }
-        return awaitRepair(node, checked);
+    }
+
+    private DiskReport checkAndOrder(DataDirectory.RunningNode node, CheckProgress progress)
+            throws IOException, InterruptedException {
+        try (ControlAccount account = StoreChoice.logIn(node)) {
+            DiskReport checked = ask(account.connection(), Action.CHECK, progress);
+            if (repairs && isRepairable(checked)) {
+                ask(account.connection(), Action.REPAIR, CheckProgress.NONE);
+            }
+            return acceptsLoss ? checked.knowing(acceptLosses(account.connection(), checked)) : checked;
+        }
     }
 
     /** Has each node accept the losses that this command has seen, and no others. */
