@@ -55,7 +55,7 @@ public final class DamageKeeper implements AutoCloseable {
     private final ServerSurveys servers;
     private final DiskCheck check;
     private final Optional<ReplicaRepair> repair;
-    private final Suspicions suspicions;
+    private final SuspicionCheck suspicions;
     private final StallWatch stalls;
     private final BackgroundCheck background;
     private final DamageExchange exchange;
@@ -83,7 +83,7 @@ public final class DamageKeeper implements AutoCloseable {
         this.repair = config.cluster()
                 .map(it -> new ReplicaRepair(ownName, config.repairsDisk(), child, servers, known, check));
         CleaningRestart cleaning = new CleaningRestart(child);
-        this.suspicions = new Suspicions(guard, check, cleaning::hurry);
+        this.suspicions = new SuspicionCheck(guard, check, cleaning::hurry);
         this.stalls = new StallWatch(ownName, System::nanoTime);
         this.background = new BackgroundCheck(check, period);
         this.exchange = new DamageExchange(ownName, child::controlConnection, known, this::ownReplicas, this::answer);

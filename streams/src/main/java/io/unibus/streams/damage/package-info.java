@@ -1,4 +1,4 @@
-/** What the nodes know of damaged replicas, and the rules by which they are repaired. It reads no files itself. */
+/** Tells the readers of streams which replicas are damaged, and what is lost. It reads no files itself. */
 @NullMarked
 package io.unibus.streams.damage;
 

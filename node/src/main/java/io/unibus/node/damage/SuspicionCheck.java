@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Checks a stream at once when a reader or the server finds it wrong. Thread-safe; closed by whoever started it. */
-final class Suspicions implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(Suspicions.class);
+final class SuspicionCheck implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(SuspicionCheck.class);
 
     /** A stream rests this many times as long as its check took, so that no member can keep the disk busy. */
     private static final int REST_FACTOR = 10;
@@ -35,7 +35,7 @@ final class Suspicions implements AutoCloseable {
     private final Map<String, Deadline> resting = new ConcurrentHashMap<>();
 
     /** @param whenStuck runs when a bad record keeps the server from writing to a stream that has no other replica */
-    Suspicions(StoreGuard guard, DiskCheck check, Runnable whenStuck) {
+    SuspicionCheck(StoreGuard guard, DiskCheck check, Runnable whenStuck) {
         this.guard = guard;
         this.check = check;
         this.whenStuck = whenStuck;
