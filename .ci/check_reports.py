@@ -24,11 +24,12 @@ def skipped_tests(suite: ElementTree.Element) -> Iterator[tuple[str, str]]:
 
 
 def failed_tests(suite: ElementTree.Element) -> Iterator[str]:
-    """Yields the name of each failed test of a report, with the beginning of its message."""
+    """Yields the name of each failed test of a report, with the beginning of its message and its place."""
     for case in suite.iter("testcase"):
         for problem in case.findall("failure") + case.findall("error"):
             message = " ".join(problem.get("message", "").split())
-            yield f"{case.get('classname')}#{case.get('name')}: {message[:300]}"
+            frames = [line for line in (problem.text or "").splitlines() if line.startswith("\tat io.unibus.")]
+            yield "\n".join([f"{case.get('classname')}#{case.get('name')}: {message[:900]}", *frames[:4]])
 
 
 def failed_runs(root: Path) -> Iterator[str]:
