@@ -153,8 +153,9 @@ class StepsTest(Test):
         with concurrent.futures.ThreadPoolExecutor() as pool, patch("unibus._steps._log_once"):
             FakeJob("true").run_sync(handler, input=bool)
             self.assertEqual(len(sent), 2)
-            with self.fails("step-overlap", "'send' runs on another thread"):
+            with self.fails("step-overlap", "'send' runs on another thread"), self.assertLogs("unibus") as logs:
                 FakeJob("false").run_sync(handler, input=bool)
+        self.assertIn("copy_context", logs.output[0])
 
 
 class ValuesTest(Test):

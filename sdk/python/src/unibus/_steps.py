@@ -84,7 +84,7 @@ class StepRun:
 
     def __init__(self, service: str, begin_sleep: Callable[[str, float], Awaitable[bool]]) -> None:
         self.asleep = False
-        self._service = service
+        self.service = service
         self._begin_sleep = begin_sleep
         self._uses: Counter[str] = Counter()
         self._open: dict[str, StepUse] = {}
@@ -151,7 +151,7 @@ class StepRun:
             for inner, count in failed.inner.items():
                 self._uses[inner] = count
         if self._uses[name]:
-            _log_once(self._service, name)
+            _log_once(self.service, name)
         use = self._open[name] = StepUse(name, stored_name(name, self._uses[name] + 1), is_sleep, outer)
         return use
 
@@ -196,7 +196,7 @@ class StepRun:
             try:
                 await asyncio.wait_for(_all_settled(running), FINISH_SECONDS)
             except asyncio.TimeoutError:
-                _log.warning("steps of %r have not finished within %d s, so their values are lost", self._service, FINISH_SECONDS)
+                _log.warning("steps of %r have not finished within %d s, so their values are lost", self.service, FINISH_SECONDS)
 
 
 async def _all_settled(uses: list[StepUse]) -> None:

@@ -7,6 +7,7 @@ import builtins
 import concurrent.futures
 import contextlib
 import contextvars
+import functools
 import inspect
 import logging
 import threading
@@ -82,12 +83,21 @@ class IncomingCall(_HandlerBound[_services.IncomingCall], _Cancellable):
     finish = blocking(_services.IncomingCall.finish)
 
 
+@functools.lru_cache(1000)
+def _warn_of_other_thread(service: str) -> None:
+    _log.warning(
+        "the handler of %r runs a step on another thread during one of its own: if it is a part of that step, call it through "
+        "contextvars.copy_context().run or use its name only once in the job, or a replay will skip a later use",
+        service,
+    )
+
+
 class _BlockingSteps(_HandlerBound[StepRun]):
     def __init__(self, twin: StepRun, cancellation: Cancellation, find: Callable[[str], Awaitable[Content | None]]) -> None:
         super().__init__(twin, cancellation)
         self._find = find
-        self._repeated: StepUse | None = None
-        """The innermost step of the handler's own thread that is not the first of its name."""
+        self._own: list[StepUse] = []
+        """The running steps of the handler's own thread, the innermost last."""
 
     @property
     def asleep(self) -> bool:
@@ -95,26 +105,27 @@ class _BlockingSteps(_HandlerBound[StepRun]):
 
     async def step(self, name: str, body: StepBody) -> object:
         use = self._run(lambda: self._twin.begin(name))
-        succeeded, repeated = False, self._repeated
-        is_repeated = this_thread.handler is self._cancellation and use.stored != stored_name(name, 1)
+        succeeded, is_own = False, this_thread.handler is self._cancellation
         try:
-            if is_repeated:
-                self._repeated = use
-            elif repeated and not use.outer:
-                await self._require_new(use, repeated)
+            if is_own:
+                self._own.append(use)
+            elif not use.outer and (during := list(self._own)):
+                await self._check_other_thread(use, during)
             with use.enclosing():
                 value = await body(use.stored)
             succeeded = True
             return value
         finally:
-            if is_repeated:
-                self._repeated = repeated
+            if is_own:
+                self._own.remove(use)
             with contextlib.suppress(RuntimeError):  # the loop is closed
                 self._home.loop.call_soon_threadsafe(self._twin.end, use, succeeded)
 
-    async def _require_new(self, use: StepUse, repeated: StepUse) -> None:
-        """A step of another thread may be inside the repeated one, and inside its earlier uses, which a replay has skipped uncounted."""
-        if await self._find(repeated.stored) is None and await self._find(use.stored) is not None:
+    async def _check_other_thread(self, use: StepUse, during: list[StepUse]) -> None:
+        """Warns of a step that may be inside those of the handler. During a repeated one, its stored value may be of an earlier use."""
+        _warn_of_other_thread(self._twin.service)
+        repeated = next((step for step in reversed(during) if step.stored != stored_name(step.name, 1)), None)
+        if repeated and await self._find(repeated.stored) is None and await self._find(use.stored) is not None:
             raise PermanentError(
                 "step-overlap",
                 f"the step {use.name!r} runs on another thread during the repeated step {repeated.name!r}, "

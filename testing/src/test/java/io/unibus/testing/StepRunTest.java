@@ -139,6 +139,23 @@ final class StepRunTest {
         assertThat(runs).hasValue(2);
     }
 
+    /** A replay sees the same calls in the same order as if each of the two outer steps had begun its own payment. */
+    @Test
+    void stepBesideOthersKeepsItsValueHoweverLateItsThreadIs() throws Exception {
+        fake.run(job -> {
+            FutureTask<String> pay = new FutureTask<>(() -> job.step("pay", () -> "run " + runs.incrementAndGet()));
+            Callable<String> awaitPayment = () -> {
+                new Thread(pay).start();
+                return pay.get();
+            };
+            job.step("confirm", awaitPayment);
+            job.sleep("nap", Duration.ofHours(1));
+            assertThat(job.step("ship", awaitPayment)).isEqualTo("run 1");
+        });
+
+        assertThat(runs).hasValue(1);
+    }
+
     private String sendOnAnotherThread(IncomingJob job, String name) throws Exception {
         FutureTask<String> send = new FutureTask<>(() -> job.step(name, () -> "run " + runs.incrementAndGet()));
         new Thread(send).start();

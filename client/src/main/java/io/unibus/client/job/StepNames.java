@@ -34,6 +34,22 @@ final class StepNames {
         return derived(name, use);
     }
 
+    /**
+     * Logs once for a service that a step runs on another thread during a step of the handler. Nothing shows whether it is inside that
+     * step or beside it, and a replay must give one beside it its stored value.
+     */
+    static void warnOfOtherThread(String service, String name, String during) {
+        if (logged.size() < MAX_LOGGED && logged.add(service)) {
+            log.log(
+                    System.Logger.Level.WARNING,
+                    "the handler of {0} runs the step \"{1}\" on another thread during the step \"{2}\": if it is a part of that"
+                            + " step, use its name only once in the job, or a replay will skip a later use",
+                    service,
+                    name,
+                    during);
+        }
+    }
+
     /** Returns the name of the note that counts the names used inside a step. */
     static String ofInnerCounts(String stored) {
         return derived(stored, 0);

@@ -89,7 +89,9 @@ public final class StepRun {
     public CallPart step(String name, MessageType type, Callable<byte[]> work) throws Exception {
         Use use = begin(name, false);
         try {
-            Optional<String> repeated = use.outer() == null ? repeatedStepOfHandler() : Optional.empty();
+            Optional<Use> beside = use.outer() == null ? stepOfHandler() : Optional.empty();
+            beside.ifPresent(step -> StepNames.warnOfOtherThread(job.service(), name, step.name()));
+            Optional<String> repeated = beside.flatMap(this::repeatedAround);
             Optional<CallPart> found = job.findStep(use.stored());
             if (found.isPresent() && repeated.isPresent()) {
                 throw JobFailureException.permanent(
@@ -110,12 +112,16 @@ public final class StepRun {
         }
     }
 
+    private synchronized Optional<Use> stepOfHandler() {
+        return Optional.ofNullable(enclosing.get(handler));
+    }
+
     /**
-     * Returns a step that runs on the handler's thread and is not the first of its name. A step of another thread may be inside it, and
-     * may have been inside the earlier ones, which a replay has skipped without counting it.
+     * Returns a step of the handler's thread, or one around it, that is not the first of its name. A step of another thread may be inside
+     * it, and may have been inside the earlier ones, which a replay has skipped without counting it.
      */
-    private synchronized Optional<String> repeatedStepOfHandler() {
-        for (Use step = enclosing.get(handler); step != null; step = step.outer()) {
+    private synchronized Optional<String> repeatedAround(Use innermost) {
+        for (Use step = innermost; step != null; step = step.outer()) {
             if (counts.getOrDefault(step.name(), 0) > 0) {
                 return Optional.of(step.name());
             }
