@@ -8,6 +8,9 @@ import io.unibus.protocol.RoomId;
  * @param frames the number of frames, each of which had one message or more
  */
 public record MessageLoss(RoomId room, Cause cause, long frames) {
+    /** A history that has lost its last position too goes on with a position far above all earlier ones. */
+    private static final long MAX_PLAUSIBLE_FRAMES = 1L << 40;
+
     /** The reasons for a loss. Later versions may have more. */
     public enum Cause {
         /** They left the history, by its limit of age or size, before they were read. */
@@ -39,8 +42,8 @@ public record MessageLoss(RoomId room, Cause cause, long frames) {
                         + ", as after a restore: reading continues with what was stored since";
             case TOO_SLOW -> "dropped " + count + " of messages in room " + room + ", since the handlers are too slow";
             case DAMAGED ->
-                "a damaged disk has lost up to " + count + " of messages in room " + room
-                        + ": reading continues after them";
+                "a damaged disk has lost " + (frames > MAX_PLAUSIBLE_FRAMES ? "an unknown number" : "up to " + count)
+                        + " of messages in room " + room + ": reading continues after them";
         };
     }
 }

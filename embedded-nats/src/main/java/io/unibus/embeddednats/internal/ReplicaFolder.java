@@ -112,7 +112,7 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
     }
 
     /** Returns whether a message replaces the earlier one of its subject. */
-    boolean hasKeys() throws IOException {
+    public boolean hasKeys() throws IOException {
         return descriptionIn(path).contains("\"max_msgs_per_subject\":1,");
     }
 

@@ -39,7 +39,7 @@ final class CleaningRestart {
         } else if (due.isEmpty()) {
             due = Optional.of(Deadline.in(DELAY, System::nanoTime));
         }
-        if ((isUrgent || due.filter(Deadline::hasPassed).isPresent())
+        if ((isUrgent || guard.hasTruncated() || due.filter(Deadline::hasPassed).isPresent())
                 && child.readyFor().orElse(Duration.ZERO).compareTo(MIN_UPTIME) > 0) {
             isUrgent = false;
             due = Optional.empty();

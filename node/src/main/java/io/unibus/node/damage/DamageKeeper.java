@@ -78,6 +78,8 @@ public final class DamageKeeper implements AutoCloseable {
                 guard,
                 servers,
                 config.cluster().map(it -> new ReplicaComparison(ownName, servers::all, known::imperfectNodes, clock)),
+                Optional.of(new TruncationCheck(this::clientFor))
+                        .filter(it -> config.cluster().isEmpty()),
                 Optional.of(config.dataDir().resolve(DamageEntry.DATABASE))
                         .filter(file -> config.store() != StoreKind.KV));
         this.repair = config.cluster()
@@ -169,9 +171,8 @@ public final class DamageKeeper implements AutoCloseable {
 
     /** Asks for the state of a stream, in which its leader marks the replicas that it is sending records to. */
     private boolean isCurrentForLeader(String stream) {
-        ConnectionSource account = StreamKinds.isBucket(stream) ? child::controlConnection : child::historyConnection;
         try {
-            return new JetStreamClient(account, System::nanoTime)
+            return clientFor(stream)
                     .probeStatus(stream, STATUS_LIMIT)
                     .filter(status -> status.behind().stream()
                             .noneMatch(lag -> lag.server().equals(ownName)))
@@ -179,6 +180,11 @@ public final class DamageKeeper implements AutoCloseable {
         } catch (StreamUnavailableException e) {
             return false;
         }
+    }
+
+    private JetStreamClient clientFor(String stream) {
+        ConnectionSource account = StreamKinds.isBucket(stream) ? child::controlConnection : child::historyConnection;
+        return new JetStreamClient(account, System::nanoTime);
     }
 
     private void suspect(String stream) {

@@ -51,6 +51,7 @@ public final class StoreGuard implements StoreListener, LogListener {
     private volatile Optional<Approval> approval = Optional.empty();
     private volatile boolean hasWriteFailed;
     private volatile boolean hasFoundDamage;
+    private volatile boolean hasTruncated;
     private final Set<BadRecordLine> badRecords = ConcurrentHashMap.newKeySet();
 
     private record Approval(Set<String> streams, Deadline end) {}
@@ -99,6 +100,18 @@ public final class StoreGuard implements StoreListener, LogListener {
                     faults.get(0).text());
             damage.save();
         }
+    }
+
+    /** Records what the present child has cut off a block. Until its restart, it may use those sequences again. */
+    public void foundTruncation(String stream, List<FileFault> faults) {
+        found(stream, faults);
+        if (!faults.isEmpty()) {
+            hasTruncated = true;
+        }
+    }
+
+    public boolean hasTruncated() {
+        return hasTruncated;
     }
 
     /** Returns whether damage to a stream was found while the present child ran. */
@@ -176,6 +189,7 @@ public final class StoreGuard implements StoreListener, LogListener {
         isChecked.set(false);
         hasWriteFailed = false;
         hasFoundDamage = false;
+        hasTruncated = false;
         badRecords.clear();
         try {
             StopRecord.delete(store);

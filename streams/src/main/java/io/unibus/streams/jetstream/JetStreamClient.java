@@ -200,6 +200,30 @@ public final class JetStreamClient {
         });
     }
 
+    /**
+     * Returns whether the subjects of a stream count more messages than the stream does, even with those that were stored meanwhile.
+     * A server leaves that difference behind when it cuts a block off at a bad record.
+     */
+    public boolean countsMissingMessages(String stream, Duration limit) {
+        JsonValue page = subjectPage(stream, ">", 0, 0, limit);
+        long counted =
+                JsonValueUtils.readObject(JsonValueUtils.readObject(page, "state"), "subjects").map.values().stream()
+                        .mapToLong(count -> JsonValueUtils.getLong(count, 0))
+                        .sum();
+        StreamStatus before = StreamStatus.of(page);
+        long surplus = counted - before.messages();
+        return surplus > 0 && surplus > status(stream, limit).last() - before.last();
+    }
+
+    /** Returns the sequences that the server has missed in a stream's blocks since its start. The request lists all deleted ones too. */
+    public List<Long> lostSequences(String stream, Duration limit) {
+        byte[] request = JsonWriter.object(json -> json.field("deleted_details", true));
+        JsonValue info = requests.exchange(
+                limit, replies -> LeaderAnswer.ask(replies, stream, request).requireSuccess());
+        return JsonValueUtils.readLongList(
+                JsonValueUtils.readObject(JsonValueUtils.readObject(info, "state"), "lost"), "msgs");
+    }
+
     /** Returns a message as the leader has it; empty if there is none, or no stream. */
     public Optional<LeaderMessage> getFromLeader(String stream, MessageQuery query, Duration limit) {
         return requests.exchange(
