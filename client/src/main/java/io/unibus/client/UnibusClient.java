@@ -127,7 +127,7 @@ public final class UnibusClient implements AutoCloseable {
     /** Creates a room with this identity as its owner; see {@link Rooms#create(Optional, RoomPolicy, Optional)}. */
     public BusRoom createRoom(Optional<Subject> subject, RoomPolicy policy, Optional<MemberName> ownName) {
         Room room = rooms.create(subject, policy, ownName);
-        return room(room.roomId());
+        return whenGranted(directory.joinListed(room.roomId()));
     }
 
     /**
@@ -138,14 +138,17 @@ public final class UnibusClient implements AutoCloseable {
      * @throws ProblemException {@code room-not-found} when this identity is not a member
      */
     public BusRoom room(RoomId room) {
-        JoinedRoom joined = directory.join(room);
-        joined.awaitGrant();
-        return new BusRoom(joined, rooms, operations);
+        return whenGranted(directory.join(room));
     }
 
     /** Returns a room by its subject, or its id in text, as {@link Rooms#find} finds it; see {@link #room(RoomId)}. */
     public BusRoom room(String name) {
-        return room(rooms.find(name));
+        return whenGranted(directory.joinListed(rooms.find(name)));
+    }
+
+    private BusRoom whenGranted(JoinedRoom joined) {
+        joined.awaitGrant();
+        return new BusRoom(joined, rooms, operations);
     }
 
     /**

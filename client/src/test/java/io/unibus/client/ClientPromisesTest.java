@@ -313,6 +313,16 @@ final class ClientPromisesTest {
         assertThat(requestsOfTenIdleMinutes(60)).isPositive().isEqualTo(requestsOfTenIdleMinutes(6));
     }
 
+    @Test
+    void theFirstMessageAsksOnceForTheEndOfTheHistoryAndOnceForNewLinks() {
+        SimulatedRoom room = startIn(withHistory(true));
+        int before = world.node.requests();
+
+        say(bob, room, "first");
+
+        assertThat(world.node.requests() - before).isEqualTo(2);
+    }
+
     private static int requestsOfTenIdleMinutes(int rooms) {
         SimulatedWorld idle = new SimulatedWorld(1);
         for (int i = 0; i < rooms; i++) {

@@ -27,6 +27,7 @@ public final class ChainUpdater {
     private long doubts;
 
     private long resolved;
+    private boolean wasConfirmed;
     private CompletableFuture<Long> nextFetch = new CompletableFuture<>();
 
     /**
@@ -82,10 +83,15 @@ public final class ChainUpdater {
      */
     public long confirm() {
         long before;
+        boolean mayHaveGoneBack;
         synchronized (this) {
             before = doubts;
+            // The chain was compared when the room was opened. A restore since then has ended the link, which raises a
+            // doubt.
+            mayHaveGoneBack = wasConfirmed || doubts > 0;
+            wasConfirmed = true;
         }
-        long last = epochs.map(RoomEpochs::fetchConfirmed).orElse(0L);
+        long last = epochs.map(open -> open.fetchConfirmed(mayHaveGoneBack)).orElse(0L);
         synchronized (this) {
             resolved = Math.max(resolved, before);
         }

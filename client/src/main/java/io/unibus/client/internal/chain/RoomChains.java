@@ -17,7 +17,6 @@ import io.unibus.client.internal.state.TransientRoomMemory;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.RoomId;
-import io.unibus.protocol.RoomLinks;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.ChainHead;
 import io.unibus.protocol.chain.ChainRoomId;
@@ -237,11 +236,11 @@ public final class RoomChains {
     }
 
     /**
-     * Requires that a node which does not know a link yet reads the latest state from a quorum, so that the next {@link
-     * #refresh} shows the link if it exists.
+     * Returns whether a link exists. A node that does not know it yet reads the latest state from a quorum, so the next {@link #refresh}
+     * shows it too.
      */
-    void requireQuorum(RoomId room, long number) {
-        RoomLinks unused = client.links(room, number);
+    boolean existsForQuorum(RoomId room, long number) {
+        return !client.links(room, number).links().isEmpty();
     }
 
     /** Returns whether the node has accepted a link. */

@@ -152,15 +152,20 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
         return latest.head().number();
     }
 
-    /** Fetches like {@link #fetchLatest}, from a node that has first made sure with a quorum that it knows every link. */
-    long fetchConfirmed() {
+    /**
+     * Fetches like {@link #fetchLatest}, from a node that has first made sure with a quorum that it knows every link.
+     *
+     * @param mayHaveGoneBack whether to compare the last known link with the node's even if no later one exists
+     */
+    long fetchConfirmed(boolean mayHaveGoneBack) {
         long begun = nanoTime.getAsLong();
         long known = chains.known(room())
                 .map(PinnedChain::head)
                 .orElseGet(chain::head)
                 .number();
-        chains.requireQuorum(room(), known + 1);
-        long last = fetchLatest();
+        boolean hasNews = chains.existsForQuorum(room(), known + 1)
+                || known != sealingState().head().number();
+        long last = hasNews || mayHaveGoneBack || hasLostRemovals() ? fetchLatest() : known;
         synchronized (this) {
             confirmedAt = begun - confirmedAt > 0 ? begun : confirmedAt;
         }
@@ -214,7 +219,7 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
             advanceTo(number);
         } else if (!isConfirmed) {
             long last = fetchLatest();
-            advanceTo(Math.min(number, number > last ? fetchConfirmed() : last));
+            advanceTo(Math.min(number, number > last ? fetchConfirmed(/* mayHaveGoneBack= */ true) : last));
         }
         return number >= chain.firstNumber() && number <= chain.head().number();
     }

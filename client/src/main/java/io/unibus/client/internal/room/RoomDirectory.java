@@ -17,6 +17,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.chain.ChainRoomId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +60,7 @@ public final class RoomDirectory {
     private final RoomListing listing;
     private final SerialTask updating;
     private final InvitationQueue unverified;
+    private final RepeatedHints secondLooks;
 
     /** True once the program has shown that it looks at invitations. */
     private final AtomicBoolean showsInvitations;
@@ -78,6 +80,7 @@ public final class RoomDirectory {
         this.listing = new RoomListing(client.control(), self);
         this.updating =
                 new SerialTask(client.runtime(), ClientRuntime.Work.REQUESTS, this::tryUpdate, client.onFatal());
+        this.secondLooks = new RepeatedHints(client.runtime(), RETRY_DELAY, this::requestUpdate);
         this.unverified = new InvitationQueue(client.runtime(), client.onFatal());
         this.showsInvitations = new AtomicBoolean(GuardedListener.handlesInvitations(client.listener()));
     }
@@ -106,9 +109,7 @@ public final class RoomDirectory {
     void hinted(List<RoomId> rooms) {
         requestUpdate(rooms);
         if (listing.isLong() && !rooms.isEmpty()) {
-            // The node that answers may be behind the one that has sent the hint, and no other room's hint makes up for
-            // that.
-            client.runtime().schedule(RETRY_DELAY, () -> requestUpdate(rooms));
+            secondLooks.add(rooms);
         }
     }
 
@@ -146,6 +147,15 @@ public final class RoomDirectory {
      * @throws RoomForkedException when its chain was found to be forked, which is final
      */
     public JoinedRoom join(RoomId id) {
+        return claimAndOpen(id, /* needsEntry= */ true);
+    }
+
+    /** Joins like {@link #join} a room that a node has just created or listed. If it has a chain, that says all about it. */
+    public JoinedRoom joinListed(RoomId id) {
+        return claimAndOpen(id, !ChainRoomId.hasForm(id));
+    }
+
+    private JoinedRoom claimAndOpen(RoomId id, boolean needsEntry) {
         while (true) {
             BooleanSupplier isFree =
                     () -> table.isStopped() || !(table.entry(id).orElse(null) instanceof RoomTable.Entry.Claimed);
@@ -166,20 +176,25 @@ public final class RoomDirectory {
             }
             Optional<RoomTable.Claim> claim = table.claim(id, entry);
             if (claim.isPresent()) {
-                return join(claim.get());
+                return open(claim.get(), needsEntry);
             }
         }
     }
 
-    private JoinedRoom join(RoomTable.Claim claim) {
+    private MemberRoom entryOf(RoomId id) {
+        return listing.find(id)
+                .orElseThrow(() -> new ProblemException(
+                        404, "room-not-found", "Room " + id + " does not exist, or you are not a member of it."));
+    }
+
+    private JoinedRoom open(RoomTable.Claim claim, boolean needsEntry) {
         RoomId id = claim.room();
         JoinedRoom room;
         try {
-            MemberRoom listed = listing.find(id)
-                    .orElseThrow(() -> new ProblemException(
-                            404, "room-not-found", "Room " + id + " does not exist, or you are not a member of it."));
+            Optional<MemberRoom> listed = needsEntry ? Optional.of(entryOf(id)) : Optional.empty();
             client.memory().join(id);
-            room = opener.open(opener.verify(listed, claim.offer()));
+            room = opener.open(listed.map(entry -> opener.verify(entry, claim.offer()))
+                    .orElseGet(() -> opener.verifyChain(id, claim.offer())));
         } catch (RuntimeException | Error e) {
             release(claim, claim.before());
             throw e;

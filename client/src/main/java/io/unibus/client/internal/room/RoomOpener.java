@@ -88,16 +88,21 @@ final class RoomOpener {
      * @throws ClientException when no node answers, or the room differs from what its owners signed
      */
     VerifiedRoom verify(MemberRoom listed, Optional<Offer> offer) {
-        Optional<BusLink> link = client.session().link();
         RoomId id = listed.roomId();
-        Optional<ChainPreview> preview = offer.flatMap(Offer::preview);
-        if (isPlain(listed, preview)) {
+        if (isPlain(listed, offer.flatMap(Offer::preview))) {
             RoomRef plain = new RoomRef(id, listed.subject(), listed.epoch(), listed.policy(), listed.role());
-            return new VerifiedRoom(plain, Optional.empty(), Set.of(), link);
+            return new VerifiedRoom(
+                    plain, Optional.empty(), Set.of(), client.session().link());
         }
+        return verifyChain(id, offer);
+    }
+
+    /** Verifies a room that must have a chain, as {@link #verify} does. */
+    VerifiedRoom verifyChain(RoomId id, Optional<Offer> offer) {
+        Optional<BusLink> link = client.session().link();
         ConfirmedChain confirmed = chains.confirm(id).orElseThrow(() -> RoomChains.notAdopted(id));
         PinnedChain chain = confirmed.chain();
-        preview.ifPresent(chains::requireContinued);
+        offer.flatMap(Offer::preview).ifPresent(chains::requireContinued);
         ChainState state = chain.state();
         RoomRef room = new RoomRef(
                 id, state.subject(), state.epoch(), state.policy(), self(state).role());
