@@ -45,6 +45,22 @@ final class QueuePromisesTest {
     }
 
     @Test
+    void oneOfTheIdleWorkersTakesAJobAlsoFarFromTheNode() {
+        world.peers.forEach(peer -> peer.network.latency = Duration.ofMillis(125));
+        world.peers.forEach(peer -> scene.work(peer, Duration.ZERO));
+        for (int job = 0; job < 2; job++) { // by which they learn of each other and of the line
+            scene.submit(JOB).await(LONG);
+        }
+        long before = scene.room.history().last();
+
+        scene.submit(JOB).await(LONG);
+
+        assertThat(scene.room.history().last() - before)
+                .as("a submit, a take and an outcome")
+                .isEqualTo(3);
+    }
+
+    @Test
     void ageDropsFailedJobsAndKeysButNoWaitingJob() {
         scene.work(bob, job -> {
             throw JobFailureException.permanent("bad", "input");

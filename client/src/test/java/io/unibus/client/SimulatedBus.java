@@ -119,6 +119,7 @@ final class SimulatedBus {
         private boolean isOpen = true;
 
         private boolean isCut;
+        private long downloadEndsAt;
         private long pings;
         private long pongs;
 
@@ -133,7 +134,8 @@ final class SimulatedBus {
 
         private void toServer(Runnable arrival) {
             if (isOpen && !isCut) {
-                up.lastArrival = Math.max(up.lastArrival, network.uploadEndsAt);
+                up.lastArrival = Math.max(
+                        up.lastArrival, Math.max(network.uploadEndsAt, time.nanos() + network.latency.toNanos()));
                 up.carry(network.longestDelay, () -> {
                     if (links.contains(this)) {
                         arrival.run();
@@ -143,6 +145,8 @@ final class SimulatedBus {
         }
 
         private void toClient(Runnable arrival) {
+            down.lastArrival =
+                    Math.max(down.lastArrival, Math.max(downloadEndsAt, time.nanos()) + network.latency.toNanos());
             down.carry(
                     network.longestDelay,
                     () -> process.run(() -> {
@@ -168,6 +172,8 @@ final class SimulatedBus {
             if (isCut || !subscriptions.contains(message.subject()) || time.chance(loss)) {
                 return;
             }
+            downloadEndsAt = Math.max(downloadEndsAt, time.nanos())
+                    + message.bytes().length * 1_000_000_000L / network.bytesPerSecond;
             toClient(() -> events.arrived(message));
             // No client can tell the repetition of such a message from a new one.
             boolean isPlainAndLive = message.position() == 0 && !message.id().isEmpty();

@@ -21,6 +21,12 @@ final class SimulatedNetwork {
 
     Duration longestDelay = Duration.ofMillis(3);
 
+    /** The time that each direction of a link to the bus takes besides its random delay. */
+    Duration latency = Duration.ZERO;
+
+    /** The rate at which the bus delivers to the peer. The server queues the rest. */
+    long bytesPerSecond = Long.MAX_VALUE;
+
     /** The simulated time until which a large upload holds back all that the peer sends to the bus. */
     long uploadEndsAt;
 

@@ -80,6 +80,9 @@ public final class QueueWriter implements LedgerObserver {
     @GuardedBy("live")
     private long renewedAt;
 
+    @GuardedBy("live")
+    private long lastBatchNanos;
+
     /** The time before which no batch begins, after one that could not be sealed. */
     @GuardedBy("live")
     private long pausedUntil;
@@ -132,6 +135,13 @@ public final class QueueWriter implements LedgerObserver {
     public long renewedAt() {
         synchronized (live) {
             return renewedAt;
+        }
+    }
+
+    /** Returns the time that the last batch took until it was counted; 0 before the first. */
+    public long lastBatchNanos() {
+        synchronized (live) {
+            return lastBatchNanos;
         }
     }
 
@@ -322,6 +332,7 @@ public final class QueueWriter implements LedgerObserver {
             }
             flight = null;
             renewedAt = sent.begunAt;
+            lastBatchNanos = live.clock().now() - sent.begunAt;
             backoff.reset();
             Iterator<RecordVerdict> verdicts = effect.verdicts().iterator();
             for (PendingWrite write : sent.writes) {

@@ -237,7 +237,9 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
             return Optional.empty();
         }
         int ready = offer.rateLimit().isPresent() ? 1 : jobs.readyFor(take);
-        return service.ranks.isTurn(take.slots(), ready) ? Optional.of(take) : Optional.empty();
+        return service.ranks.isTurn(take.slots(), ready, log.writer().lastBatchNanos())
+                ? Optional.of(take)
+                : Optional.empty();
     }
 
     /** Takes no further job. Those that run go on. */

@@ -13,8 +13,11 @@ import java.util.Map;
  * would get nothing, so the workers need not agree on it. Not thread-safe.
  */
 final class TakeRanks {
-    private static final long STEP = Duration.ofMillis(20).toNanos();
-    private static final int LAST_RANK = 10;
+    private static final long MIN_STEP = Duration.ofMillis(20).toNanos();
+
+    /** Bounds the wait for a worker that has died, also after a batch that has met an outage. */
+    private static final long MAX_STEP = Duration.ofMillis(750).toNanos();
+
     private static final int MAX_WORKERS = 256;
 
     private final WriterId self;
@@ -44,8 +47,12 @@ final class TakeRanks {
         waitingSince = LeaseClock.NEVER;
     }
 
-    /** Returns whether this worker should take now. Workers that let their turn pass lose their rank. */
-    boolean isTurn(int ownSlots, int readyJobs) {
+    /**
+     * Returns whether this worker should take now. Workers that let their turn pass lose their rank.
+     *
+     * @param batchNanos the time after which the take of a worker as far away as this one would be seen
+     */
+    boolean isTurn(int ownSlots, int readyJobs, long batchNanos) {
         List<WriterId> ahead = new ArrayList<>();
         int slotsAhead = 0;
         boolean isBeforeSelf = true;
@@ -61,7 +68,10 @@ final class TakeRanks {
             return true;
         }
         waitingSince = Math.min(waitingSince, clock.now());
-        boolean isTurn = clock.isDue(waitingSince + Math.min(ahead.size(), LAST_RANK) * STEP);
+        // Each further rank has twice as many workers.
+        int rank = Integer.SIZE - Integer.numberOfLeadingZeros(ahead.size());
+        long step = Math.max(MIN_STEP, Math.min(MAX_STEP, batchNanos * 3 / 2));
+        boolean isTurn = clock.isDue(waitingSince + rank * step);
         if (isTurn) {
             ahead.forEach(free::remove);
         }
