@@ -40,9 +40,6 @@ public final class HttpServer implements AutoCloseable {
     private static final int IO_THREADS = 2;
     private static final int WORKER_THREADS = 16;
     private static final int MAX_CONNECTIONS = 4096;
-    /** Limits the unread part of an answer that the kernel buffers; its default is several MiB per connection. */
-    private static final int SEND_BUFFER_BYTES = 128 * 1024;
-
     private static final int MAX_HEADER_BYTES = 16 * 1024;
 
     private final HostPort listen;
@@ -156,7 +153,6 @@ public final class HttpServer implements AutoCloseable {
                 .set(Options.CONNECTION_HIGH_WATER, MAX_CONNECTIONS)
                 .set(Options.CONNECTION_LOW_WATER, MAX_CONNECTIONS)
                 .set(Options.BACKLOG, 512)
-                .set(Options.SEND_BUFFER, SEND_BUFFER_BYTES)
                 .getMap();
     }
 

@@ -45,8 +45,13 @@ public sealed interface CallMessage {
      *
      * @param received the highest number without a gap
      * @param takenParts the parts that the program has read, with their {@code takenBytes}
+     * @param windowGrowth the bytes by which the sender may exceed the usual window, until the next acknowledgement
      */
-    record Ack(CallId call, long received, long takenParts, long takenBytes) implements CallMessage {}
+    record Ack(CallId call, long received, long takenParts, long takenBytes, long windowGrowth) implements CallMessage {
+        public Ack(CallId call, long received, long takenParts, long takenBytes) {
+            this(call, received, takenParts, takenBytes, 0);
+        }
+    }
 
     /** Ends a call at once. It is never answered. */
     record Cancel(CallId call, String code) implements CallMessage {}

@@ -92,6 +92,9 @@ public final class CallMessageCodec {
             putNumber(target, ack.received());
             putNumber(target, ack.takenParts());
             putNumber(target, ack.takenBytes());
+            if (ack.windowGrowth() > 0) {
+                putNumber(target, ack.windowGrowth());
+            }
         } else if (message instanceof CallMessage.Cancel cancel) {
             begin(target, CANCEL, message);
             putText(target, cancel.code());
@@ -151,7 +154,8 @@ public final class CallMessageCodec {
                         call,
                         getNumber(fields, "number", 0),
                         getNumber(fields, "taken parts", 0),
-                        getNumber(fields, "taken bytes", 0));
+                        getNumber(fields, "taken bytes", 0),
+                        optionalNumber(fields));
             case CANCEL -> new CallMessage.Cancel(call, MessageLimits.requireCode(getText(fields, "code")));
             case PROBE -> new CallMessage.Probe(call, getNumber(fields, "number", 0));
             default -> new CallMessage.Again(call);
@@ -174,6 +178,13 @@ public final class CallMessageCodec {
                 millisLeft,
                 Collections.unmodifiableMap(MessageLimits.requireHeaders(headers)),
                 beginsWithSetFlag(fields));
+    }
+
+    /** Reads an optional number, which is otherwise 0. Any other trailing field is ignored. */
+    private static long optionalNumber(ByteBuffer rest) {
+        return rest.remaining() >= Short.BYTES + Long.BYTES && rest.getShort() == Long.BYTES
+                ? Math.max(0, rest.getLong())
+                : 0;
     }
 
     /** Reads an optional flag. Any other trailing field is ignored. */

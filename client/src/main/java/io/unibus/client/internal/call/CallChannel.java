@@ -4,6 +4,7 @@ import io.unibus.client.CallException;
 import io.unibus.client.internal.presence.InstanceRoster;
 import io.unibus.client.internal.presence.KnownInstance;
 import io.unibus.client.internal.presence.PresenceClock;
+import io.unibus.client.internal.runtime.WindowBudget;
 import io.unibus.protocol.frame.DirectCipher;
 import io.unibus.protocol.frame.InstanceAddress;
 import io.unibus.protocol.message.CallId;
@@ -38,6 +39,8 @@ final class CallChannel {
 
         /** Takes or refuses a call that has just been attached. */
         void opened(CallChannel channel, WorkerSide call);
+
+        WindowBudget budget();
     }
 
     final InstanceAddress self;
@@ -57,6 +60,7 @@ final class CallChannel {
     private final ArrayDeque<Place> awake = new ArrayDeque<>();
     private final ArrayDeque<CallMessage> lastMessages = new ArrayDeque<>();
     private final DecidedCalls decided = new DecidedCalls();
+    private final CongestionWindow congestion = new CongestionWindow();
     private long lastNumber;
     private int ownCalls;
     private long frames;
@@ -69,6 +73,7 @@ final class CallChannel {
         final CallId id;
 
         final CallSide side;
+        final CongestionWindow.Flow flow = congestion.new Flow(this::wake);
         boolean isAwake;
         boolean hasLeft;
 
@@ -99,11 +104,21 @@ final class CallChannel {
         }
 
         @Override
+        public CongestionWindow.Flow flow() {
+            return flow;
+        }
+
+        @Override
+        public WindowBudget budget() {
+            return owner.budget();
+        }
+
+        @Override
         public void leave(Optional<CallMessage> last) {
             hasLeft = true;
             places.remove(id);
             if (side.takesHalfClose()) {
-                List.copyOf(places.values()).forEach(other -> other.side.sharedWindowFreed());
+                List.copyOf(places.values()).forEach(other -> other.side.spaceMayBeFree());
             }
             if (isAwake) {
                 awake.remove(this);

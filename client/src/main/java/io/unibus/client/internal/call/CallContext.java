@@ -6,6 +6,7 @@ import io.unibus.client.internal.chain.RoomEpochs;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.receive.LaneReports;
 import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.runtime.WindowBudget;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -23,6 +24,7 @@ public record CallContext(
         EncryptedRoomCodec.FrameSigner signer,
         ClientRuntime runtime,
         BusSession session,
+        WindowBudget windows,
         LaneReports reports,
         Supplier<Optional<BusLink>> permit,
         Runnable fetchChain,

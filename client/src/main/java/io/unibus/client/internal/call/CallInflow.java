@@ -6,13 +6,19 @@ import io.unibus.protocol.message.CallMessage;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
-/** The parts that one side of a call has received in order, until its program takes them. It holds no more than the window. */
+/**
+ * The parts that one side of a call has received in order, until its program takes them. It holds no more than the window, which grows
+ * while the program keeps up with the line, and shrinks again when it falls behind.
+ */
 final class CallInflow {
     /** The memory that a part takes besides its bytes, roughly. */
     static final int PART_OVERHEAD = 128;
 
     /** The share of the window after which a sender is told at once what was taken. */
     private static final int REPORT_SHARE = 4;
+
+    /** The first bytes say nothing about a program's pace, since they often only fill its buffers. */
+    private static final int BYTES_BEFORE_GROWTH = 2 * CallOutflow.WINDOW_BYTES;
 
     private final ArrayDeque<CallMessage.Part> waiting = new ArrayDeque<>();
     private MessageType firstType = MessageType.BYTES;
@@ -22,6 +28,7 @@ final class CallInflow {
     private long takenBytes;
     private long reportedParts;
     private long reportedBytes;
+    private long growth;
     private boolean hasEnded;
     private boolean copiesAll;
 
@@ -34,13 +41,19 @@ final class CallInflow {
         return receivedBytes - takenBytes + (long) waiting.size() * PART_OVERHEAD;
     }
 
+    /** Returns the bytes that it holds only because the window has grown. */
+    long borrowedBytes() {
+        return Math.max(0, receivedBytes - takenBytes - CallOutflow.WINDOW_BYTES);
+    }
+
     /** Accepts a part if it is the next one and within the window, and returns whether it did. */
     @SuppressWarnings("ByteBufferBackingArray") // only its length counts
-    boolean accept(CallMessage.Part part) {
+    boolean accept(CallMessage.Part part, boolean mayBorrow) {
         ByteBuffer bytes = part.bytes();
         if (!isNext(part.number())
                 || waiting.size() >= CallOutflow.WINDOW_PARTS
-                || receivedBytes + bytes.remaining() - takenBytes > CallOutflow.WINDOW_BYTES) {
+                || receivedBytes + bytes.remaining() - takenBytes
+                        > CallOutflow.WINDOW_BYTES + (mayBorrow ? growth : 0)) {
             return false;
         }
         received++;
@@ -96,7 +109,18 @@ final class CallInflow {
         CallMessage.Part part = waiting.remove();
         takenParts++;
         takenBytes += part.bytes().remaining();
+        adaptWindow(part.bytes().remaining());
         return part;
+    }
+
+    /** Shrinks the window by less than was taken, so that all that the sender was allowed to send still fits. */
+    private void adaptWindow(int taken) {
+        long unread = receivedBytes - takenBytes;
+        if (unread < CallOutflow.WINDOW_BYTES / 2 && takenBytes > BYTES_BEFORE_GROWTH) {
+            growth = Math.min(CallOutflow.MAX_WINDOW_GROWTH, growth + taken);
+        } else if (unread > (CallOutflow.WINDOW_BYTES + growth) / 2) {
+            growth = Math.max(0, growth - taken / 2);
+        }
     }
 
     /** Returns whether so much was taken since the last acknowledgement that the sender may be waiting for it. */
@@ -105,9 +129,9 @@ final class CallInflow {
                 || takenBytes - reportedBytes >= CallOutflow.WINDOW_BYTES / REPORT_SHARE;
     }
 
-    CallMessage.Ack acknowledge(CallId call) {
+    CallMessage.Ack acknowledge(CallId call, boolean mayBorrow) {
         reportedParts = takenParts;
         reportedBytes = takenBytes;
-        return new CallMessage.Ack(call, received, takenParts, takenBytes);
+        return new CallMessage.Ack(call, received, takenParts, takenBytes, mayBorrow ? growth : 0);
     }
 }

@@ -10,8 +10,10 @@ import java.util.List;
 
 /** The parts and the end that one side of a call sends: numbered, held back by the window, and kept until they are acknowledged. */
 final class CallOutflow {
-    /** A sender is at most this far ahead of what the other program has taken. */
+    /** A sender is at most this far ahead of what the other program has taken, unless the receiver lets the window grow. */
     static final int WINDOW_BYTES = 1 << 20;
+
+    static final int MAX_WINDOW_GROWTH = 7 << 20;
 
     static final int WINDOW_PARTS = 1_024;
 
@@ -35,6 +37,9 @@ final class CallOutflow {
     private long acknowledged;
     private long takenParts;
     private long takenBytes;
+    private long droppedBytes;
+    private long window = WINDOW_BYTES;
+    private long largestWindow = WINDOW_BYTES;
     private boolean hasEnded;
 
     /** Cuts bytes into pieces that each fit into a part, without a copy. No bytes are one piece. */
@@ -62,8 +67,31 @@ final class CallOutflow {
         return bytes - takenBytes;
     }
 
-    boolean hasSpace(int length) {
-        return count() - takenParts < WINDOW_PARTS && bytes + length - takenBytes <= WINDOW_BYTES;
+    /** @param mayBorrow whether it may hold more than the usual window, as far as that is on the line */
+    boolean hasSpace(int length, boolean mayBorrow) {
+        return count() - takenParts < WINDOW_PARTS
+                && bytes + length - takenBytes <= window
+                && bytes + length - (mayBorrow ? sentBytes() : acknowledgedBytes()) <= WINDOW_BYTES;
+    }
+
+    /** Returns the bytes that it holds only because the window has grown. */
+    long borrowedBytes() {
+        return Math.max(0, Math.min(bytes - acknowledgedBytes(), largestWindow) - WINDOW_BYTES);
+    }
+
+    long sentBytes() {
+        return bytesThrough(sent);
+    }
+
+    long acknowledgedBytes() {
+        return bytesThrough(acknowledged);
+    }
+
+    private long bytesThrough(long number) {
+        if (number == dropped) {
+            return droppedBytes;
+        }
+        return items.get((int) (number - dropped - 1)) instanceof PartItem part ? part.bytesThrough() : bytes;
     }
 
     /** Adds a part, also beyond the window. */
@@ -87,7 +115,11 @@ final class CallOutflow {
     boolean hasNext() {
         return sent < count()
                 && (!(items.get((int) (sent - dropped)) instanceof PartItem part)
-                        || (sent - takenParts < WINDOW_PARTS && part.bytesThrough() - takenBytes <= WINDOW_BYTES));
+                        || (sent - takenParts < WINDOW_PARTS && part.bytesThrough() - takenBytes <= window));
+    }
+
+    int nextLength() {
+        return (int) (bytesThrough(sent + 1) - sentBytes());
     }
 
     CallMessage next(CallId call) {
@@ -107,12 +139,16 @@ final class CallOutflow {
     /** Returns whether the acknowledgement tells anything new. */
     boolean acknowledge(CallMessage.Ack ack) {
         long received = Math.min(ack.received(), highestSent);
-        boolean isNews = received > acknowledged || ack.takenParts() > takenParts;
+        long offered = WINDOW_BYTES + Math.min(ack.windowGrowth(), MAX_WINDOW_GROWTH);
+        boolean isNews = received > acknowledged || ack.takenParts() > takenParts || offered > window;
+        window = offered;
+        largestWindow = Math.max(largestWindow, window);
         acknowledged = Math.max(acknowledged, received);
         sent = Math.max(sent, acknowledged);
         takenParts = Math.max(takenParts, Math.min(ack.takenParts(), acknowledged));
         takenBytes = Math.max(takenBytes, Math.min(ack.takenBytes(), bytes));
         if (bytes > keptBytes || count() > WINDOW_PARTS) {
+            droppedBytes = acknowledgedBytes();
             items.subList(0, (int) (acknowledged - dropped)).clear();
             dropped = acknowledged;
         }
@@ -149,5 +185,6 @@ final class CallOutflow {
         acknowledged = 0;
         takenParts = 0;
         takenBytes = 0;
+        window = WINDOW_BYTES;
     }
 }

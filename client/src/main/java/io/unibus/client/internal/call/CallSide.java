@@ -4,9 +4,11 @@ import static io.unibus.client.internal.presence.PresenceClock.NEVER;
 
 import io.unibus.client.CallException;
 import io.unibus.client.internal.presence.PresenceClock;
+import io.unibus.client.internal.runtime.WindowBudget;
 import io.unibus.protocol.message.CallId;
 import io.unibus.protocol.message.CallMessage;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -41,6 +43,10 @@ abstract class CallSide {
         /** Returns the bytes that all sides in the channel have sent, and the other program has not taken. */
         long bytesAhead();
 
+        CongestionWindow.Flow flow();
+
+        WindowBudget budget();
+
         /** Takes the side out of the channel, which sends its last message if it has one. */
         void leave(Optional<CallMessage> last);
     }
@@ -62,6 +68,9 @@ abstract class CallSide {
     private boolean owesProbe;
     private boolean missesParts;
     private boolean awaitsSpace;
+
+    /** The bytes that count in the budget of its route. */
+    private long borrowed;
 
     /** @param timeout zero for none */
     CallSide(PresenceClock clock, Duration timeout) {
@@ -118,6 +127,9 @@ abstract class CallSide {
         Route left = route;
         route = null;
         if (left != null) {
+            left.budget().add(-borrowed);
+            borrowed = 0;
+            left.flow().close();
             left.leave(last.apply(left.id()));
         }
     }
@@ -128,7 +140,7 @@ abstract class CallSide {
             acknowledged(ack, now);
         } else if (message instanceof CallMessage.Part part) {
             ackSoon(now);
-            if (in.accept(part)) {
+            if (in.accept(part, route != null && !route.budget().isFull())) {
                 partArrived();
             }
         } else if (message instanceof CallMessage.End end) {
@@ -148,6 +160,23 @@ abstract class CallSide {
             detach(call -> Optional.empty());
             end(Optional.of(cancelledByOther(cancel.code())));
         }
+        if (route != null) {
+            route.flow().update(out.sentBytes(), out.acknowledgedBytes(), now);
+        }
+        countBorrowed();
+    }
+
+    private void countBorrowed() {
+        long held = in.borrowedBytes() + out.borrowedBytes();
+        if (route != null && held != borrowed) {
+            route.budget().add(held - borrowed);
+            borrowed = held;
+        }
+    }
+
+    /** Returns whether the windows of this side may be larger than usual. */
+    boolean mayBorrow() {
+        return route != null && !route.budget().isTight();
     }
 
     private static CallException cancelledByOther(String code) {
@@ -170,9 +199,7 @@ abstract class CallSide {
             probeDelay = FIRST_PROBE_DELAY;
             probeAt = NEVER;
             expectAnswer(now);
-            if (awaitsSpace) {
-                signal();
-            }
+            spaceMayBeFree();
             if (out.hasNext()) {
                 wake();
             }
@@ -209,7 +236,7 @@ abstract class CallSide {
     /** Adds what is due to a frame, and wakes the channel again if more is. */
     void drainTo(FrameDraft frame, CallId call, long now) {
         if (owesAck) {
-            frame.add(in.acknowledge(call));
+            frame.add(in.acknowledge(call, mayBorrow()));
             owesAck = false;
             ackAt = now + LONGEST_PAUSE;
             clock.wakeAt(ackAt);
@@ -223,13 +250,23 @@ abstract class CallSide {
             frame.wantsBounce |= call.isOfSender();
             owesProbe = false;
         }
-        while (out.hasNext() && frame.hasSpace()) {
-            frame.add(out.next(call));
-        }
-        if (out.hasNext()) {
-            wake();
-        }
+        drainItemsTo(frame, Objects.requireNonNull(route), now);
         expectAnswer(now);
+    }
+
+    private void drainItemsTo(FrameDraft frame, Route place, long now) {
+        while (out.hasNext()) {
+            if (!frame.hasSpace()) {
+                wake();
+                return;
+            }
+            if (!place.flow().trySend(out.nextLength(), now)) {
+                return;
+            }
+            frame.add(out.next(place.id()));
+            spaceMayBeFree();
+        }
+        place.flow().stopWaiting();
     }
 
     /** Asks the other side what it has, and tells what this one has. */
@@ -285,6 +322,7 @@ abstract class CallSide {
     final CallMessage.Part take() {
         assert clock.lock().isHeld();
         CallMessage.Part part = in.take();
+        countBorrowed();
         if (route != null && !in.hasEnded()) {
             ackSoon(clock.now());
             if (in.isReportUrgent()) {
@@ -297,14 +335,15 @@ abstract class CallSide {
     /** Returns whether a part fits into the window. If not, {@link #change} tells when to ask again. */
     final boolean hasSpace(int length) {
         assert clock.lock().isHeld();
-        awaitsSpace = !out.hasSpace(length) || !mayHold(length) || exceedsSharedWindow();
+        countBorrowed();
+        awaitsSpace = !out.hasSpace(length, mayBorrow()) || !mayHold(length) || exceedsSharedWindow();
         if (awaitsSpace && route != null) {
             wake(); // a reply may be held back
         }
         return !awaitsSpace;
     }
 
-    final void sharedWindowFreed() {
+    final void spaceMayBeFree() {
         if (awaitsSpace) {
             signal();
         }

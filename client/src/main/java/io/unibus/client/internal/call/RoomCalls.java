@@ -21,6 +21,7 @@ import io.unibus.client.internal.presence.PresenceAnnouncer;
 import io.unibus.client.internal.presence.PresenceClock;
 import io.unibus.client.internal.presence.PresenceWatchers;
 import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.runtime.WindowBudget;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
@@ -137,6 +138,11 @@ public final class RoomCalls {
         @Override
         public void ready(CallChannel channel) {
             transmitter.ready(channel);
+        }
+
+        @Override
+        public WindowBudget budget() {
+            return parts.windows();
         }
 
         @Override

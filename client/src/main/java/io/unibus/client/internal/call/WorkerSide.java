@@ -69,6 +69,12 @@ final class WorkerSide extends CallSide implements ServiceBuffers.Holder {
         return in.heldBytes() + out.heldBytes();
     }
 
+    /** A service with a limit ends the calls that exceed it. Only connections have a shared window that keeps them below it. */
+    @Override
+    boolean mayBorrow() {
+        return super.mayBorrow() && (buffers == null || (takesHalfClose() && !buffers.isTight()));
+    }
+
     @Override
     boolean mayHold(int length) {
         if (buffers == null) {

@@ -6,6 +6,7 @@ import io.unibus.client.internal.chain.RoomEpochs;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.http.HttpFileStorage;
 import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.runtime.WindowBudget;
 import io.unibus.protocol.frame.FrameMessage;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
  */
 public record FileContext(
         ClientRuntime runtime,
+        WindowBudget windows,
         RoomEpochs epochs,
         EncryptedRoomCodec.FrameSigner signer,
         HttpFileStorage storage,

@@ -19,24 +19,20 @@ import java.util.function.Supplier;
 /** The requests of one operation, which are repeated while no node answers. Used by one thread; any thread may close it. */
 final class FileTransfer implements AutoCloseable {
 
-    private static final int WINDOW = 4;
-
-    /** After a chunk that took longer, one goes at a time, so that they do not time out together on a slow link. */
-    private static final long SLOW_NANOS = Duration.ofSeconds(2).toNanos();
-
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final FileContext room;
     private final ClientRuntime runtime;
     private final RequestRetries retries;
     private final Queue<CompletableFuture<byte[]>> inFlight = new ArrayDeque<>();
-    private volatile boolean isQuick;
+    private final ChunkWindow window;
     private volatile boolean isClosed;
 
     /** @param timeout the time for which a request is repeated after its first failure */
     FileTransfer(FileContext room, Duration timeout) {
         this.room = room;
         this.runtime = room.runtime();
+        this.window = new ChunkWindow(room.windows());
         this.retries = new RequestRetries(runtime, timeout);
     }
 
@@ -64,7 +60,7 @@ final class FileTransfer implements AutoCloseable {
     }
 
     boolean hasSpace() {
-        return inFlight.size() < (isQuick ? WINDOW : 1);
+        return inFlight.size() < window.size();
     }
 
     boolean isIdle() {
@@ -77,7 +73,7 @@ final class FileTransfer implements AutoCloseable {
                 () -> {
                     long begin = runtime.nanoTime();
                     byte[] plain = work.get();
-                    isQuick = runtime.nanoTime() - begin < SLOW_NANOS;
+                    window.moved(runtime.nanoTime() - begin);
                     return plain;
                 },
                 runtime.executor(ClientRuntime.Work.CALLS)));
@@ -104,5 +100,6 @@ final class FileTransfer implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
+        window.close();
     }
 }

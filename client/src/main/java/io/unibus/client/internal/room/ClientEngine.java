@@ -20,6 +20,7 @@ import io.unibus.client.internal.http.ControlPlane;
 import io.unibus.client.internal.job.JobEngine;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.runtime.WindowBudget;
 import io.unibus.client.internal.send.FrameSender;
 import io.unibus.client.internal.send.SentIds;
 import io.unibus.client.internal.state.RoomMemory;
@@ -96,6 +97,7 @@ public final class ClientEngine {
                 setup.control(),
                 session,
                 sender,
+                new WindowBudget(),
                 new SentIds(setup.signer().random()),
                 setup.memory(),
                 setup.listener(),

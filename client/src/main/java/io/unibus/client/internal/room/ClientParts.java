@@ -8,6 +8,7 @@ import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.http.ControlPlane;
 import io.unibus.client.internal.runtime.CheckedRuntime;
 import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.runtime.WindowBudget;
 import io.unibus.client.internal.send.FrameSender;
 import io.unibus.client.internal.send.SentIds;
 import io.unibus.client.internal.state.RoomMemory;
@@ -25,6 +26,7 @@ record ClientParts(
         ControlPlane control,
         BusSession session,
         FrameSender sender,
+        WindowBudget windows,
         SentIds sentIds,
         RoomMemory memory,
         ClientListener listener,

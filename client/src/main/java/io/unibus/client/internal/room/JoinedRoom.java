@@ -116,6 +116,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
                     client.signer(),
                     client.runtime(),
                     client.session(),
+                    client.windows(),
                     messages.reports(),
                     messages::permittedLink,
                     this::refresh,
@@ -173,6 +174,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
         if (files.get() == null) {
             FileContext context = new FileContext(
                     client.checkedRuntime(),
+                    client.windows(),
                     epochs.orElseThrow(this::notEncrypted),
                     client.signer(),
                     client.control().files(room.roomId()),

@@ -23,6 +23,7 @@ public final class ListenerConnections {
             AttachmentKey.create(ListenerConnections.class);
 
     private final Map<StreamConnection, Served> served = new ConcurrentHashMap<>();
+    private final SendBuffers sendBuffers = new SendBuffers();
     private @Nullable Configurable listener;
     private int limit;
 
@@ -42,6 +43,11 @@ public final class ListenerConnections {
             if (exchange.getRequestHeaders().contains(Headers.UPGRADE)) {
                 exchange.putAttachment(OF_REQUEST, this);
             }
+            exchange.addResponseCommitListener(answered -> {
+                if (!answered.isUpgrade()) {
+                    SendBuffers.fix(answered.getConnection());
+                }
+            });
             next.handleRequest(exchange);
         };
     }
@@ -63,6 +69,7 @@ public final class ListenerConnections {
         connection.setOption(Options.WRITE_TIMEOUT, 0);
         ListenerConnections all = request.getAttachment(OF_REQUEST);
         all.leave(connection);
+        all.sendBuffers.growOrFix(connection);
         all.changeLimit(1);
         connection.setCloseListener(closed -> all.changeLimit(-1));
     }
