@@ -61,6 +61,16 @@ final class QueuePromisesTest {
     }
 
     @Test
+    void salvageCopiesNothingFromAQueueThatHasChangedSince() {
+        scene.submit(JOB);
+        var found = alice.in(scene.room).salvageJobs();
+        scene.submit(JOB);
+
+        assertThatThrownBy(() -> found.copyTo(scene.jobs(bob))).hasMessageContaining("has changed since it was read");
+        assertThat(scene.jobs(bob).list()).hasSize(2);
+    }
+
+    @Test
     void ageDropsFailedJobsAndKeysButNoWaitingJob() {
         scene.work(bob, job -> {
             throw JobFailureException.permanent("bad", "input");

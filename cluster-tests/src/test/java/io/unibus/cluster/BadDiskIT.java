@@ -3,13 +3,8 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.BusRoom;
-import io.unibus.client.ClientListener;
-import io.unibus.client.From;
 import io.unibus.client.Identity;
-import io.unibus.client.MessageLoss;
-import io.unibus.client.Receipt;
 import io.unibus.client.UnibusClient;
-import io.unibus.client.UnibusClientBuilder;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
@@ -20,14 +15,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,13 +30,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class BadDiskIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
-    /** The server reads a block from the disk only after it has rested for 10 s, and nothing shows when that is. */
-    private static final Duration CACHE_LIFETIME = Duration.ofSeconds(25);
-
     @RegisterExtension
     final Scenario scenario = new Scenario();
-
-    private final Identity owner = Identity.generate(new SecureRandom());
 
     @Test
     void singleNodeTellsOfItsLossUntilItIsAccepted() throws IOException {
@@ -72,41 +59,6 @@ final class BadDiskIT {
         Files.delete(blockOf(data, room));
         assertThat(run(1, data, "verify", "--json")).contains("block 1 is gone", "\"lost\"");
         run(1, data, "snapshot", "export", file("stopped"));
-    }
-
-    @Test
-    void singleNodeFindsWhatItsServerHasCutOffAndUsesNoPositionAgain() throws IOException {
-        scenario.expectError("is damaged on this node's disk");
-        Path data = scenario.directory("single");
-        NodeProcess node = scenario.aNode().in(data).start();
-        URI url = node.awaitReady().http();
-        RoomId room = roomWithSixMessages(url);
-        Path block = blockOf(data, room);
-        int fourth = StoredRecord.nearest(block.resolve("../..").normalize(), 4)
-                .orElseThrow()
-                .offset();
-        List<MessageLoss> losses = new CopyOnWriteArrayList<>();
-        ClientListener listener = new ClientListener() {
-            @Override
-            public void onLoss(MessageLoss loss) {
-                losses.add(loss);
-            }
-        };
-        try (UnibusClient client = clientOf(url).listener(listener).connect()) {
-            Await.pause(CACHE_LIFETIME);
-            flip(block, fourth + Integer.BYTES + 1); // in its sequence
-            List<String> texts = new CopyOnWriteArrayList<>();
-            client.room(room).subscribe(From.beginning(), message -> texts.add(message.text()));
-
-            Await.until("the reader to be told", LIMIT, () -> !losses.isEmpty());
-            assertThat(losses).containsExactly(new MessageLoss(room, MessageLoss.Cause.DAMAGED, 3));
-            assertThat(client.room(room).publish("after"))
-                    .succeedsWithin(LIMIT)
-                    .isEqualTo(new Receipt(OptionalLong.of(7)));
-            Await.until("the reader to go on", LIMIT, () -> texts.contains("after"));
-            assertThat(texts).hasSize(4);
-        }
-        assertThat(run(1, data, "verify")).contains("the history of room notes", "has cut a block off");
     }
 
     @Test
@@ -165,12 +117,11 @@ final class BadDiskIT {
         run(0, node.dataDirectory(), "verify");
     }
 
-    private UnibusClientBuilder clientOf(URI node) {
-        return UnibusClient.builder(node).identity(owner).stateless();
-    }
-
-    private RoomId roomWithSixMessages(URI node) {
-        try (UnibusClient client = clientOf(node).connect()) {
+    private static RoomId roomWithSixMessages(URI node) {
+        try (UnibusClient client = UnibusClient.builder(node)
+                .identity(Identity.generate(new SecureRandom()))
+                .stateless()
+                .connect()) {
             BusRoom room = client.createRoom(
                     Optional.of(new Subject("notes")),
                     RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofDays(1), 16 << 20)));
@@ -191,14 +142,9 @@ final class BadDiskIT {
     }
 
     private static void flipMiddleOf(Path file) throws IOException {
-        flip(file, (int) Files.size(file) / 2);
-    }
-
-    /** Writes in place, so that a running check never sees an empty file. */
-    private static void flip(Path file, int position) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
-        bytes[position] ^= 1;
-        Files.write(file, bytes, StandardOpenOption.WRITE);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(file, bytes);
     }
 
     /** Removes the second record as a copy from a damaged leader would, so that only the other replicas show the lack. */

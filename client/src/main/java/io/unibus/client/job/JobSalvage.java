@@ -31,6 +31,7 @@ public interface JobSalvage {
      *
      * @return the copies, by the ids of the jobs; a copy {@linkplain JobHandle#isDuplicate is a duplicate} if it was there before
      * @throws ProblemException {@code room-not-a-queue} or {@code queue-full}
+     * @throws io.unibus.client.UnreachableException also when the old queue has changed since it was read
      */
     Map<String, JobHandle> copyTo(JobQueue target);
 }

@@ -1,7 +1,6 @@
 package io.unibus.node.damage;
 
 import io.unibus.bootstrap.ServerReport;
-import io.unibus.bootstrap.StreamReport.Digest;
 import io.unibus.embeddednats.internal.FileFault;
 import io.unibus.embeddednats.internal.ReadListener;
 import io.unibus.embeddednats.internal.ReplicaFolder;
@@ -26,26 +25,17 @@ final class DiskCheck {
     private final StoreGuard guard;
     private final ServerSurveys servers;
     private final Optional<ReplicaComparison> comparison;
-    private final Optional<TruncationCheck> truncations;
     private final Optional<Path> database;
 
     /** @param unchecked what could not be checked, as clauses */
     record Result(List<String> unchecked, long bytes) {}
 
-    /**
-     * @param comparison empty without a cluster
-     * @param truncations empty in a cluster, where the comparison finds them
-     */
+    /** @param comparison empty without a cluster */
     DiskCheck(
-            StoreGuard guard,
-            ServerSurveys servers,
-            Optional<ReplicaComparison> comparison,
-            Optional<TruncationCheck> truncations,
-            Optional<Path> database) {
+            StoreGuard guard, ServerSurveys servers, Optional<ReplicaComparison> comparison, Optional<Path> database) {
         this.guard = guard;
         this.servers = servers;
         this.comparison = comparison;
-        this.truncations = truncations;
         this.database = database;
     }
 
@@ -104,12 +94,9 @@ final class DiskCheck {
                 if (repairs == guard.repairs()) { // or they are those of a replica that was set aside meanwhile
                     guard.found(folder.stream(), faults);
                 }
-                Optional<Digest> counts = check.countsOf(folder.stream()).filter(any -> !folder.isRaft());
-                if (counts.isPresent() && truncations.isPresent() && !guard.hasWriteFailed()) {
-                    guard.foundTruncation(folder.stream(), truncations.get().faultsOf(folder, counts.get()));
-                }
-                if (counts.isPresent() && faults.isEmpty()) {
-                    forgetTrimmedLoss(folder.stream(), counts.get().firstSequence());
+                if (faults.isEmpty() && !folder.isRaft()) {
+                    check.countsOf(folder.stream())
+                            .ifPresent(counts -> forgetTrimmedLoss(folder.stream(), counts.firstSequence()));
                 }
             } catch (IOException e) {
                 unchecked.add(folder.stream() + " cannot be checked: " + e.getMessage());

@@ -174,11 +174,14 @@ public final class QueueSalvage implements JobSalvage {
 
     @Override
     public List<String> lostSchedules() {
-        return schedules(false).stream().map(LedgerSchedule::name).toList();
+        return Stream.concat(
+                        schedules(false).stream().map(LedgerSchedule::name), remains.ledger().lostSchedules().stream())
+                .toList();
     }
 
     @Override
     public Map<String, JobHandle> copyTo(JobQueue target) {
+        requireUnchanged();
         Set<String> taken = target.schedules().stream().map(JobSchedule::name).collect(Collectors.toSet());
         Map<String, JobHandle> copies = new LinkedHashMap<>();
         try (SalvageReader reader = new SalvageReader(host)) {
@@ -204,7 +207,20 @@ public final class QueueSalvage implements JobSalvage {
         } catch (BulkSubmitException e) {
             throw e.reason();
         }
+        requireUnchanged();
         return copies;
+    }
+
+    /** Refuses a queue that is still in use, whose new jobs would be left out and whose finished ones would run again. */
+    private void requireUnchanged() {
+        if (host.pages().range().last() != remains.end()) {
+            throw changed();
+        }
+    }
+
+    private static UnreachableException changed() {
+        return new UnreachableException(
+                "the old queue has changed since it was read: stop the programs that use it, and try again");
     }
 
     /** Returns the key of a copy. Keys belong to a submitter, so those of other members could collide. */
@@ -216,8 +232,7 @@ public final class QueueSalvage implements JobSalvage {
     private JobRequest requestOf(JobSource source, Map<JobSource, QueueRecord.Submit> records, long due) {
         QueueRecord.Submit record = records.get(source);
         if (record == null) {
-            throw new UnreachableException(
-                    "the old queue has changed since it was read: stop its workers, and try again");
+            throw changed();
         }
         return JobRequests.fromRecord(
                 new QueueRecord.Submit(

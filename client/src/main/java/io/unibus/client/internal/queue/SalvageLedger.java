@@ -15,10 +15,13 @@ import io.unibus.protocol.MemberRole;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
@@ -27,6 +30,12 @@ import java.util.function.Function;
  * each submission has fitted. It is never written to a checkpoint. Not thread-safe.
  */
 final class SalvageLedger {
+    /** The error of a job whose key seems to be taken, although a lost frame may have freed it. */
+    private static final String KEY_TAKEN = "key-taken";
+
+    /** The error of a job that seems open, but that a member has forgotten as a failed one. */
+    private static final String FORGOTTEN = "forgotten";
+
     /** An open or a failed job. */
     static final class Job {
         final BinaryId id;
@@ -35,6 +44,7 @@ final class SalvageLedger {
         long due;
         int attempts;
         int maxAttempts;
+        long evictedToken = -1;
 
         /** The code with which it has failed; empty while it is open. */
         String error = "";
@@ -60,6 +70,14 @@ final class SalvageLedger {
     /** The times until which keys are taken. */
     private final Map<BinaryId, Long> keys = new HashMap<>();
 
+    /** The keys whose times were set after the last hole. */
+    private final Set<BinaryId> certainKeys = new HashSet<>();
+
+    /** The records of all schedules that were seen, including those that were replaced. */
+    private final Set<BinaryId> scheduleRecords = new HashSet<>();
+
+    private final Set<String> lostSchedules = new TreeSet<>();
+    private long lastPosition = -1;
     private long link;
 
     /** @param state that before the first hole */
@@ -67,7 +85,7 @@ final class SalvageLedger {
         this.members = members;
         this.maxAge = maxAge.toMillis();
         this.link = state.link();
-        schedules.putAll(state.schedules());
+        state.schedules().values().forEach(this::put);
         state.writers().forEach(writer -> lastBatches.put(writer.id(), writer.lastBatch()));
         state.doneJobs().forEach(done -> done.key().ifPresent(key -> keys.put(key, done.ended() + this.maxAge)));
         state.jobs().stream().filter(job -> !job.isCancelling()).forEach(this::adopt);
@@ -92,8 +110,23 @@ final class SalvageLedger {
         return schedules.values();
     }
 
+    /** Returns the names of the schedules that have ticked by a record in a lost frame. */
+    Collection<String> lostSchedules() {
+        return lostSchedules;
+    }
+
+    private void put(LedgerSchedule schedule) {
+        schedules.put(schedule.name(), schedule);
+        scheduleRecords.add(schedule.source().record().id());
+        lostSchedules.remove(schedule.name());
+    }
+
     /** Applies a batch after a hole, unless it is a repeat or its sender was removed. */
     void apply(QueueBatch batch, long position) {
+        if (position != lastPosition + 1) {
+            certainKeys.clear();
+        }
+        lastPosition = position;
         if (members.roleOf(batch.writer().sender(), Math.max(link, batch.link()))
                         .isEmpty()
                 || batch.number() <= lastBatches.getOrDefault(batch.writer(), 0L)) {
@@ -117,12 +150,11 @@ final class SalvageLedger {
         } else if (record instanceof QueueRecord.Control control) {
             find(control.job()).filter(job -> controls(sender, job.source)).ifPresent(job -> control(control, job));
         } else if (record instanceof QueueRecord.Schedule schedule && mayReplace(sender, schedule.name())) {
-            schedules.put(
-                    schedule.name(),
-                    new LedgerSchedule(
-                            schedule.name(), schedule.cron(), schedule.zone(), 0, sourceOf.apply(schedule.job())));
+            put(new LedgerSchedule(
+                    schedule.name(), schedule.cron(), schedule.zone(), 0, sourceOf.apply(schedule.job())));
         } else if (record instanceof QueueRecord.Unschedule unschedule && mayReplace(sender, unschedule.name())) {
             schedules.remove(unschedule.name());
+            lostSchedules.remove(unschedule.name());
         } else if (record instanceof QueueRecord.Tick tick && tick.time() <= batch.time()) {
             tick(tick);
         }
@@ -136,6 +168,9 @@ final class SalvageLedger {
         if (job.key().map(keys::get).orElse(0L) <= job.submitted) {
             job.due = due;
             add(job);
+        } else if (job.key().filter(certainKeys::contains).isEmpty()) {
+            job.error = KEY_TAKEN;
+            jobs.put(job.id, job);
         }
     }
 
@@ -146,6 +181,7 @@ final class SalvageLedger {
 
     private void keepKey(Job job, long until) {
         job.key().ifPresent(key -> keys.put(key, until));
+        job.key().ifPresent(certainKeys::add);
     }
 
     private void fail(Job job, String code, long time) {
@@ -155,16 +191,22 @@ final class SalvageLedger {
 
     /** Applies a record of a worker. A job that seems to have failed was retried in a lost frame. */
     private void note(QueueRecord.OfAttempt record, Job job, long time) {
+        if (job.error.equals(KEY_TAKEN)) { // it runs, so the earlier job with its key is gone
+            jobs.values().removeIf(other -> other.key().equals(job.key()));
+            reopen(job);
+        }
         if (record instanceof QueueRecord.Done) {
             jobs.remove(job.id);
             keepKey(job, time + maxAge);
-        } else if (record instanceof QueueRecord.Fail fail) {
+        } else if (record instanceof QueueRecord.Evict) {
+            job.evictedToken = record.token();
+        } else if (record instanceof QueueRecord.Fail fail && fail.token() != job.evictedToken) {
             reopen(job);
             job.due = fail.due();
             if (++job.attempts >= job.maxAttempts || fail.isFinal()) {
                 fail(job, fail.code(), time);
             }
-        } else if (record instanceof QueueRecord.Release release) {
+        } else if (record instanceof QueueRecord.Release release && release.token() != job.evictedToken) {
             reopen(job);
             job.due = release.due();
         }
@@ -183,21 +225,28 @@ final class SalvageLedger {
     private void control(QueueRecord.Control record, Job job) {
         if (record instanceof QueueRecord.Retry) {
             reopen(job);
+            job.maxAttempts = job.attempts + job.source.terms().attempts(); // its last failure may be lost
+
         } else if (job.error.isEmpty() == (record instanceof QueueRecord.Cancel)) {
             jobs.remove(job.id);
+            keepKey(job, 0);
+        } else if (record instanceof QueueRecord.Forget) {
+            job.error = FORGOTTEN;
             keepKey(job, 0);
         }
     }
 
     private void tick(QueueRecord.Tick tick) {
         LedgerSchedule old = schedules.get(tick.name());
-        if (old != null
+        if (!scheduleRecords.contains(tick.schedule())) {
+            schedules.remove(tick.name());
+            lostSchedules.add(tick.name());
+        } else if (old != null
                 && old.source().record().id().equals(tick.schedule())
                 && tick.time() >= old.next()
                 && tick.next() > tick.time()) {
             add(new Job(tick.job(), old.source(), tick.time()));
-            schedules.put(
-                    old.name(), new LedgerSchedule(old.name(), old.cron(), old.zone(), tick.next(), old.source()));
+            put(new LedgerSchedule(old.name(), old.cron(), old.zone(), tick.next(), old.source()));
         }
     }
 

@@ -35,7 +35,8 @@ final class SalvageReader implements AutoCloseable {
         this.frames = new QueueFrameOpener(host.epochs());
     }
 
-    record Remains(SalvageLedger ledger, long lostFrames) {}
+    /** @param end the last position of the log when it was read */
+    record Remains(SalvageLedger ledger, long lostFrames, long end) {}
 
     QueueMembers members() {
         return frames.members();
@@ -46,7 +47,7 @@ final class SalvageReader implements AutoCloseable {
         QueueLedger ledger = new QueueCheckpoints(host, frames).newestRemaining();
         long end = host.pages().range().last();
         long position = ledger.state().position();
-        long lost = end - position;
+        long lost = Math.abs(end - position); // a log that ends before its checkpoint has lost at least those between
         SalvageLedger estimate = null;
         while (position < end) {
             HistoryPage page = pageAfter(position, end);
@@ -65,7 +66,7 @@ final class SalvageReader implements AutoCloseable {
             }
             position = page.through();
         }
-        return new Remains(estimate == null ? estimateFrom(ledger) : estimate, Math.max(0, lost));
+        return new Remains(estimate == null ? estimateFrom(ledger) : estimate, lost, end);
     }
 
     private SalvageLedger estimateFrom(QueueLedger ledger) {

@@ -89,6 +89,52 @@ final class SalvageLedgerTest {
     }
 
     @Test
+    void jobWhoseKeyALostFrameMayHaveFreedIsListedAndReplacesTheOlderOneOnceItRuns() {
+        write(ALICE, job("key"));
+        position++;
+        BinaryId second = write(ALICE, job("key")).ids().get(0);
+        assertThat(ledger.jobs()).map(job -> job.error).containsExactly("", "key-taken");
+
+        write(BOB, new QueueRecord.Progress(second, 1, "half"));
+
+        assertThat(ledger.jobs()).map(job -> job.id + job.error).containsExactly(second.toString());
+    }
+
+    @Test
+    void retryAndForgetCountAlthoughTheLastFailureIsLost() {
+        BinaryId retried = write(ALICE, job("")).ids().get(0);
+        BinaryId forgotten = write(ALICE, job("")).ids().get(0);
+        write(BOB, new QueueRecord.Fail(retried, 1, "down", "", false, 0));
+        position++;
+
+        write(ALICE, new QueueRecord.Retry(retried));
+        write(BOB, new QueueRecord.Fail(retried, 3, "down", "", false, 0));
+        write(ALICE, new QueueRecord.Forget(forgotten));
+
+        assertThat(ledger.jobs()).map(job -> job.error).containsExactly("", "forgotten");
+    }
+
+    @Test
+    void evictedWorkerFailsNoJob() {
+        BinaryId id = write(ALICE, job("")).ids().get(0);
+        write(ALICE, new QueueRecord.Evict(id, 1, 1));
+        write(BOB, new QueueRecord.Fail(id, 1, "late", "", true, 0));
+
+        assertThat(ledger.jobs()).map(job -> job.error).containsExactly("");
+    }
+
+    @Test
+    void scheduleThatWasReplacedInALostFrameIsLost() {
+        write(ALICE, new QueueRecord.Schedule("s", "* * * * *", "UTC", job("")));
+        BinaryId lost = new WriterId(ALICE, 1).recordIds(++position, 1).get(0);
+
+        write(BOB, new QueueRecord.Tick("s", lost, NOW, NOW + 60_000));
+
+        assertThat(ledger.schedules()).isEmpty();
+        assertThat(ledger.lostSchedules()).containsExactly("s");
+    }
+
+    @Test
     void tickOfTwoWorkersMakesOneJob() {
         BinaryId schedule = write(ALICE, new QueueRecord.Schedule("s", "* * * * *", "UTC", job("")))
                 .ids()

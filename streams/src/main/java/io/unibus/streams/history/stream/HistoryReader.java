@@ -194,8 +194,7 @@ public final class HistoryReader {
             long stored = messages.nextStored(next, remaining(deadline)).orElse(present.last() + 1);
             boolean leaderLacksIt = present.last() >= next && stored > next;
             KnownDamage damage = messages.damage();
-            boolean hasShrunk = present.last() < range.last();
-            if (hasShrunk || ((leaderLacksIt || following < Long.MAX_VALUE) && !damage.exists())) {
+            if ((leaderLacksIt || following < Long.MAX_VALUE) && !damage.exists()) {
                 damage.suspect();
             }
             if (leaderLacksIt && isFoundElsewhere()) {
