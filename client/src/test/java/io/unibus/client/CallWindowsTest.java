@@ -78,7 +78,7 @@ final class CallWindowsTest {
         Download download = new Download();
         download.read(1);
         alice.network.latency = ofMillis(500); // so it must forget the short round trip too
-        download.read(20);
+        download.read(24);
 
         assertThat(download.read(16)).isLessThan(ofSeconds(4));
     }
@@ -114,6 +114,22 @@ final class CallWindowsTest {
         assertThat(downloads.get(0).read(12))
                 .as("with the budget of the cancelled calls")
                 .isLessThan(ofMillis(500));
+    }
+
+    @Test
+    void aLostPartIsRepeatedWhileItsReaderStillTakesEarlierOnes() {
+        Download slow = new Download();
+        time.pass(ofSeconds(1));
+        alice.network.deliveryLoss = 1;
+        var unused = slow.call.next();
+        time.pass(ofMillis(200));
+        alice.network.deliveryLoss = 0;
+        for (slow.parts = 1; slow.parts < PARTS_IN_MIB; slow.parts++) {
+            unused = slow.call.next();
+            time.pass(ofMillis(200));
+        }
+
+        assertThat(slow.read(1)).isLessThan(ofMillis(100));
     }
 
     @Test

@@ -18,7 +18,7 @@ final class CallInflow {
     private static final int REPORT_SHARE = 4;
 
     /** The first bytes say nothing about a program's pace, since they often only fill its buffers. */
-    private static final int BYTES_BEFORE_GROWTH = 2 * CallOutflow.WINDOW_BYTES;
+    private static final int BYTES_BEFORE_GROWTH = 4 * CallOutflow.WINDOW_BYTES;
 
     private final ArrayDeque<CallMessage.Part> waiting = new ArrayDeque<>();
     private MessageType firstType = MessageType.BYTES;

@@ -136,13 +136,25 @@ final class CallOutflow {
         return sent;
     }
 
+    /** Returns the number of items that were sent, and are not known to have arrived. */
+    long unacknowledged() {
+        return sent - acknowledged;
+    }
+
+    /** Takes up an offered growth only while the window is the limit, because most of it is on the line. */
+    private void adaptWindow(CallMessage.Ack ack) {
+        boolean isLimit = sentBytes() - acknowledgedBytes() >= window / 2;
+        long taken = Math.max(0, Math.min(ack.takenBytes(), bytes) - takenBytes);
+        window = Math.min(
+                isLimit ? window + taken : window, WINDOW_BYTES + Math.min(ack.windowGrowth(), MAX_WINDOW_GROWTH));
+        largestWindow = Math.max(largestWindow, window);
+    }
+
     /** Returns whether the acknowledgement tells anything new. */
     boolean acknowledge(CallMessage.Ack ack) {
         long received = Math.min(ack.received(), highestSent);
-        long offered = WINDOW_BYTES + Math.min(ack.windowGrowth(), MAX_WINDOW_GROWTH);
-        boolean isNews = received > acknowledged || ack.takenParts() > takenParts || offered > window;
-        window = offered;
-        largestWindow = Math.max(largestWindow, window);
+        boolean isNews = received > acknowledged || ack.takenParts() > takenParts;
+        adaptWindow(ack);
         acknowledged = Math.max(acknowledged, received);
         sent = Math.max(sent, acknowledged);
         takenParts = Math.max(takenParts, Math.min(ack.takenParts(), acknowledged));

@@ -69,8 +69,7 @@ abstract class CallSide {
     private boolean missesParts;
     private boolean awaitsSpace;
 
-    /** The bytes that count in the budget of its route. */
-    private long borrowed;
+    private WindowBudget.@Nullable Loan loan;
 
     /** @param timeout zero for none */
     CallSide(PresenceClock clock, Duration timeout) {
@@ -127,8 +126,7 @@ abstract class CallSide {
         Route left = route;
         route = null;
         if (left != null) {
-            left.budget().add(-borrowed);
-            borrowed = 0;
+
             left.flow().close();
             left.leave(last.apply(left.id()));
         }
@@ -166,11 +164,14 @@ abstract class CallSide {
         countBorrowed();
     }
 
+    /** Counts a reply until it is read, which can be long after the end of its call. */
     private void countBorrowed() {
-        long held = in.borrowedBytes() + out.borrowedBytes();
-        if (route != null && held != borrowed) {
-            route.budget().add(held - borrowed);
-            borrowed = held;
+        long held = (failure != null ? 0 : in.borrowedBytes()) + (route == null ? 0 : out.borrowedBytes());
+        if (loan == null && held > 0 && route != null) {
+            loan = route.budget().lendTo(this);
+        }
+        if (loan != null) {
+            loan.set(held);
         }
     }
 
@@ -195,9 +196,14 @@ abstract class CallSide {
     }
 
     void acknowledged(CallMessage.Ack ack, long now) {
+        long missing = out.unacknowledged();
         if (out.acknowledge(ack)) {
-            probeDelay = FIRST_PROBE_DELAY;
-            probeAt = NEVER;
+            // A program that reads earlier parts shows nothing about a lost one, which keeps its place in the
+            // congestion window.
+            if (missing == 0 || out.unacknowledged() < missing) {
+                probeDelay = FIRST_PROBE_DELAY;
+                probeAt = NEVER;
+            }
             expectAnswer(now);
             spaceMayBeFree();
             if (out.hasNext()) {
@@ -305,6 +311,7 @@ abstract class CallSide {
         if (!isOver) {
             isOver = true;
             failure = reason.orElse(null);
+            countBorrowed();
             signal();
             ended();
         }
@@ -351,10 +358,12 @@ abstract class CallSide {
 
     /** Returns whether the side must wait for its own parts to be taken, since its channel is far ahead. */
     private boolean exceedsSharedWindow() {
+        // A few grown windows must leave space for the usual ones of others.
+        int share = out.bytesAhead() < CallOutflow.WINDOW_BYTES ? 1 : 2;
         return takesHalfClose()
                 && out.bytesAhead() >= OWN_WINDOW_BYTES
                 && route != null
-                && route.bytesAhead() > SHARED_WINDOW_BYTES;
+                && route.bytesAhead() > SHARED_WINDOW_BYTES / share;
     }
 
     /** Returns whether the side takes a further part that fits into the window. */

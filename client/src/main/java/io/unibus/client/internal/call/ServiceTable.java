@@ -201,7 +201,10 @@ final class ServiceTable {
     @GuardedBy("lock")
     private void finish(WorkerSide call, String code, String text) {
         Endpoint caller = call.caller().endpoint();
-        long held = CALL_OVERHEAD + CallMessageCodec.lengthBound(call.opening()) + call.out.heldBytes();
+        long held = CALL_OVERHEAD
+                + CallMessageCodec.lengthBound(call.opening())
+                + call.out.heldBytes()
+                - call.out.borrowedBytes();
         heldBytes.merge(caller, held, Long::sum);
         call.finish(code, text.substring(0, Math.min(text.length(), MessageLimits.MAX_TEXT_LENGTH)), () -> {
             synchronized (lock) {

@@ -21,6 +21,7 @@ final class ChunkWindow implements AutoCloseable {
     private static final long SLOW_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final WindowBudget budget;
+    private final WindowBudget.Loan loan;
 
     @GuardedBy("this")
     private int size = 1;
@@ -33,6 +34,7 @@ final class ChunkWindow implements AutoCloseable {
 
     ChunkWindow(WindowBudget budget) {
         this.budget = budget;
+        this.loan = budget.lendTo(this);
     }
 
     synchronized int size() {
@@ -54,7 +56,7 @@ final class ChunkWindow implements AutoCloseable {
     }
 
     private synchronized void resize(int next) {
-        budget.add((Math.max(USUAL, next) - Math.max(USUAL, size)) * BYTES_OF_A_CHUNK);
+        loan.set(Math.max(0, next - USUAL) * BYTES_OF_A_CHUNK);
         size = next;
     }
 

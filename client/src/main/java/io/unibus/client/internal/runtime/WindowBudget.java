@@ -1,5 +1,9 @@
 package io.unibus.client.internal.runtime;
 
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -13,12 +17,36 @@ public final class WindowBudget {
     private final long limit = Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
     private final AtomicLong held = new AtomicLong();
 
-    public void add(long bytes) {
-        held.addAndGet(bytes);
+    private final Set<Loan> loans = ConcurrentHashMap.newKeySet();
+    private final ReferenceQueue<Object> abandoned = new ReferenceQueue<>();
+
+    /** The bytes of one holder. They are free again once a program has dropped that holder, even without reading or closing it. */
+    public final class Loan extends WeakReference<Object> {
+        private final AtomicLong bytes = new AtomicLong();
+
+        private Loan(Object holder) {
+            super(holder, abandoned);
+        }
+
+        public void set(long next) {
+            held.addAndGet(next - bytes.getAndSet(next));
+            if (next == 0) {
+                loans.remove(this);
+            } else {
+                loans.add(this);
+            }
+        }
+    }
+
+    public Loan lendTo(Object holder) {
+        return new Loan(holder);
     }
 
     /** Returns whether all must keep to their usual windows. The other half is for what is under way by then. */
     public boolean isTight() {
+        while (abandoned.poll() instanceof Loan loan) {
+            loan.set(0);
+        }
         return held.get() >= limit / 2;
     }
 

@@ -296,7 +296,7 @@ final class RoomDirectoryTest {
         runtime.runReady();
 
         client.addInvitation("task");
-        runtime.pass(Duration.ofSeconds(2));
+        runtime.pass(Duration.ofMillis(2_500));
 
         assertThat(client.listener.events).containsExactly("invited task");
     }
