@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
@@ -144,7 +145,7 @@ final class BadDiskIT {
     private static void flipMiddleOf(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length / 2] ^= 1;
-        Files.write(file, bytes);
+        Files.write(file, bytes, StandardOpenOption.WRITE); // in place, so that no check sees an empty file
     }
 
     /** Removes the second record as a copy from a damaged leader would, so that only the other replicas show the lack. */

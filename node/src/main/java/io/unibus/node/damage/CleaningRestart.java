@@ -1,5 +1,6 @@
 package io.unibus.node.damage;
 
+import io.unibus.bootstrap.health.PeriodicTask;
 import io.unibus.node.bus.BusChild;
 import io.unibus.node.disk.StoreGuard;
 import io.unibus.store.kv.Deadline;
@@ -19,12 +20,15 @@ final class CleaningRestart {
 
     private final BusChild child;
     private final StoreGuard guard;
+    private final PeriodicTask.Check lastCheck;
     private volatile boolean isUrgent;
 
     // Only for the thread that runs the steps.
     private Optional<Deadline> due = Optional.empty();
 
-    CleaningRestart(BusChild child) {
+    /** @param lastCheck finds the damage of which only the running server knows */
+    CleaningRestart(BusChild child, PeriodicTask.Check lastCheck) {
+        this.lastCheck = lastCheck;
         this.child = child;
         this.guard = child.storeGuard();
     }
@@ -33,7 +37,7 @@ final class CleaningRestart {
         isUrgent = true;
     }
 
-    void step() {
+    void step() throws InterruptedException {
         if (!guard.hasFoundDamageSinceStart()) {
             due = Optional.empty();
         } else if (due.isEmpty()) {
@@ -43,6 +47,7 @@ final class CleaningRestart {
                 && child.readyFor().orElse(Duration.ZERO).compareTo(MIN_UPTIME) > 0) {
             isUrgent = false;
             due = Optional.empty();
+            lastCheck.check();
             child.restart("bad records are taken out of its streams");
         }
     }

@@ -41,6 +41,7 @@ public final class DamageKeeper implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DamageKeeper.class);
     private static final long LEAD_MILLIS = 250;
     private static final long REPAIR_MILLIS = 500;
+    private static final long ENDS_MILLIS = 3_000;
     private static final long NAMING_MILLIS = 500;
     private static final Duration COMPARISON_PAUSE = Duration.ofSeconds(15);
     private static final Duration STATUS_LIMIT = Duration.ofSeconds(2);
@@ -53,6 +54,7 @@ public final class DamageKeeper implements AutoCloseable {
     private final StoreGuard guard;
     private final KnownDamage known;
     private final ServerSurveys servers;
+    private final TruncationWatch truncations;
     private final DiskCheck check;
     private final Optional<ReplicaRepair> repair;
     private final SuspicionCheck suspicions;
@@ -74,26 +76,33 @@ public final class DamageKeeper implements AutoCloseable {
         this.guard = child.storeGuard();
         this.known = known;
         this.servers = new ServerSurveys(child::systemConnectionOnDemand);
+        this.truncations = new TruncationWatch(
+                guard,
+                servers,
+                Optional.of(new TruncationCheck(this::clientFor))
+                        .filter(it -> config.cluster().isEmpty()),
+                this::isCurrentForLeader);
         this.check = new DiskCheck(
                 guard,
                 servers,
                 config.cluster().map(it -> new ReplicaComparison(ownName, servers::all, known::imperfectNodes, clock)),
-                Optional.of(new TruncationCheck(this::clientFor))
-                        .filter(it -> config.cluster().isEmpty()),
+                truncations,
                 Optional.of(config.dataDir().resolve(DamageEntry.DATABASE))
                         .filter(file -> config.store() != StoreKind.KV));
         this.repair = config.cluster()
                 .map(it -> new ReplicaRepair(ownName, config.repairsDisk(), child, servers, known, check));
-        CleaningRestart cleaning = new CleaningRestart(child);
+        CleaningRestart cleaning = new CleaningRestart(child, () -> lookForTruncations(stream -> true));
         this.suspicions = new SuspicionCheck(guard, check, cleaning::hurry);
         this.stalls = new StallWatch(ownName, System::nanoTime);
         this.background = new BackgroundCheck(check, period);
         this.exchange = new DamageExchange(ownName, child::controlConnection, known, this::ownReplicas, this::answer);
+        PeriodicTask ends = task("disk-ends", () -> lookForTruncations(stream -> false), ENDS_MILLIS);
         this.tasks = repair.map(it -> List.of(
+                        ends,
                         task("disk-leads", it::yieldLeads, LEAD_MILLIS),
                         task("disk-repair", it::advance, REPAIR_MILLIS),
                         task("disk-comparison", this::compareCounts, COMPARISON_PAUSE.toMillis())))
-                .orElseGet(() -> List.of(task("disk-repair", cleaning::step, REPAIR_MILLIS)));
+                .orElseGet(() -> List.of(ends, task("disk-repair", cleaning::step, REPAIR_MILLIS)));
     }
 
     private static PeriodicTask task(String name, PeriodicTask.Check work, long pauseMillis) {
@@ -153,6 +162,14 @@ public final class DamageKeeper implements AutoCloseable {
         roomNames = Optional.of(names);
         naming.start();
         background.start();
+    }
+
+    private void lookForTruncations(Predicate<String> further) throws InterruptedException {
+        try {
+            truncations.look(further);
+        } catch (IOException e) {
+            log.debug("the ends of the streams cannot be checked: {}", e.getMessage());
+        }
     }
 
     private void compareCounts() throws InterruptedException {

@@ -25,6 +25,7 @@ final class DiskCheck {
     private final StoreGuard guard;
     private final ServerSurveys servers;
     private final Optional<ReplicaComparison> comparison;
+    private final TruncationWatch truncations;
     private final Optional<Path> database;
 
     /** @param unchecked what could not be checked, as clauses */
@@ -32,10 +33,15 @@ final class DiskCheck {
 
     /** @param comparison empty without a cluster */
     DiskCheck(
-            StoreGuard guard, ServerSurveys servers, Optional<ReplicaComparison> comparison, Optional<Path> database) {
+            StoreGuard guard,
+            ServerSurveys servers,
+            Optional<ReplicaComparison> comparison,
+            TruncationWatch truncations,
+            Optional<Path> database) {
         this.guard = guard;
         this.servers = servers;
         this.comparison = comparison;
+        this.truncations = truncations;
         this.database = database;
     }
 
@@ -51,12 +57,13 @@ final class DiskCheck {
         try {
             if (untested.isEmpty()) {
                 checkFolders(streams, counter, unchecked);
+                truncations.look(streams);
                 if (comparison.isPresent()) {
                     compare(streams, servers.all());
                 }
             }
         } catch (IOException e) {
-            unchecked.add("the streams cannot be listed: " + e.getMessage());
+            unchecked.add("the streams cannot be checked: " + e.getMessage());
         }
         return new Result(unchecked, counter.done);
     }

@@ -13,13 +13,14 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Finds the records that the server of a single node has cut off a block by itself. It does that without a log line when it reads a
- * flipped sequence, and its blocks and the counts of the stream then agree again. Thread-safe.
+ * Asks the server of a single node which records it has cut off a block. Thread-safe.
  *
  * <p>The server's list of lost sequences alone proves nothing: after a kill it includes the blocks that were trimmed since the last
  * index. But only a cut by the running server leaves the counts of the subjects too high.
  */
 final class TruncationCheck {
+    static final String FAULT = "nats-server has cut a block off at a bad record";
+
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
     private final Function<String, JetStreamClient> clients;
@@ -37,12 +38,13 @@ final class TruncationCheck {
                     ? counts.subjects() > counts.messages()
                     : Files.isDirectory(folder.path()) && client.countsMissingMessages(folder.stream(), LIMIT);
             List<Long> lost = isCut ? client.lostSequences(folder.stream(), LIMIT) : List.of();
+            List<Long> untrimmed = lost.stream()
+                    .filter(sequence -> sequence >= counts.firstSequence())
+                    .toList();
+            lost = untrimmed.isEmpty() ? lost : untrimmed; // a cut at the oldest record has moved the beginning
             return lost.isEmpty()
                     ? List.of()
-                    : List.of(new FileFault(
-                            "nats-server has cut a block off at a bad record",
-                            Collections.min(lost),
-                            Collections.max(lost)));
+                    : List.of(new FileFault(FAULT, Collections.min(lost), Collections.max(lost)));
         } catch (StreamUnavailableException e) {
             if (!Files.isDirectory(folder.path())) { // the stream was deleted meanwhile
                 return List.of();

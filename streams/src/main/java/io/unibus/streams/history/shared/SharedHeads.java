@@ -7,8 +7,10 @@ import io.unibus.store.errors.StoreException;
 import io.unibus.store.kv.Deadline;
 import io.unibus.store.thread.DaemonWorker;
 import io.unibus.streams.damage.StreamLoss;
+import io.unibus.streams.history.stream.EndGuard;
 import io.unibus.streams.history.stream.HistoryMissingException;
 import io.unibus.streams.history.stream.HistoryRange;
+import io.unibus.streams.history.stream.KnownDamage;
 import io.unibus.streams.jetstream.StreamUnavailableException;
 import java.time.Duration;
 import java.util.Map;
@@ -39,6 +41,7 @@ final class SharedHeads implements HistorySequencer.HeadLoader, AutoCloseable {
     private final ShardWatch watch;
     private final IntSupplier replicas;
     private final LongSupplier nanoTime;
+    private final EndGuard ends;
     private final DaemonWorker workers = new DaemonWorker("shared-heads");
 
     /** The shards that have not answered. Their rooms fail at once for a moment, and leave the threads to others. */
@@ -66,6 +69,7 @@ final class SharedHeads implements HistorySequencer.HeadLoader, AutoCloseable {
         this.index = index;
         this.replicas = replicas;
         this.nanoTime = nanoTime;
+        this.ends = new EndGuard(nanoTime);
         workers.setCorePoolSize(THREADS);
     }
 
@@ -116,6 +120,17 @@ final class SharedHeads implements HistorySequencer.HeadLoader, AutoCloseable {
     @Override
     public boolean mayHaveLostEnd(SharedRoom room, RecordMark head) {
         return streams.damage(room).loss().filter(head::mayPrecede).isPresent();
+    }
+
+    /** Has the {@link EndGuard} compare the head that the leader reports with the known one, unless that is known to be lost. */
+    void checkEnd(SharedRoom room, Optional<RecordMark> before, Optional<RecordMark> head) {
+        long known = before.map(RecordMark::sequence).orElse(0L);
+        KnownDamage damage = streams.damage(room);
+        if (damage.loss()
+                .filter(loss -> loss.first() <= known && known <= loss.last())
+                .isEmpty()) {
+            ends.check(damage, known, head.map(RecordMark::sequence).orElse(0L));
+        }
     }
 
     /** Appends a marker if a loss of the shard may include the end of a history. It sends no request without a loss. */
@@ -174,10 +189,7 @@ final class SharedHeads implements HistorySequencer.HeadLoader, AutoCloseable {
             skipLostEnd(room, deadline);
             Optional<RecordMark> before = index.head(room.id());
             Optional<RecordMark> head = streams.head(room, deadline);
-            if (before.isPresent()
-                    && head.map(RecordMark::sequence).orElse(0L) < before.get().sequence()) {
-                streams.damage(room).suspect();
-            }
+            checkEnd(room, before, head);
             if (head.isEmpty()) {
                 begin(room, deadline);
             } else {

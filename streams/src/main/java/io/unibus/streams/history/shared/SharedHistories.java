@@ -126,8 +126,9 @@ public final class SharedHistories implements AutoCloseable {
     public <T> T read(SharedRoom room, HistoryPolicy policy, Duration limit, Function<HistoryMessages, T> reading) {
         Deadline deadline = Deadline.in(limit, nanoTime);
         heads.skipLostEnd(room, deadline);
+        Optional<RecordMark> known = index.head(room.id());
         try {
-            return reading.apply(reader.messages(room, policy));
+            return reading.apply(reader.messages(room, policy, head -> heads.checkEnd(room, known, head)));
         } catch (HistoryMissingException e) {
             heads.begin(room, deadline);
             return reading.apply(reader.messages(room, policy));

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -82,7 +83,12 @@ public final class SharedReader {
 
     /** Returns the messages of a room, for one thread. Their range throws {@link HistoryMissingException} if it has no record. */
     public HistoryMessages messages(SharedRoom room, HistoryPolicy policy) {
-        return new SharedMessages(room, policy);
+        return messages(room, policy, head -> {});
+    }
+
+    /** @param checkHead sees the head of each range, and may refuse it */
+    HistoryMessages messages(SharedRoom room, HistoryPolicy policy, Consumer<Optional<RecordMark>> checkHead) {
+        return new SharedMessages(room, policy, checkHead);
     }
 
     private boolean awaitPermit() {
@@ -97,19 +103,22 @@ public final class SharedReader {
     private final class SharedMessages implements HistoryMessages {
         private final SharedRoom room;
         private final HistoryPolicy policy;
+        private final Consumer<Optional<RecordMark>> checkHead;
         private @Nullable HistoryExtent extent;
         private int countAtOnce = FIRST_COUNT;
         private boolean wasTurnedAway;
 
-        SharedMessages(SharedRoom room, HistoryPolicy policy) {
+        SharedMessages(SharedRoom room, HistoryPolicy policy, Consumer<Optional<RecordMark>> checkHead) {
+            this.checkHead = checkHead;
             this.room = room;
             this.policy = policy;
         }
 
         @Override
         public HistoryRange range(Duration limit) {
-            extent = extent(room, policy, Deadline.in(limit, nanoTime))
-                    .orElseThrow(() -> new HistoryMissingException(room.id()));
+            Optional<HistoryExtent> found = extent(room, policy, Deadline.in(limit, nanoTime));
+            checkHead.accept(found.map(HistoryExtent::head));
+            extent = found.orElseThrow(() -> new HistoryMissingException(room.id()));
             if (extent.head().isUnfinished()) {
                 throw new StreamUnavailableException("the history of room " + room.id() + " is being imported");
             }

@@ -17,11 +17,14 @@ import io.unibus.streams.jetstream.JetStreamClient;
 import io.unibus.streams.jetstream.LeaderMessage;
 import io.unibus.streams.jetstream.MessageQuery;
 import io.unibus.streams.jetstream.StreamRecord;
+import io.unibus.streams.jetstream.StreamStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -32,10 +35,14 @@ import java.util.function.Supplier;
 public final class JetStreamHistory implements HistoryStreams {
     private static final Duration DUPLICATE_WINDOW = Duration.ofMinutes(2);
 
+    private static final int MAX_REMEMBERED = 2_000;
+
     private final JetStreamClient client;
     private final Supplier<HistorySubjects> subjects;
     private final StreamDamage damage;
     private final LongSupplier nanoTime;
+    private final EndGuard ends;
+    private final Map<RoomId, StreamStatus> lastSeen = new ConcurrentHashMap<>();
     private volatile boolean hasSeenOneWay;
 
     /** Creates streams that know of no damage. */
@@ -52,6 +59,7 @@ public final class JetStreamHistory implements HistoryStreams {
         this.client = new JetStreamClient(connections, nanoTime);
         this.subjects = subjects;
         this.damage = damage;
+        this.ends = new EndGuard(nanoTime);
         this.nanoTime = nanoTime;
     }
 
@@ -168,11 +176,19 @@ public final class JetStreamHistory implements HistoryStreams {
 
     @Override
     public HistoryRange range(RoomId room, Duration limit) {
-        return client.withShortAttempts()
-                .findStatus(BusSubjects.historyStream(room), limit)
-                .map(new KnownDamage(damage, BusSubjects.historyStream(room))::believe)
-                .map(HistoryRange::of)
+        KnownDamage ofRoom = new KnownDamage(damage, BusSubjects.historyStream(room));
+        Optional<StreamStatus> before = Optional.ofNullable(lastSeen.get(room));
+        StreamStatus status = client.withShortAttempts()
+                .findStatus(ofRoom.stream(), limit)
+                .map(ofRoom::believe)
                 .orElseThrow(() -> new HistoryMissingException(room));
+        before.filter(seen -> seen.origin() == status.origin())
+                .ifPresent(seen -> ends.check(ofRoom, seen.last(), status.last()));
+        if (lastSeen.size() >= MAX_REMEMBERED) {
+            lastSeen.clear();
+        }
+        lastSeen.put(room, status);
+        return HistoryRange.of(status);
     }
 
     @Override

@@ -1,0 +1,147 @@
+package io.unibus.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.BusRoom;
+import io.unibus.client.ClientListener;
+import io.unibus.client.From;
+import io.unibus.client.Identity;
+import io.unibus.client.MessageLoss;
+import io.unibus.client.RoomSubscription;
+import io.unibus.client.UnibusClient;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.RoomPolicy;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A running server reads a flipped sequence before the node's check does, and cuts the block off there without a word. */
+@Tag("long")
+final class CutBlockIT {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    /** The server reads a block from the disk only after it has rested for 10 s, and nothing shows when that is. */
+    private static final Duration CACHE_LIFETIME = Duration.ofSeconds(25);
+
+    private static final List<String> TEXTS = List.of("1", "2", "3", "4", "5", "6");
+    private static final String FINDING = "has cut a block off";
+
+    @RegisterExtension
+    final Scenario scenario = new Scenario();
+
+    private final List<MessageLoss> losses = new CopyOnWriteArrayList<>();
+
+    @BeforeEach
+    void expectDamage() {
+        scenario.expectError("is damaged on this node's disk");
+    }
+
+    /** The first record of a shared history is a marker. */
+    @ParameterizedTest
+    @CsvSource({"1, ROOM_, 4", "0, SHARED_, 5"})
+    void singleNodeTellsItsReaderAndUsesNoPositionAgain(String ownStreams, String stream, int fourth)
+            throws IOException {
+        Path data = scenario.directory("single");
+        NodeProcess node =
+                scenario.aNode().in(data).with("--history-streams", ownStreams).start();
+        try (UnibusClient client = connect(node.awaitReady().http())) {
+            BusRoom room = restedRoom(client);
+            flipSequence(data, stream, fourth);
+
+            List<String> texts = new CopyOnWriteArrayList<>();
+            var unused = room.subscribe(From.beginning(), message -> texts.add(message.text()));
+
+            Await.until("the reader to be told", LIMIT, () -> !losses.isEmpty());
+            assertThat(losses.get(0).cause()).isEqualTo(MessageLoss.Cause.DAMAGED);
+            assertThat(losses.get(0).frames()).as("the upper limit of the loss").isBetween(3L, 9L);
+            assertThat(room.publish("7").thenApply(receipt -> receipt.position().orElseThrow()))
+                    .succeedsWithin(LIMIT)
+                    .matches(position -> position > TEXTS.size(), "is a new position");
+            Await.until("the reader to go on", LIMIT, () -> texts.contains("7"));
+            assertThat(texts).containsExactly("1", "2", "3", "7");
+        }
+        assertThat(node.log()).contains(FINDING);
+    }
+
+    @Test
+    void clusterGivesAllMessagesAndHealsTheReplica() throws IOException {
+        Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
+        cluster.awaitReplicas(3);
+        ClusterNode victim = cluster.node(1);
+        try (UnibusClient client = connect(victim.url())) {
+            BusRoom room = restedRoom(client);
+            File block = flipSequence(victim.dataDirectory(), "ROOM_", 4).toFile();
+            long size = block.length();
+
+            Await.until("a read to meet the damaged replica", LIMIT, () -> {
+                assertAllAreRead(room);
+                return block.length() < size || victim.log().contains(FINDING);
+            });
+
+            assertAllAreRead(room);
+            Await.until("the repair", LIMIT, () -> victim.log().contains("is whole again"));
+            assertAllAreRead(room);
+        }
+        assertThat(victim.log()).contains(FINDING);
+        assertThat(cluster.others(victim)).noneMatch(node -> node.log().contains("is set aside"));
+        assertThat(losses).isEmpty();
+    }
+
+    private static void assertAllAreRead(BusRoom room) {
+        List<String> texts = new CopyOnWriteArrayList<>();
+        RoomSubscription reader = room.subscribe(From.beginning(), message -> texts.add(message.text()));
+        try (reader) {
+            Await.until("all messages", LIMIT, () -> texts.size() >= TEXTS.size());
+        }
+        assertThat(texts).isEqualTo(TEXTS);
+    }
+
+    private UnibusClient connect(URI node) {
+        return UnibusClient.builder(node)
+                .identity(Identity.generate(new SecureRandom()))
+                .stateless()
+                .listener(new ClientListener() {
+                    @Override
+                    public void onLoss(MessageLoss loss) {
+                        losses.add(loss);
+                    }
+                })
+                .connect();
+    }
+
+    private static BusRoom restedRoom(UnibusClient client) {
+        BusRoom room = client.createRoom(
+                Optional.empty(), RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofDays(1), 16 << 20)));
+        TEXTS.forEach(text -> assertThat(room.publish(text)).succeedsWithin(LIMIT));
+        Await.pause(CACHE_LIFETIME);
+        return room;
+    }
+
+    /** Damages a record of the one stream whose name has this beginning, and returns its block. */
+    private static Path flipSequence(Path data, String stream, long sequence) throws IOException {
+        try (Stream<Path> streams = Files.list(data.resolve("jetstream/jetstream/HISTORY/streams"))) {
+            Path folder = streams.filter(it -> it.toFile().getName().startsWith(stream))
+                    .findAny()
+                    .orElseThrow();
+            StoredRecord record = StoredRecord.nearest(folder, sequence).orElseThrow();
+            byte[] bytes = Files.readAllBytes(record.file());
+            bytes[record.offset() + Integer.BYTES + 1] ^= 1;
+            return Files.write(record.file(), bytes, StandardOpenOption.WRITE);
+        }
+    }
+}
