@@ -76,6 +76,10 @@ final class JobPromisesTest {
         world.time.pass(MOMENT);
     }
 
+    private void awaitFirstRun() {
+        assertThat(world.time.passUntil(() -> !runs.isEmpty(), MOMENT)).isTrue();
+    }
+
     private static void assertFails(String code, JobHandle job, Duration limit) {
         assertThatThrownBy(() -> job.await(limit))
                 .isInstanceOfSatisfying(
@@ -87,6 +91,7 @@ final class JobPromisesTest {
         work(bob, Duration.ofMinutes(4));
         JobHandle job = jobs(alice).submit(JOB.text("long"));
         world.peers.forEach(peer -> peer.process().keepBusy(Duration.ofHours(1)));
+        awaitFirstRun();
         work(carol, Duration.ZERO);
         world.rekey(room);
         world.time.after(Duration.ofMinutes(2), () -> world.rekey(room));
@@ -115,6 +120,7 @@ final class JobPromisesTest {
     void aWorkerThatCannotRenewIsInterruptedBeforeAnotherBegins() {
         work(bob, Duration.ofHours(1));
         JobHandle job = jobs(alice).submit(JOB);
+        awaitFirstRun();
         work(carol, Duration.ZERO);
 
         bob.network.storageLoss = 1;
@@ -165,6 +171,7 @@ final class JobPromisesTest {
         work(bob, Duration.ofSeconds(10));
         JobHandle job = jobs(alice).submit(JOB.attempts(attempts));
         CompletableFuture<JobResult> waiting = job.result();
+        awaitFirstRun();
         work(carol, Duration.ZERO);
 
         world.peers.forEach(this::isolate);

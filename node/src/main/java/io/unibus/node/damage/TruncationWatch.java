@@ -71,7 +71,7 @@ final class TruncationWatch {
         }
     }
 
-    /** An end also goes back when a stream is created anew, and when Raft empties a follower to send it all again. */
+    /** Tells a cut from a stream that was created anew, and from a follower that Raft has emptied to send it all again. */
     private void compare(List<String> streams, ServerReport before, ServerReport now) throws InterruptedException {
         if (streams.isEmpty()) {
             return;

@@ -23,6 +23,9 @@ final class HistoryLink {
     /** The rooms that the server has denied since they were last requested or dropped. */
     private final Set<RoomId> denied;
 
+    /** The rooms whose subscriptions were sent, and were not denied since. */
+    private final Set<RoomId> subscribed;
+
     private final Set<RoomId> rooms;
     private final AtomicLong writes = new AtomicLong();
     private final AtomicLong flushedWrites = new AtomicLong();
@@ -32,7 +35,8 @@ final class HistoryLink {
 
     private int permissionCharacters;
 
-    private HistoryLink(BusLink link, Set<RoomId> rooms, Set<RoomId> denied) {
+    private HistoryLink(BusLink link, Set<RoomId> rooms, Set<RoomId> denied, Set<RoomId> subscribed) {
+        this.subscribed = subscribed;
         this.link = link;
         this.rooms = rooms;
         this.denied = denied;
@@ -44,11 +48,13 @@ final class HistoryLink {
             throws IOException, InterruptedException {
         Set<RoomId> rooms = ConcurrentHashMap.newKeySet();
         Set<RoomId> denied = ConcurrentHashMap.newKeySet();
+        Set<RoomId> subscribed = ConcurrentHashMap.newKeySet();
         BusLink link = connector.connect(server, named, new HistoryDenials(events, true, room -> {
+            subscribed.remove(room);
             denied.add(room);
             return rooms.contains(room);
         }));
-        return new HistoryLink(link, rooms, denied);
+        return new HistoryLink(link, rooms, denied, subscribed);
     }
 
     BusLink link() {
@@ -88,13 +94,17 @@ final class HistoryLink {
         return denied.remove(room);
     }
 
+    /** Subscribes unless it has, as when the session repeats what the first connection was denied. */
     void subscribe(RoomId room) {
-        link.subscribe(BusSubjects.logged(room));
-        writes.incrementAndGet();
+        if (subscribed.add(room)) {
+            link.subscribe(BusSubjects.logged(room));
+            writes.incrementAndGet();
+        }
     }
 
     void drop(RoomId room) {
         rooms.remove(room);
+        subscribed.remove(room);
         denied.remove(room);
         link.unsubscribe(BusSubjects.logged(room));
     }

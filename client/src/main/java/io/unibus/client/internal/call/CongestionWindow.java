@@ -117,7 +117,7 @@ final class CongestionWindow {
         }
     }
 
-    /** If the line has become longer, the window shrinks until a part goes alone and shows the new round trip. */
+    /** Resizes the window. If the line has become longer, it shrinks until a part goes alone and shows the new round trip. */
     private void adapt(TimedPart part, long roundTrip) {
         baseRoundTrip = part.isFirst() ? roundTrip : Math.min(baseRoundTrip, roundTrip);
         long delay = roundTrip - baseRoundTrip;

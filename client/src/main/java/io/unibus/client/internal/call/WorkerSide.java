@@ -69,7 +69,7 @@ final class WorkerSide extends CallSide implements ServiceBuffers.Holder {
         return in.heldBytes() + out.heldBytes();
     }
 
-    /** A service with a limit ends the calls that exceed it. Only connections have a shared window that keeps them below it. */
+    /** {@inheritDoc} A service with a limit ends the calls that exceed it. Only connections have a shared window that prevents that. */
     @Override
     boolean mayBorrow() {
         return super.mayBorrow() && (buffers == null || (takesHalfClose() && !buffers.isTight()));

@@ -11,7 +11,6 @@ import io.unibus.store.MemoryStore;
 import io.unibus.store.kv.Deadline;
 import io.unibus.streams.history.BadDiskServer;
 import io.unibus.streams.history.ToldDamage;
-import io.unibus.streams.history.stream.HistoryMissingException;
 import io.unibus.streams.history.stream.HistoryRange;
 import io.unibus.streams.history.stream.HistoryReader;
 import io.unibus.streams.history.stream.HistorySubjects;
@@ -19,6 +18,7 @@ import io.unibus.streams.history.stream.JetStreamHistory;
 import io.unibus.streams.history.stream.RecordPage;
 import io.unibus.streams.history.stream.RecordVisibility;
 import io.unibus.streams.jetstream.StreamRecord;
+import io.unibus.streams.jetstream.StreamUnavailableException;
 import io.unibus.streams.keeper.KeeperServices;
 import io.unibus.streams.keeper.NodeClock;
 import java.nio.file.Path;
@@ -128,7 +128,7 @@ final class DamagedShardIT {
 
     @Test
     void roomGoesOnAfterItsUnreadableHead() {
-        assertThatThrownBy(() -> read(BAD_HEAD)).isInstanceOf(HistoryMissingException.class);
+        assertThatThrownBy(() -> read(BAD_HEAD)).isInstanceOf(StreamUnavailableException.class);
         assertThat(DAMAGE.suspected).contains(BAD_HEAD.stream());
         DAMAGE.lose(BAD_HEAD.stream(), 6, 6);
 
