@@ -1,5 +1,6 @@
 package io.unibus.node.cli;
 
+import io.unibus.client.Identity;
 import io.unibus.node.Node;
 import io.unibus.node.NodeLogging;
 import io.unibus.node.bus.keys.ClusterKey;
@@ -10,14 +11,20 @@ import io.unibus.node.config.OptionValues;
 import io.unibus.protocol.JavaCrypto;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,52 +76,76 @@ public final class TrainingRun {
             CompletableFuture<String> ready = CompletableFuture.supplyAsync(second::start);
             String line = first.start();
             ready.join();
-            runCommands("first", line);
+            runCommands("first", peerOptions("first", line));
         } finally {
             first.stop();
             second.stop();
         }
     }
 
-    private void runAlone() {
-        Node node = node("alone", Map.of());
+    /** Runs a node as {@code unibus init} sets it up, with TLS and an allowlist. */
+    private void runAlone() throws IOException {
+        Node node = node("alone", Map.of(NodeOption.TLS, "auto", NodeOption.BUS_AUTH, "enforce"));
         try {
-            runCommands("alone", node.start());
+            List<String> peer = peerOptions("alone", node.start());
+            List<String> operator = List.of("--data-dir=" + directory.resolve("alone"));
+            runCommand(
+                    operator,
+                    "user",
+                    "add",
+                    Identity.load(seedOf("alone")).endpoint().nkey(),
+                    "--handle=peer");
+            Path authority = Files.writeString(directory.resolve("ca.pem"), runCommand(operator, "ca"));
+            peer.add("--ca=" + authority);
+            runCommands("alone", peer);
+            runCommand(peer, "room", "create", "jobs", "--queue", "--history-bytes=1M");
+            runCommand(peer, "job", "submit", "--transport=websocket", "jobs", "work", "text");
         } finally {
             node.stop();
         }
     }
 
+    private Path seedOf(String node) {
+        return directory.resolve(node + ".seed");
+    }
+
     /**
-     * Runs the commands of a new peer.
+     * Creates an identity, and returns the options of its commands.
      *
      * @param readyLine the node's line {@code node ready http=URL ...}
      */
-    private void runCommands(String node, String readyLine) {
-        String url = "--url=" + readyLine.replaceFirst(".* http=(\\S+) .*", "$1");
-        String seed = directory.resolve(node + ".seed").toString();
-        runCommand("identity", "new", seed);
-        runCommand("room", "create", url, "--identity=" + seed, "training");
-        runCommand("room", "show", url, "--identity=" + seed, "training");
-        runCommand("send", url, "--identity=" + seed, "training", "text");
-        runGateway(url, "--identity=" + seed);
-        runCommand("status", "--data-dir=" + directory.resolve(node));
+    private List<String> peerOptions(String node, String readyLine) {
+        runCommand(List.of(), "identity", "new", seedOf(node).toString());
+        return new ArrayList<>(
+                List.of("--url=" + readyLine.replaceFirst(".* http=(\\S+) .*", "$1"), "--identity=" + seedOf(node)));
     }
 
-    private static void runGateway(String url, String identity) {
+    private void runCommands(String node, List<String> peer) {
+        runCommand(peer, "room", "create", "training");
+        runCommand(peer, "room", "show", "training");
+        runCommand(peer, "send", "training", "text");
+        runGateway(peer);
+        runCommand(List.of("--data-dir=" + directory.resolve(node)), "status");
+    }
+
+    private static void runGateway(List<String> peer) {
         String requests = """
                 {"jsonrpc":"2.0","id":1,"method":"hello"}
                 {"jsonrpc":"2.0","id":2,"method":"subscribe","params":{"room":"training"}}
                 {"jsonrpc":"2.0","id":3,"method":"publish","params":{"room":"training","text":"text"}}
                 """;
         System.setIn(new ByteArrayInputStream(requests.getBytes(StandardCharsets.UTF_8)));
-        runCommand("gateway", "--stdio", url, identity);
+        runCommand(peer, "gateway", "--stdio");
     }
 
-    private static void runCommand(String... args) {
-        if (RootCommand.commandLineFor(args).execute(args) != 0) {
+    /** Runs a command, and returns its output. */
+    private static String runCommand(List<String> options, String... command) {
+        String[] args = Stream.concat(Stream.of(command), options.stream()).toArray(String[]::new);
+        StringWriter output = new StringWriter();
+        if (RootCommand.commandLineFor(args).setOut(new PrintWriter(output)).execute(args) != 0) {
             log.warn("the command {} failed, so its classes may be missing", args[0]);
         }
+        return output.toString();
     }
 
     private Node clusterNode(String name, Path key, String routes, int own) {
@@ -135,8 +166,8 @@ public final class TrainingRun {
                         CLUSTER_LIMIT));
     }
 
-    private Node node(String name, Map<NodeOption, String> storeOptions) {
-        Map<NodeOption, String> options = new HashMap<>(storeOptions);
+    private Node node(String name, Map<NodeOption, String> ownOptions) {
+        Map<NodeOption, String> options = new HashMap<>(ownOptions);
         options.put(NodeOption.DATA_DIR, directory.resolve(name).toString());
         options.put(NodeOption.NAME, name);
         options.put(NodeOption.HTTP, ANY_PORT);
