@@ -83,17 +83,27 @@ final class FaultyWorker implements AutoCloseable {
 
         meanwhile.accept(cluster.nodeAt(URI.create(lastPrinted("connected ").orElseThrow())));
         setClock(RIGHT_CLOCK);
-        if (fault == PeerFault.KILL) {
-            process = start();
-        }
-
         try {
+            if (fault == PeerFault.KILL) {
+                restart();
+            }
             judge(mails, texts);
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError(
                     "after " + fault + " of the worker, which printed:\n" + String.join("\n", output()), e);
         }
         Timeline.print("the worker has recovered from " + fault);
+    }
+
+    /** Waits for the new process apart from its jobs: beside all the traffic, a cold JVM gets a small share of two cores. */
+    private void restart() throws IOException {
+        int printed = output().size();
+        process = start();
+        Await.until(
+                "the worker to connect",
+                LIMIT.multipliedBy(2),
+                () -> output().stream().skip(printed).anyMatch(line -> line.startsWith("connected ")));
+        Timeline.print("the worker has connected again");
     }
 
     private JobHandle beginMail(String text) {

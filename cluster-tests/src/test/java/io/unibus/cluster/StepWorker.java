@@ -31,6 +31,7 @@ final class StepWorker {
         try (UnibusClient client = UnibusClient.builder(URI.create(args[0]))
                 .trust(Path.of(args[1]))
                 .identity(Path.of(args[2]))
+                .waitForNode(PeerWorkload.LIMIT) // it starts just after a fault, and nothing would start it again
                 .listener(new ClientListener() {
                     @Override
                     public void onConnected(String server) {
@@ -38,7 +39,8 @@ final class StepWorker {
                     }
                 })
                 .connect()) {
-            JobQueue queue = client.room(new RoomId(args[3])).jobs();
+            JobQueue queue = Retries.value(
+                    "the queue to open", () -> client.room(new RoomId(args[3])).jobs());
             queue.work(MAIL, job -> mail(job, Path.of(args[4])));
             queue.work(TICK, job -> System.out.println(TICK));
             queue.work(FAIL, job -> {
