@@ -2,6 +2,7 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nats.client.Connection;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ClientListener;
 import io.unibus.client.From;
@@ -20,15 +21,16 @@ import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A running server reads a flipped sequence before the node's check does, and cuts the block off there without a word. */
 @Tag("long")
@@ -39,7 +41,7 @@ final class CutBlockIT {
     private static final Duration CACHE_LIFETIME = Duration.ofSeconds(25);
 
     private static final List<String> TEXTS = List.of("1", "2", "3", "4", "5", "6");
-    private static final String FINDING = "has cut a block off";
+    private static final String FINDING = "is damaged on this node's disk";
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -48,7 +50,7 @@ final class CutBlockIT {
 
     @BeforeEach
     void expectDamage() {
-        scenario.expectError("is damaged on this node's disk");
+        scenario.expectError(FINDING);
     }
 
     /** The first record of a shared history is a marker. */
@@ -78,13 +80,19 @@ final class CutBlockIT {
         assertThat(node.log()).contains(FINDING);
     }
 
-    @Test
-    void clusterGivesAllMessagesAndHealsTheReplica() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void clusterGivesAllMessagesAndHealsTheReplica(boolean isLeader) throws Exception {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         cluster.awaitReplicas(3);
-        ClusterNode victim = cluster.node(1);
-        try (UnibusClient client = connect(victim.url())) {
+        ClusterNode victim;
+        try (UnibusClient client = connect(cluster.node(1).url())) {
             BusRoom room = restedRoom(client);
+            String leader = leaderOf(room, cluster);
+            victim = cluster.nodes().stream()
+                    .filter(node -> node.name().equals(leader) == isLeader)
+                    .findFirst()
+                    .orElseThrow();
             File block = flipSequence(victim.dataDirectory(), "ROOM_", 4).toFile();
             long size = block.length();
 
@@ -100,6 +108,19 @@ final class CutBlockIT {
         assertThat(victim.log()).contains(FINDING);
         assertThat(cluster.others(victim)).noneMatch(node -> node.log().contains("is set aside"));
         assertThat(losses).isEmpty();
+    }
+
+    private static String leaderOf(BusRoom room, Cluster cluster) throws Exception {
+        Connection connection = ControlLogin.toHistory(cluster.node(1).nats(), cluster.key());
+        try {
+            return String.valueOf(Objects.requireNonNull(connection
+                            .jetStreamManagement()
+                            .getStreamInfo("ROOM_" + room.id())
+                            .getClusterInfo())
+                    .getLeader());
+        } finally {
+            connection.close();
+        }
     }
 
     private static void assertAllAreRead(BusRoom room) {

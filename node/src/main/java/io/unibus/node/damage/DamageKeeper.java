@@ -79,9 +79,8 @@ public final class DamageKeeper implements AutoCloseable {
         this.truncations = new TruncationWatch(
                 guard,
                 servers,
-                Optional.of(new TruncationCheck(this::clientFor))
-                        .filter(it -> config.cluster().isEmpty()),
-                this::isCurrentForLeader);
+                new TruncationCheck(this::clientFor),
+                config.cluster().isEmpty());
         this.check = new DiskCheck(
                 guard,
                 servers,
@@ -164,7 +163,7 @@ public final class DamageKeeper implements AutoCloseable {
         background.start();
     }
 
-    private void lookForTruncations(Predicate<String> further) throws InterruptedException {
+    private void lookForTruncations(Predicate<String> further) {
         try {
             truncations.look(further);
         } catch (IOException e) {

@@ -59,7 +59,12 @@ final class DiskCheck {
                 checkFolders(streams, counter, unchecked);
                 truncations.look(streams);
                 if (comparison.isPresent()) {
-                    compare(streams, servers.all());
+                    List<ServerReport> reports = servers.all();
+                    compare(streams, reports);
+                    truncations.doubted(reports).stream()
+                            .filter(streams)
+                            .forEach(stream -> unchecked.add("the end of " + stream
+                                    + " has gone back here, and the node waits whether it returns"));
                 }
             }
         } catch (IOException e) {

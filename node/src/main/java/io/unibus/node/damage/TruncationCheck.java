@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Asks the server of a single node which records it has cut off a block. Thread-safe.
+ * Asks the server that leads a stream which records it has cut off a block. Thread-safe.
  *
  * <p>The server's list of lost sequences alone proves nothing: after a kill it includes the blocks that were trimmed since the last
  * index. But only a cut by the running server leaves the counts of the subjects too high.
  */
 final class TruncationCheck {
-    static final String FAULT = "nats-server has cut a block off at a bad record";
+    private static final String FAULT = "nats-server has cut a block off at a bad record";
 
     private static final Duration LIMIT = Duration.ofSeconds(5);
 

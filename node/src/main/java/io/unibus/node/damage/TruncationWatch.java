@@ -3,99 +3,97 @@ package io.unibus.node.damage;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.bootstrap.ServerReport;
 import io.unibus.bootstrap.StreamReport;
-import io.unibus.embeddednats.internal.FileFault;
 import io.unibus.embeddednats.internal.ReplicaFolder;
 import io.unibus.node.disk.StoreGuard;
+import io.unibus.store.kv.Deadline;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
  * Finds the blocks that this node's running server has cut off. It does that without a log line when it reads a flipped sequence, and its
  * blocks and its counts then agree again. A cut in the last block makes the end of the stream go back. Thread-safe.
+ *
+ * <p>That alone is no damage: after a kill, a server takes its replicas back to their snapshots, and replays Raft's log. Only a leader can be
+ * asked for the proof. A follower that stays behind is left to the {@link StallWatch}.
  */
 final class TruncationWatch {
-    private static final long CONFIRMATION_MILLIS = 1_000;
+    /** Outlasts the time in which a stalled follower is found. */
+    private static final Duration MEMORY = Duration.ofSeconds(90);
+
+    private record EarlierEnd(long sequence, Deadline forgotten) {}
 
     private final StoreGuard guard;
     private final ServerSurveys servers;
-    private final Optional<TruncationCheck> alone;
-    private final Predicate<String> isCurrentForLeader;
+    private final TruncationCheck check;
+    private final boolean isAlone;
+
+    /** The streams that have not reached an earlier end again. */
+    private final Map<String, EarlierEnd> goneBack = new ConcurrentHashMap<>();
 
     @GuardedBy("this")
     private Optional<ServerReport> previous = Optional.empty();
 
-    /** @param alone empty in a cluster, where the other replicas show what is missing */
-    TruncationWatch(
-            StoreGuard guard,
-            ServerSurveys servers,
-            Optional<TruncationCheck> alone,
-            Predicate<String> isCurrentForLeader) {
+    TruncationWatch(StoreGuard guard, ServerSurveys servers, TruncationCheck check, boolean isAlone) {
         this.guard = guard;
         this.servers = servers;
-        this.alone = alone;
-        this.isCurrentForLeader = isCurrentForLeader;
+        this.check = check;
+        this.isAlone = isAlone;
     }
 
     /**
-     * Checks the streams whose ends have gone back since the last look.
+     * Checks the streams whose ends have gone back.
      *
-     * @param further the streams that a single node also checks for cuts in earlier blocks
+     * @param further the streams that a single node also checks for cuts in earlier blocks; a cluster compares their replicas
      * @throws IOException when the server does not answer
      */
-    synchronized void look(Predicate<String> further) throws IOException, InterruptedException {
+    synchronized void look(Predicate<String> further) throws IOException {
         if (guard.hasWriteFailed() || guard.untestedVersion().isPresent()) {
+            goneBack.clear();
             return;
         }
         ServerReport now = servers.own().orElseThrow(() -> new IOException("nats-server does not answer"));
-        ServerReport before = previous.filter(it -> it.id().equals(now.id())).orElse(now);
-        Predicate<String> hasGoneBack = stream -> endOf(stream, now) < endOf(stream, before);
-        if (alone.isPresent()) {
-            checkAlone(now, hasGoneBack.or(further));
-        } else {
-            compare(now.streams().keySet().stream().filter(hasGoneBack).toList(), before, now);
+        noteEnds(now);
+        Map<String, StreamReport> asked = new HashMap<>(now.streams());
+        asked.keySet().removeIf(stream -> !goneBack.containsKey(stream) && !(isAlone && further.test(stream)));
+        asked.values().removeIf(replica -> !isAlone && !replica.leader().equals(now.name()));
+        for (ReplicaFolder folder : asked.isEmpty() ? List.<ReplicaFolder>of() : ReplicaFolder.in(guard.store())) {
+            StreamReport replica = asked.get(folder.stream());
+            if (replica != null && !folder.isRaft()) {
+                guard.foundTruncation(folder.stream(), check.faultsOf(folder, replica.digest()));
+            }
         }
+    }
+
+    private synchronized void noteEnds(ServerReport now) {
+        Optional<ServerReport> before = previous.filter(it -> it.id().equals(now.id()));
         previous = Optional.of(now);
-    }
-
-    private void checkAlone(ServerReport report, Predicate<String> streams) throws IOException {
-        if (report.streams().keySet().stream().noneMatch(streams)) {
-            return;
-        }
-        for (ReplicaFolder folder : ReplicaFolder.in(guard.store())) {
-            StreamReport counts = report.streams().get(folder.stream());
-            if (counts != null && !folder.isRaft() && streams.test(folder.stream())) {
-                guard.foundTruncation(folder.stream(), alone.orElseThrow().faultsOf(folder, counts.digest()));
+        goneBack.entrySet()
+                .removeIf(end -> before.isEmpty()
+                        || end.getValue().forgotten().hasPassed()
+                        || endOf(end.getKey(), now) >= end.getValue().sequence());
+        for (String stream : now.streams().keySet()) {
+            long earlier = endOf(stream, before.orElse(now));
+            if (endOf(stream, now) < earlier) {
+                goneBack.put(stream, new EarlierEnd(earlier, Deadline.in(MEMORY, System::nanoTime)));
             }
         }
     }
 
-    /** Tells a cut from a stream that was created anew, and from a follower that Raft has emptied to send it all again. */
-    private void compare(List<String> streams, ServerReport before, ServerReport now) throws InterruptedException {
-        if (streams.isEmpty()) {
-            return;
-        }
-        Thread.sleep(CONFIRMATION_MILLIS);
-        List<ServerReport> later = servers.all();
-        for (String stream : streams) {
-            long end = endOf(stream, now);
-            long earlierEnd = endOf(stream, before);
-            boolean stays = later.stream()
-                    .anyMatch(
-                            own -> own.id().equals(now.id()) && endOf(stream, own) == end && holdsOrLeads(stream, own));
-            if (stays
-                    && later.stream().anyMatch(other -> endOf(stream, other) >= earlierEnd)
-                    && isCurrentForLeader.test(stream)) {
-                guard.found(stream, List.of(new FileFault(TruncationCheck.FAULT, end + 1, earlierEnd)));
-            }
-        }
-    }
-
-    private static boolean holdsOrLeads(String stream, ServerReport server) {
-        StreamReport replica = server.streams().get(stream);
-        return replica != null
-                && (replica.digest().messages() > 0 || replica.leader().equals(server.name()));
+    /** Returns the streams that are not known to be damaged, but lack records here which they had, and which another server has. */
+    List<String> doubted(List<ServerReport> reports) {
+        return goneBack.entrySet().stream()
+                .filter(end -> reports.stream()
+                        .anyMatch(other ->
+                                endOf(end.getKey(), other) >= end.getValue().sequence()))
+                .map(Map.Entry::getKey)
+                .filter(stream -> guard.damage().find(stream).isEmpty())
+                .toList();
     }
 
     private static long endOf(String stream, ServerReport server) {
