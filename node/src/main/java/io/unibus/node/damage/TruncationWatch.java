@@ -62,11 +62,22 @@ final class TruncationWatch {
         Map<String, StreamReport> asked = new HashMap<>(now.streams());
         asked.keySet().removeIf(stream -> !goneBack.containsKey(stream) && !(isAlone && further.test(stream)));
         asked.values().removeIf(replica -> !isAlone && !replica.leader().equals(now.name()));
+        Optional<IOException> failure = Optional.empty();
         for (ReplicaFolder folder : asked.isEmpty() ? List.<ReplicaFolder>of() : ReplicaFolder.in(guard.store())) {
             StreamReport replica = asked.get(folder.stream());
             if (replica != null && !folder.isRaft()) {
-                guard.foundTruncation(folder.stream(), check.faultsOf(folder, replica.digest()));
+                try {
+                    guard.foundTruncation(folder.stream(), check.faultsOf(folder, replica.digest()));
+                } catch (IOException e) {
+                    failure = Optional.of(e);
+                    if (servers.own().isEmpty()) {
+                        break;
+                    }
+                }
             }
+        }
+        if (failure.isPresent()) {
+            throw failure.get();
         }
     }
 

@@ -107,10 +107,12 @@ final class SalvageLedger {
     }
 
     Collection<LedgerSchedule> schedules() {
-        return schedules.values();
+        return schedules.values().stream()
+                .filter(schedule -> !lostSchedules.contains(schedule.name()))
+                .toList();
     }
 
-    /** Returns the names of the schedules that have ticked by a record in a lost frame. */
+    /** Returns the names of the schedules whose last tick is of a record in a lost frame. */
     Collection<String> lostSchedules() {
         return lostSchedules;
     }
@@ -239,7 +241,6 @@ final class SalvageLedger {
     private void tick(QueueRecord.Tick tick) {
         LedgerSchedule old = schedules.get(tick.name());
         if (!scheduleRecords.contains(tick.schedule())) {
-            schedules.remove(tick.name());
             lostSchedules.add(tick.name());
         } else if (old != null
                 && old.source().record().id().equals(tick.schedule())

@@ -135,6 +135,20 @@ final class SalvageLedgerTest {
     }
 
     @Test
+    void lateTickOfAnEarlierScheduleLosesNoneThatTicksOn() {
+        BinaryId earlier = new WriterId(ALICE, 1).recordIds(++position, 1).get(0);
+        BinaryId present = write(ALICE, new QueueRecord.Schedule("s", "* * * * *", "UTC", job("")))
+                .ids()
+                .get(0);
+
+        write(BOB, new QueueRecord.Tick("s", earlier, NOW, NOW + 60_000));
+        write(BOB, new QueueRecord.Tick("s", present, NOW, NOW + 60_000));
+
+        assertThat(ledger.schedules()).hasSize(1);
+        assertThat(ledger.jobs()).hasSize(1);
+    }
+
+    @Test
     void tickOfTwoWorkersMakesOneJob() {
         BinaryId schedule = write(ALICE, new QueueRecord.Schedule("s", "* * * * *", "UTC", job("")))
                 .ids()

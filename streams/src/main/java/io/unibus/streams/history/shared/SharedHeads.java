@@ -122,13 +122,11 @@ final class SharedHeads implements HistorySequencer.HeadLoader, AutoCloseable {
         return streams.damage(room).loss().filter(head::mayPrecede).isPresent();
     }
 
-    /** Has the {@link EndGuard} compare the head that the leader reports with the known one, unless that is known to be lost. */
+    /** Has the {@link EndGuard} compare the head that the leader reports with the known one, unless a known loss may include it. */
     void checkEnd(SharedRoom room, Optional<RecordMark> before, Optional<RecordMark> head) {
         long known = before.map(RecordMark::sequence).orElse(0L);
         KnownDamage damage = streams.damage(room);
-        if (damage.loss()
-                .filter(loss -> loss.first() <= known && known <= loss.last())
-                .isEmpty()) {
+        if (damage.loss().filter(loss -> known <= loss.last()).isEmpty()) {
             ends.check(damage, known, head.map(RecordMark::sequence).orElse(0L));
         }
     }

@@ -183,6 +183,9 @@ final class SharedKeeper implements AutoCloseable {
         Optional<RecordMark> before = index.head(room.id());
         Optional<HistoryExtent> extent = reader.extent(
                 room, policy, () -> Math.min(watch.cautiousMillis(), watch.awaitMillis(room.shard())), deadline);
+        if (extent.isPresent() && !extent.get().head().isUnfinished()) {
+            heads.checkEnd(room, before, extent.map(HistoryExtent::head));
+        }
         index.reported(room, before, extent.map(HistoryExtent::head));
         if (extent.filter(found -> found.head().isUnfinished()).isPresent()) {
             deleteIfAbandoned(room, extent.get().head(), deadline);

@@ -14,7 +14,8 @@ public final class EndGuard {
     /** After this time an earlier end counts, since a stream can also be replaced. */
     private static final long DOUBT_NANOS = Duration.ofSeconds(5).toNanos();
 
-    private static final long MEMORY_NANOS = Duration.ofMinutes(5).toNanos();
+    /** After this time a stream can come into doubt again. A harmless doubt, as about a deleted room, must not hide a later cut. */
+    private static final long MEMORY_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final LongSupplier nanoTime;
     private final Map<String, Long> doubtedSince = new ConcurrentHashMap<>();
