@@ -14,11 +14,14 @@ public final class EndGuard {
     /** After this time an earlier end counts, since a stream can also be replaced. */
     private static final long DOUBT_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /** After this time a stream can come into doubt again. A harmless doubt, as about a deleted room, must not hide a later cut. */
-    private static final long MEMORY_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final int MAX_REMEMBERED = 20_000;
+
+    private record KnownEnd(String stream, long sequence) {}
 
     private final LongSupplier nanoTime;
-    private final Map<String, Long> doubtedSince = new ConcurrentHashMap<>();
+
+    /** Keeps past doubts too, or a reader that comes rarely would meet a new one each time. */
+    private final Map<KnownEnd, Long> doubtedSince = new ConcurrentHashMap<>();
 
     public EndGuard(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -36,8 +39,10 @@ public final class EndGuard {
         }
         damage.suspect();
         long now = nanoTime.getAsLong();
-        doubtedSince.values().removeIf(since -> now - since > MEMORY_NANOS);
-        if (now - doubtedSince.computeIfAbsent(damage.stream(), first -> now) < DOUBT_NANOS) {
+        if (doubtedSince.size() >= MAX_REMEMBERED) {
+            doubtedSince.clear();
+        }
+        if (now - doubtedSince.computeIfAbsent(new KnownEnd(damage.stream(), known), first -> now) < DOUBT_NANOS) {
             throw new StreamUnavailableException(
                     "an end in " + damage.stream() + " has gone back, so its disk is being checked");
         }

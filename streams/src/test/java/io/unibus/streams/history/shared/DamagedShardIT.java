@@ -128,7 +128,9 @@ final class DamagedShardIT {
 
     @Test
     void roomGoesOnAfterItsUnreadableHead() {
-        assertThatThrownBy(() -> read(BAD_HEAD)).isInstanceOf(StreamUnavailableException.class);
+        assertThatThrownBy(() -> read(BAD_HEAD))
+                .isInstanceOf(StreamUnavailableException.class)
+                .hasMessageContaining("has gone back");
         assertThat(DAMAGE.suspected).contains(BAD_HEAD.stream());
         DAMAGE.lose(BAD_HEAD.stream(), 6, 6);
 
