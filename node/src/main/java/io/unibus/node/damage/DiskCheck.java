@@ -63,8 +63,8 @@ final class DiskCheck {
                     compare(streams, reports);
                     truncations.doubted(reports).stream()
                             .filter(streams)
-                            .forEach(stream -> unchecked.add("the end of " + stream
-                                    + " has gone back here, and the node waits whether it returns"));
+                            .forEach(stream ->
+                                    unchecked.add("the end of " + stream + " has gone back here, and may yet recover"));
                 }
             }
         } catch (IOException e) {

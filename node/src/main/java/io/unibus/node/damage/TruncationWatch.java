@@ -62,8 +62,15 @@ final class TruncationWatch {
         Map<String, StreamReport> asked = new HashMap<>(now.streams());
         asked.keySet().removeIf(stream -> !goneBack.containsKey(stream) && !(isAlone && further.test(stream)));
         asked.values().removeIf(replica -> !isAlone && !replica.leader().equals(now.name()));
+        if (!asked.isEmpty()) {
+            checkEach(asked);
+        }
+    }
+
+    /** Goes on after the failure of one stream while the server answers, since a restart erases the proof for all. */
+    private void checkEach(Map<String, StreamReport> asked) throws IOException {
         Optional<IOException> failure = Optional.empty();
-        for (ReplicaFolder folder : asked.isEmpty() ? List.<ReplicaFolder>of() : ReplicaFolder.in(guard.store())) {
+        for (ReplicaFolder folder : ReplicaFolder.in(guard.store())) {
             StreamReport replica = asked.get(folder.stream());
             if (replica != null && !folder.isRaft()) {
                 try {

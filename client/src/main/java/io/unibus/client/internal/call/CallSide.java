@@ -126,7 +126,6 @@ abstract class CallSide {
         Route left = route;
         route = null;
         if (left != null) {
-
             left.flow().close();
             left.leave(last.apply(left.id()));
         }
@@ -359,11 +358,8 @@ abstract class CallSide {
     /** Returns whether the side must wait for its own parts to be taken, since its channel is far ahead. */
     private boolean exceedsSharedWindow() {
         // A few grown windows must leave space for the usual ones of others.
-        int share = out.bytesAhead() < CallOutflow.WINDOW_BYTES ? 1 : 2;
-        return takesHalfClose()
-                && out.bytesAhead() >= OWN_WINDOW_BYTES
-                && route != null
-                && route.bytesAhead() > SHARED_WINDOW_BYTES / share;
+        int limit = out.bytesAhead() < CallOutflow.WINDOW_BYTES ? SHARED_WINDOW_BYTES : SHARED_WINDOW_BYTES / 2;
+        return takesHalfClose() && out.bytesAhead() >= OWN_WINDOW_BYTES && route != null && route.bytesAhead() > limit;
     }
 
     /** Returns whether the side takes a further part that fits into the window. */

@@ -228,7 +228,6 @@ final class SalvageLedger {
         if (record instanceof QueueRecord.Retry) {
             reopen(job);
             job.maxAttempts = job.attempts + job.source.terms().attempts(); // its last failure may be lost
-
         } else if (job.error.isEmpty() == (record instanceof QueueRecord.Cancel)) {
             jobs.remove(job.id);
             keepKey(job, 0);

@@ -17,7 +17,9 @@ public final class WindowBudget {
     private final long limit = Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
     private final AtomicLong held = new AtomicLong();
 
+    /** Keeps the open loans reachable, without which Java would not report their holders as dropped. */
     private final Set<Loan> loans = ConcurrentHashMap.newKeySet();
+
     private final ReferenceQueue<Object> abandoned = new ReferenceQueue<>();
 
     /** The bytes of one holder. They are free again once a program has dropped that holder, even without reading or closing it. */
