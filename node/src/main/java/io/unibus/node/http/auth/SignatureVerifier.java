@@ -57,6 +57,7 @@ final class SignatureVerifier {
         this.started = clock.host().instant().truncatedTo(ChronoUnit.SECONDS);
         this.startedNanos = nanoTime.getAsLong();
         this.nonces = new NonceCache(TOLERANCE.multipliedBy(2), nanoTime);
+        watermark.awaitEndOfItsSecond(clock.host().instant());
     }
 
     /** A signature that is well-formed, recent and for this node, but not verified yet. */

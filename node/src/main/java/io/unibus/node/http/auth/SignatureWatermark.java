@@ -59,6 +59,17 @@ final class SignatureWatermark {
         return isFarAfter(limit, previous) ? limit : previous;
     }
 
+    /** Waits after a restart within the second of the watermark, in the rest of which even a new signature would be refused. */
+    void awaitEndOfItsSecond(Instant now) {
+        if (now.getEpochSecond() == previous.getEpochSecond()) {
+            try {
+                Thread.sleep(Duration.between(now, previous.plusSeconds(1)).toMillis() + 1);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
     /** Raises the watermark to the creation time of a verified signature. Called before the request is answered. */
     void record(Instant signed) {
         long seconds = signed.getEpochSecond();

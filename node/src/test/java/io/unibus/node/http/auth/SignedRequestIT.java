@@ -310,6 +310,17 @@ final class SignedRequestIT {
     }
 
     @Test
+    void newRequestIsAcceptedHoweverQuickTheRestartWas() throws IOException {
+        start(BusAuth.ENFORCE);
+        for (int restarts = 0; restarts < 3; restarts++) {
+            server.close();
+            start(BusAuth.ENFORCE);
+
+            assertThat(post().signedBy(alice).answer()).isEqualTo("201");
+        }
+    }
+
+    @Test
     void timeThatAClockAheadHasLeftRefusesRequestsOnlyForHalfAMinute() throws IOException {
         Path latest = dataDir.resolve("http.latest");
         long nextMonth = Instant.now().plus(30, ChronoUnit.DAYS).getEpochSecond();
