@@ -3,7 +3,6 @@
 module io.unibus.client {
     requires transitive io.unibus.protocol;
     requires io.nats.jnats;
-    requires java.net.http;
     requires jdk.security.auth;
     requires org.bouncycastle.lts.prov;
     requires static com.google.errorprone.annotations;

@@ -7,6 +7,7 @@ import io.unibus.client.internal.http.HistoryStorage;
 import io.unibus.client.internal.http.HttpFileStorage;
 import io.unibus.client.internal.http.HttpQueueStorage;
 import io.unibus.client.internal.http.LostPositions;
+import io.unibus.client.internal.http.NodeAnswer;
 import io.unibus.client.internal.http.NodeHttp;
 import io.unibus.client.internal.http.QueueStorage;
 import io.unibus.client.internal.http.RequestSigner;
@@ -41,7 +42,6 @@ import io.unibus.protocol.invitation.InvitationTerms;
 import io.unibus.protocol.invitation.RedeemAnswer;
 import io.unibus.protocol.invitation.RegisteredInvitation;
 import java.net.URI;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -263,7 +263,7 @@ public final class ControlPlaneClient {
 
     /** Returns frames of the room's history after a position, as many as one answer holds. For members. */
     HistoryPage history(RoomId room, long after, int limit) {
-        HttpResponse<byte[]> answer = http.fetch(
+        NodeAnswer answer = http.fetch(
                 "/rooms/" + room + "/history?after=" + after + "&limit=" + limit, "application/vnd.unibus.history");
         return HistoryPage.parse(
                         answer.body(),
@@ -271,14 +271,14 @@ public final class ControlPlaneClient {
                         position(answer, "Unibus-Through-Sequence"),
                         position(answer, "Unibus-First-Sequence"),
                         position(answer, "Unibus-Last-Sequence"))
-                .with(HistoryStorage.ofHeader(answer.headers().firstValue("Unibus-Shared-History")))
-                .with(read(() -> LostPositions.ofHeader(answer.headers().firstValue("Unibus-Lost-Sequences"))));
+                .with(HistoryStorage.ofHeader(answer.header("Unibus-Shared-History")))
+                .with(read(() -> LostPositions.ofHeader(answer.header("Unibus-Lost-Sequences"))));
     }
 
-    private static long position(HttpResponse<byte[]> answer, String header) {
+    private static long position(NodeAnswer answer, String header) {
         return read(() -> {
             try {
-                return answer.headers().firstValueAsLong(header).orElse(0);
+                return answer.header(header).map(Long::parseLong).orElse(0L);
             } catch (NumberFormatException e) {
                 throw new MalformedException("history", "its header " + header + " is no number");
             }
@@ -389,11 +389,11 @@ public final class ControlPlaneClient {
         List<T> all = new ArrayList<>();
         Optional<String> cursor = Optional.empty();
         for (int page = 0; page < MAX_PAGES; page++) {
-            HttpResponse<byte[]> answer =
+            NodeAnswer answer =
                     http.fetch(path + cursor.map(next -> "?cursor=" + next).orElse(firstQuery), "application/json");
             all.addAll(read(() ->
                     JsonObject.parseArray(answer.body()).stream().map(codec).toList()));
-            cursor = answer.headers().firstValue("Link").flatMap(ControlPlaneClient::cursor);
+            cursor = answer.header("Link").flatMap(ControlPlaneClient::cursor);
             if (cursor.isEmpty()) {
                 return all;
             }

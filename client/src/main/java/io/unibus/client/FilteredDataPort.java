@@ -2,7 +2,7 @@ package io.unibus.client;
 
 import io.nats.client.Options;
 import io.nats.client.impl.SocketDataPort;
-import io.unibus.client.internal.bus.HostCheckedTls;
+import io.unibus.client.internal.http.HostCheckedTls;
 import io.unibus.protocol.MessageHeaderFilter;
 import java.io.IOException;
 import java.net.InetAddress;

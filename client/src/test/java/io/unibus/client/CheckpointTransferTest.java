@@ -49,7 +49,7 @@ final class CheckpointTransferTest {
 
     private void upload(Supplier<Answer> toLaterParts) {
         NodeHttp.Transport node = request -> InProcessResponse.of(
-                request, request.uri().getQuery().endsWith("part=0") ? STORED : toLaterParts.get(), Map.of());
+                request.uri().getQuery().endsWith("part=0") ? STORED : toLaterParts.get(), Map.of());
         ClusterHttp http = new ClusterHttp(
                 SimulatedNode.URL, url -> new NodeHttp(url, Optional.empty(), Duration.ofHours(1), node));
         String digest = "0".repeat(64);

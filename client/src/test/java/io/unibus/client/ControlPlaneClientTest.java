@@ -3,7 +3,7 @@ package io.unibus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.unibus.client.internal.http.BoundedBody;
+import io.unibus.client.internal.http.AnswerBody;
 import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.Endpoint;
@@ -185,7 +185,7 @@ final class ControlPlaneClientTest {
 
     @Test
     void anEndlessAnswerIsGivenUp() {
-        node.answerWith("GET /rooms/", 200, "application/json", " ".repeat(BoundedBody.MAX_BYTES + 1));
+        node.answerWith("GET /rooms/", 200, "application/json", " ".repeat(AnswerBody.MAX_BYTES + 1));
 
         assertThatExceptionOfType(UnreachableException.class)
                 .isThrownBy(() -> client.room(ROOM))

@@ -9,10 +9,10 @@ import io.unibus.protocol.Headers;
 import io.unibus.protocol.RequestSignature;
 import io.unibus.protocol.SignedRequest;
 import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 import org.junit.jupiter.api.Test;
@@ -27,9 +27,7 @@ final class RequestSignerTest {
     @Test
     void aRequestWithABodyProvesItsCaller() {
         byte[] body = "{}".getBytes(UTF_8);
-        HttpRequest.Builder builder = HttpRequest.newBuilder(ROOMS).POST(BodyPublishers.ofByteArray(body));
-        signer.sign(builder, "POST", ROOMS, body);
-        HttpRequest request = builder.build();
+        Map<String, String> request = signer.sign("POST", ROOMS, body);
         assertThat(ContentDigest.matches(field(request, ContentDigest.FIELD), body))
                 .isTrue();
         assertProves(request, true);
@@ -37,10 +35,8 @@ final class RequestSignerTest {
 
     @Test
     void aRequestWithoutABodyHasNoDigest() {
-        HttpRequest.Builder builder = HttpRequest.newBuilder(ROOMS).GET();
-        signer.sign(builder, "GET", ROOMS, new byte[0]);
-        HttpRequest request = builder.build();
-        assertThat(request.headers().firstValue(ContentDigest.FIELD)).isEmpty();
+        Map<String, String> request = signer.sign("GET", ROOMS, new byte[0]);
+        assertThat(Optional.ofNullable(request.get(ContentDigest.FIELD))).isEmpty();
         assertProves(request, false);
     }
 
@@ -50,26 +46,25 @@ final class RequestSignerTest {
     }
 
     private String nonce() {
-        HttpRequest.Builder builder = HttpRequest.newBuilder(ROOMS).GET();
-        signer.sign(builder, "GET", ROOMS, new byte[0]);
-        return RequestSignature.parse(field(builder.build(), RequestSignature.INPUT_FIELD), false)
+        Map<String, String> request = signer.sign("GET", ROOMS, new byte[0]);
+        return RequestSignature.parse(field(request, RequestSignature.INPUT_FIELD), false)
                 .nonce();
     }
 
-    private void assertProves(HttpRequest request, boolean withBody) {
+    private void assertProves(Map<String, String> request, boolean withBody) {
         RequestSignature signature = RequestSignature.parse(field(request, RequestSignature.INPUT_FIELD), withBody);
         assertThat(signature.signer()).isEqualTo(me.endpoint());
         assertThat(signature.created()).isEqualTo(Instant.parse("2026-11-27T12:00:00Z"));
         assertThat(field(request, Headers.ENDPOINT)).isEqualTo(me.endpoint().nkey());
-        Optional<String> digest = request.headers().firstValue(ContentDigest.FIELD);
-        byte[] base = signature.base(SignedRequest.of(request.method(), request.uri(), digest));
+        Optional<String> digest = Optional.ofNullable(request.get(ContentDigest.FIELD));
+        byte[] base = signature.base(SignedRequest.of(withBody ? "POST" : "GET", ROOMS, digest));
         byte[] bytes = RequestSignature.parseSignature(field(request, RequestSignature.SIGNATURE_FIELD));
         assertThat(Ed25519.verify(bytes, 0, me.endpoint().publicKey(), 0, base, 0, base.length))
                 .isTrue();
     }
 
-    private static String field(HttpRequest request, String name) {
-        assertThat(request.headers().allValues(name)).hasSize(1);
-        return request.headers().firstValue(name).orElseThrow();
+    private static String field(Map<String, String> request, String name) {
+        assertThat(request).containsKey(name);
+        return Objects.requireNonNull(request.get(name));
     }
 }

@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.unibus.client.FakeRoutes.Answer;
 import io.unibus.client.FakeRoutes.Request;
 import io.unibus.client.internal.http.ClusterHttp;
+import io.unibus.client.internal.http.NodeAnswer;
 import io.unibus.client.internal.http.NodeHttp;
+import io.unibus.client.internal.http.NodeRequest;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.runtime.CheckedClock;
 import io.unibus.protocol.BusNode;
@@ -16,8 +18,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
@@ -109,22 +109,20 @@ final class SimulatedNode {
                 new CheckedClock(process, process::nanoTime));
     }
 
-    private HttpResponse<byte[]> exchange(HttpRequest sent, Endpoint caller, SimulatedNetwork network)
-            throws IOException {
+    private NodeAnswer exchange(NodeRequest sent, Endpoint caller, SimulatedNetwork network) throws IOException {
         requests++;
         travel(network);
         if (network.refusalOfChanges.isPresent() && !sent.method().equals("GET")) {
-            return InProcessResponse.of(sent, network.refusalOfChanges.get(), Map.of());
+            return InProcessResponse.of(network.refusalOfChanges.get(), Map.of());
         }
         boolean fails = time.chance(network.requestFailure);
         if (fails && time.chance(0.4)) {
             throw new ConnectException("the node cannot be reached");
         }
         if (fails && time.chance(0.6)) {
-            return InProcessResponse.of(sent, Answer.problem(503, "store-unavailable"), Map.of());
+            return InProcessResponse.of(Answer.problem(503, "store-unavailable"), Map.of());
         }
-        HttpResponse<byte[]> response =
-                answer(sent, Request.of(sent.method(), sent.uri(), caller, InProcessResponse.bodyOf(sent)));
+        NodeAnswer response = answer(Request.of(sent.method(), sent.uri(), caller, sent.body()));
         travel(network);
         if (fails) {
             throw new IOException("the answer was lost");
@@ -138,33 +136,33 @@ final class SimulatedNode {
         }
     }
 
-    private HttpResponse<byte[]> answer(HttpRequest sent, Request request) {
+    private NodeAnswer answer(Request request) {
         List<String> path = request.path();
         if (path.equals(List.of("nodes"))) {
             BusNodes nodes = new BusNodes(List.of(new BusNode("simulated", URL, BUS)));
-            return InProcessResponse.of(sent, Answer.object(200, nodes::writeFields), Map.of());
+            return InProcessResponse.of(Answer.object(200, nodes::writeFields), Map.of());
         }
         Optional<SimulatedRoom> room = Optional.of(path)
                 .filter(parts -> parts.size() > 2 && parts.get(0).equals("rooms"))
                 .map(parts -> rooms.get(new RoomId(parts.get(1))))
                 .filter(named -> named.hasMember(request.caller()));
         if (room.isPresent() && path.get(2).equals("history")) {
-            HttpResponse<byte[]> page = page(sent, room.get().history(), request.query());
+            NodeAnswer page = page(room.get().history(), request.query());
             onPage.accept(page.body().length);
             return page;
         }
         if (room.isPresent() && List.of("checkpoints", "frames").contains(path.get(2))) {
-            return queue(room.get()).answer(sent, request);
+            return queue(room.get()).answer(request);
         }
         Answer answer = routes.answer(request);
         if (!request.method().equals("GET") && answer.status() < 300) {
             room.ifPresent(this::changed);
         }
-        return InProcessResponse.of(sent, answer, Map.of());
+        return InProcessResponse.of(answer, Map.of());
     }
 
     /** @param query like {@code after=3&limit=1000} */
-    private static HttpResponse<byte[]> page(HttpRequest sent, SimulatedHistory history, String query) {
+    private static NodeAnswer page(SimulatedHistory history, String query) {
         String[] parts = query.split("[=&]", -1);
         long after = Math.max(Long.parseLong(parts[1]), history.first() - 1);
         List<StoredFrame> frames = history.kept().stream()
@@ -183,8 +181,7 @@ final class SimulatedNode {
         history.damaged()
                 .forEach(lost ->
                         headers.merge("Unibus-Lost-Sequences", lost + "-" + lost, (some, more) -> some + "," + more));
-        return InProcessResponse.of(
-                sent, new Answer(200, "application/vnd.unibus.history", records.toByteArray()), headers);
+        return InProcessResponse.of(new Answer(200, "application/vnd.unibus.history", records.toByteArray()), headers);
     }
 
     static byte[] encode(StoredFrame frame) {

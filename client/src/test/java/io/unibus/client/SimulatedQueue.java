@@ -3,6 +3,7 @@ package io.unibus.client;
 import io.unibus.client.FakeRoutes.Answer;
 import io.unibus.client.FakeRoutes.Request;
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.http.NodeAnswer;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.digest.Sha256Digest;
@@ -12,8 +13,6 @@ import io.unibus.protocol.internal.queue.QueueSizes;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -61,24 +60,23 @@ final class SimulatedQueue {
                 .toList();
     }
 
-    HttpResponse<byte[]> answer(HttpRequest sent, Request request) {
+    NodeAnswer answer(Request request) {
         if (request.path().get(2).equals("frames")) {
-            return frames(sent, request.query().substring("positions=".length()));
+            return frames(request.query().substring("positions=".length()));
         }
         if (request.method().equals("POST")) {
-            return InProcessResponse.of(sent, store(request.caller(), request.body()), Map.of());
+            return InProcessResponse.of(store(request.caller(), request.body()), Map.of());
         }
         List<String> names = checkpoints().stream().map(StoredCheckpoint::name).toList();
         if (request.path().size() == 3) {
-            return InProcessResponse.of(sent, Answer.object(200, json -> json.strings("checkpoints", names)), Map.of());
+            return InProcessResponse.of(Answer.object(200, json -> json.strings("checkpoints", names)), Map.of());
         }
         int index = names.indexOf(request.path().get(3));
         if (index < 0) {
-            return InProcessResponse.of(sent, Answer.problem(404, "checkpoint-not-found"), Map.of());
+            return InProcessResponse.of(Answer.problem(404, "checkpoint-not-found"), Map.of());
         }
         byte[] bytes = uploads.get(index).bytes();
         return InProcessResponse.of(
-                sent,
                 new Answer(200, CheckpointUpload.MEDIA_TYPE, bytes),
                 Map.of(
                         CheckpointUpload.ID_HEADER,
@@ -87,13 +85,12 @@ final class SimulatedQueue {
                         bytes.length));
     }
 
-    private HttpResponse<byte[]> frames(HttpRequest sent, String list) {
+    private NodeAnswer frames(String list) {
         List<Long> positions = Stream.of(list.split(",", -1)).map(Long::valueOf).toList();
         ByteArrayOutputStream records = new ByteArrayOutputStream();
         positions.forEach(position ->
                 frame(position).flatMap(shown).map(SimulatedNode::encode).ifPresent(records::writeBytes));
         return InProcessResponse.of(
-                sent,
                 new Answer(200, "application/vnd.unibus.history", records.toByteArray()),
                 Map.of("Unibus-Through-Sequence", Collections.max(positions)));
     }

@@ -20,17 +20,6 @@ public final class Main {
         });
         int exitCode = RootCommand.commandLineFor(args).execute(args);
         NodeLogging.flush();
-        endHttpClients();
         System.exit(exitCode == 0 && StandardOutput.isLost() ? ExitCode.UNEXPECTED.code() : exitCode);
-    }
-
-    /**
-     * Interrupts the selector threads of Java's HTTP clients, which cannot be closed before Java 21. Java delays its exit by 300 ms
-     * while any thread waits in native code.
-     */
-    private static void endHttpClients() {
-        Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().startsWith("HttpClient-"))
-                .forEach(Thread::interrupt);
     }
 }

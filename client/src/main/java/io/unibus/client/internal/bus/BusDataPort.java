@@ -4,17 +4,16 @@ import io.nats.client.ErrorListener;
 import io.nats.client.Options;
 import io.nats.client.api.ServerInfo;
 import io.nats.client.impl.SocketDataPort;
+import io.unibus.client.internal.http.HostCheckedTls;
 import io.unibus.client.internal.http.HttpProxy;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.MessageHeaderFilter;
 import java.io.IOException;
 import java.net.Socket;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,21 +97,14 @@ public final class BusDataPort extends SocketDataPort {
 
     @Override
     public void upgradeToSecure() throws IOException {
-        String name = attempt().address().getHost().replaceAll("[\\[\\]]", "");
         plain = socket;
-        socket = HostCheckedTls.begin(trust(), socket, name);
+        socket = HostCheckedTls.begin(
+                HostCheckedTls.orOfPlatform(attempt().tls()),
+                socket,
+                attempt().address().getHost());
         in = socket.getInputStream();
         out = socket.getOutputStream();
         isSecure = true;
-    }
-
-    private SSLContext trust() throws IOException {
-        Optional<SSLContext> given = attempt().tls();
-        try {
-            return given.isPresent() ? given.get() : SSLContext.getDefault();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IOException("this Java has no TLS: " + e.getMessage(), e);
-        }
     }
 
     /** Reads like a socket. The first call, whose time jnats limits, does all that comes before the server's greeting. */
@@ -138,8 +130,8 @@ public final class BusDataPort extends SocketDataPort {
     private void upgradeToWebSocket() throws IOException {
         Optional<HttpProxy> proxy = attempt().proxy();
         if (proxy.isPresent()) {
-            WebSocketHandshake.openTunnel(
-                    proxy.get(), attempt().address().getHost() + ":" + attempt().port(), in, out);
+            proxy.get()
+                    .openTunnel(attempt().address().getHost() + ":" + attempt().port(), in, out);
         }
         if (attempt().address().getScheme().equals("wss")) {
             upgradeToSecure();

@@ -7,7 +7,6 @@ import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.runtime.CheckedClock;
 import io.unibus.client.internal.runtime.ClientFailures;
 import java.net.URI;
-import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -140,7 +139,7 @@ public final class ClusterHttp {
     }
 
     /** Reads a resource that is not JSON, with the headers of the answer. */
-    public HttpResponse<byte[]> fetch(String path, String mediaType) {
+    public NodeAnswer fetch(String path, String mediaType) {
         return tryNodes(node -> node.fetch(path, mediaType));
     }
 

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
-import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,11 +74,11 @@ public final class HttpQueueStorage implements QueueStorage {
     }
 
     private Optional<InputStream> download(StoredCheckpoint checkpoint) {
-        HttpResponse<byte[]> first = fetchPart(checkpoint, 0);
+        NodeAnswer first = fetchPart(checkpoint, 0);
         CheckpointUpload upload = uploadOf(first);
         List<InputStream> parts = new ArrayList<>();
         for (int part = 0; part < upload.parts(); part++) {
-            HttpResponse<byte[]> answer = part == 0 ? first : fetchPart(checkpoint, part);
+            NodeAnswer answer = part == 0 ? first : fetchPart(checkpoint, part);
             if (!uploadOf(answer).equals(upload)) {
                 return Optional.empty(); // it was dropped and uploaded again
             }
@@ -91,12 +90,12 @@ public final class HttpQueueStorage implements QueueStorage {
         return Optional.of(new SequenceInputStream(Collections.enumeration(parts)));
     }
 
-    private HttpResponse<byte[]> fetchPart(StoredCheckpoint checkpoint, int part) {
+    private NodeAnswer fetchPart(StoredCheckpoint checkpoint, int part) {
         String target = path + "/checkpoints/" + checkpoint.name() + "?part=" + part;
         return transfer(part, () -> http.fetch(target, CheckpointUpload.MEDIA_TYPE));
     }
 
-    private static CheckpointUpload uploadOf(HttpResponse<byte[]> answer) {
+    private static CheckpointUpload uploadOf(NodeAnswer answer) {
         return new CheckpointUpload(
                 header(answer, CheckpointUpload.ID_HEADER),
                 Integer.parseInt(header(answer, CheckpointUpload.SIZE_HEADER)));
@@ -147,7 +146,7 @@ public final class HttpQueueStorage implements QueueStorage {
     /** Returns a page that covers at least the first position. */
     private HistoryPage fetchFrames(List<Long> positions) {
         String list = positions.stream().limit(MAX_FRAMES).map(String::valueOf).collect(Collectors.joining(","));
-        HttpResponse<byte[]> answer = http.fetch(path + "/frames?positions=" + list, "application/vnd.unibus.history");
+        NodeAnswer answer = http.fetch(path + "/frames?positions=" + list, "application/vnd.unibus.history");
         return parsing(() -> {
             long through = Long.parseLong(header(answer, "Unibus-Through-Sequence"));
             HistoryPage page = HistoryPage.parse(answer.body(), 0, through, 0, through);
@@ -159,10 +158,8 @@ public final class HttpQueueStorage implements QueueStorage {
         });
     }
 
-    private static String header(HttpResponse<byte[]> answer, String name) {
-        return answer.headers()
-                .firstValue(name)
-                .orElseThrow(() -> new MalformedException("answer", name + " is missing"));
+    private static String header(NodeAnswer answer, String name) {
+        return answer.header(name).orElseThrow(() -> new MalformedException("answer", name + " is missing"));
     }
 
     private static <T> T parsing(Supplier<T> parser) {

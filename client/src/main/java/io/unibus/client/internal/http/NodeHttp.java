@@ -6,42 +6,30 @@ import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
 import io.unibus.client.internal.runtime.CheckedClock;
-import io.unibus.client.internal.runtime.ElasticPool;
 import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.Headers;
 import io.unibus.protocol.MalformedException;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.ProxySelector;
+import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLParameters;
 
 /**
  * Sends requests to one node over HTTP/1.1, each with limits of time and answer size. Follows no redirects and repeats
  * nothing that may have been carried out. Thread-safe.
  */
 public final class NodeHttp {
-    private static final int EXCHANGE_THREADS = 3;
-    private static final int EXCHANGE_IDLE_SECONDS = 2;
     private static final int FIRST_HANDSHAKES = 4;
     private static final byte[] NO_BODY = {};
     private static final String JSON = "application/json";
@@ -58,7 +46,7 @@ public final class NodeHttp {
 
     /** Carries a request to a node and its whole answer back. Tests replace it to do without sockets. */
     public interface Transport {
-        HttpResponse<byte[]> send(HttpRequest request) throws IOException, InterruptedException;
+        NodeAnswer send(NodeRequest request) throws IOException, InterruptedException;
     }
 
     /**
@@ -94,55 +82,14 @@ public final class NodeHttp {
 
     private static Transport overNetwork(
             URI url, Optional<SSLContext> tls, Duration connectTimeout, Duration requestTimeout) {
-        ProxySettings settings = ProxySettings.ofProcess();
-        settings.allowTunnelPassword();
-        HttpClient direct = client(url, tls, connectTimeout, HttpClient.Builder.NO_PROXY);
-        Optional<HttpProxy> proxy = settings.proxyFor(url);
+        ConnectionPool direct = new ConnectionPool(url, Optional.empty(), tls, connectTimeout, requestTimeout);
+        Optional<HttpProxy> proxy = ProxySettings.ofProcess().proxyFor(url);
         if (proxy.isEmpty()) {
-            return request -> direct.send(request, BoundedBody.handler(requestTimeout));
+            return direct::send;
         }
         Duration forTwoHops = connectTimeout.multipliedBy(2);
-        HttpClient proxied =
-                client(url, tls, forTwoHops, ProxySelector.of(proxy.get().address()));
-        return new ProxiedHttp(url, proxy.get(), proxied, direct, requestTimeout)::send;
-    }
-
-    private static HttpClient client(URI url, Optional<SSLContext> tls, Duration connectTimeout, ProxySelector proxy) {
-        HttpClient.Builder builder = HttpClient.newBuilder()
-                .proxy(proxy)
-                .version(HttpClient.Version.HTTP_1_1)
-                .followRedirects(HttpClient.Redirect.NEVER)
-                .executor(exchangeThreads())
-                .connectTimeout(connectTimeout);
-        if (url.getScheme().equalsIgnoreCase("https")) {
-            tls.ifPresent(builder::sslContext);
-        } else {
-            builder.sslContext(new UnusedTlsContext()).sslParameters(new SSLParameters());
-        }
-        return builder.build();
-    }
-
-    /** Returns a few threads that end when they are idle. Java's own pool starts some for each request that is under way. */
-    private static Executor exchangeThreads() {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                EXCHANGE_THREADS,
-                EXCHANGE_THREADS,
-                EXCHANGE_IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                ElasticPool.named("unibus-http"));
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
-    }
-
-    /**
-     * A context that cannot make connections, for a client that only uses plain HTTP. Without one, Java would read all
-     * authorities of the platform, which takes a tenth of a second.
-     */
-    private static final class UnusedTlsContext extends SSLContext {
-        UnusedTlsContext() {
-            super(null, null, "none");
-        }
+        ConnectionPool proxied = new ConnectionPool(url, proxy, tls, forTwoHops, requestTimeout);
+        return new ProxiedHttp(url, proxy.get(), proxied, direct)::send;
     }
 
     public URI url() {
@@ -164,12 +111,12 @@ public final class NodeHttp {
     }
 
     /** Sends a GET request for a media type. Without an answer it throws {@link UnreachableException}. */
-    public HttpResponse<byte[]> fetch(String path, String mediaType) {
+    public NodeAnswer fetch(String path, String mediaType) {
         return repeatable("GET", path, NO_BODY, mediaType);
     }
 
     /** Sends a request that may be repeated. Without an answer it throws {@link UnreachableException}. */
-    HttpResponse<byte[]> repeatable(String method, String path, byte[] body, String mediaType) {
+    NodeAnswer repeatable(String method, String path, byte[] body, String mediaType) {
         try {
             return exchange(method, path, body, mediaType);
         } catch (OutcomeUnknownException e) {
@@ -221,7 +168,7 @@ public final class NodeHttp {
     }
 
     /** Signs a request again if its refusal has confirmed a jump of the clock, as after the host's sleep. */
-    private HttpResponse<byte[]> exchange(String method, String path, byte[] body, String mediaType) {
+    private NodeAnswer exchange(String method, String path, byte[] body, String mediaType) {
         Duration clockError = clock.hostError();
         try {
             return exchange(method, path, body, mediaType, clockError);
@@ -235,57 +182,42 @@ public final class NodeHttp {
         }
     }
 
-    private HttpResponse<byte[]> exchange(
-            String method, String path, byte[] body, String mediaType, Duration clockError) {
+    private NodeAnswer exchange(String method, String path, byte[] body, String mediaType, Duration clockError) {
         URI uri = URI.create(url + path);
-        HttpRequest.Builder request = HttpRequest.newBuilder(uri)
-                .timeout(requestTimeout.plusSeconds(body.length / UPLOAD_BYTES_PER_SECOND))
-                .method(method, body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body))
-                .header("Accept", mediaType + ", application/problem+json")
-                .header(Headers.API_LEVEL, String.valueOf(ApiLevel.latest().number()));
+        Map<String, String> headers = new LinkedHashMap<>();
+        headers.put("Accept", mediaType + ", application/problem+json");
+        headers.put(Headers.API_LEVEL, String.valueOf(ApiLevel.latest().number()));
         if (body.length > 0) {
-            request.header("Content-Type", mediaType);
+            headers.put("Content-Type", mediaType);
         }
-        caller.ifPresent(signer -> signer.sign(request, method, uri, body));
-        HttpResponse<byte[]> response = await(method, path, request.build());
+        caller.ifPresent(signer -> headers.putAll(signer.sign(method, uri, body)));
+        Duration timeout = requestTimeout.plusSeconds(body.length / UPLOAD_BYTES_PER_SECOND);
+        NodeAnswer response = await(method, path, new NodeRequest(method, uri, headers, body, timeout));
         clock.answered(clockError, timeOf(response));
-        if (response.statusCode() / 100 == 2) {
+        if (response.status() / 100 == 2) {
             return response;
         }
-        String contentType = response.headers().firstValue("Content-Type").orElse("");
-        throw ProblemException.ofResponse(response.statusCode(), contentType, response.body());
+        String contentType = response.header("Content-Type").orElse("");
+        throw ProblemException.ofResponse(response.status(), contentType, response.body());
     }
 
-    private static Optional<Instant> timeOf(HttpResponse<?> response) {
+    private static Optional<Instant> timeOf(NodeAnswer response) {
         try {
-            return response.headers()
-                    .firstValue("Date")
-                    .map(date -> DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from));
+            return response.header("Date").map(date -> DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from));
         } catch (DateTimeParseException e) {
             return Optional.empty();
         }
     }
 
-    /**
-     * Sends a request and waits for the complete answer. {@link BoundedBody} limits the time for its body.
-     * Does not use the future of {@code sendAsync}, which completes in the common pool: callers may occupy all
-     * threads of that pool.
-     */
-    private HttpResponse<byte[]> await(String method, String path, HttpRequest request) {
-        Duration limit = request.timeout().orElseThrow();
-        long deadline = System.nanoTime() + limit.toNanos();
+    private NodeAnswer await(String method, String path, NodeRequest request) {
+        Duration limit = request.timeout();
         try {
-            return send(request, deadline);
-        } catch (HttpConnectTimeoutException | ConnectException e) {
-            throw failed(method, path, e);
+            return send(request, System.nanoTime() + limit.toNanos());
+        } catch (SocketTimeoutException e) {
+            throw outcomeUnknown(
+                    method, path, new TimeoutException("no whole answer within " + limit.toMillis() + " ms"));
         } catch (IOException e) {
-            // The HTTP client may wrap the cause in an exception of the same type, and may report a timeout as a closed
-            // connection.
-            if (e instanceof HttpTimeoutException || System.nanoTime() - deadline >= 0) {
-                throw outcomeUnknown(
-                        method, path, new TimeoutException("no whole answer within " + limit.toMillis() + " ms"));
-            }
-            throw failed(method, path, e.getCause() instanceof IOException cause ? cause : e);
+            throw failed(method, path, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw outcomeUnknown(method, path, e);
@@ -293,12 +225,12 @@ public final class NodeHttp {
     }
 
     /** Gives the first TLS connection several attempts: on a busy machine, loading the classes of TLS uses up the time to connect. */
-    private HttpResponse<byte[]> send(HttpRequest request, long deadline) throws IOException, InterruptedException {
+    private NodeAnswer send(NodeRequest request, long deadline) throws IOException, InterruptedException {
         int attempts = isFirst.getAndSet(false) && url.getScheme().equalsIgnoreCase("https") ? FIRST_HANDSHAKES : 1;
         for (int attempt = 1; ; attempt++) {
             try {
                 return transport.send(request);
-            } catch (HttpConnectTimeoutException e) {
+            } catch (ConnectTimeoutException e) {
                 if (attempt == attempts || System.nanoTime() - deadline >= 0) {
                     throw e;
                 }
@@ -319,7 +251,7 @@ public final class NodeHttp {
                 return untrusted.get();
             }
         }
-        if (HttpFailures.isUnconnected(cause) || HttpFailures.isWithoutSession(cause)) {
+        if (cause instanceof ConnectException) {
             String ignoredProxy =
                     ProxySettings.ofProcess().problemFor(url).map("; "::concat).orElse("");
             return new UnreachableException(

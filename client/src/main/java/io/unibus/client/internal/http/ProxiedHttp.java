@@ -4,10 +4,7 @@ import io.unibus.client.internal.runtime.ClientLog;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
@@ -18,31 +15,25 @@ import javax.net.ssl.SSLHandshakeException;
  */
 final class ProxiedHttp {
     private static final int FORBIDDEN = 403;
-    private static final int PASSWORD_REQUIRED = 407;
     private static final int SERVER_ERROR = 500;
-
-    /** The beginning of Java's message for a refused {@code CONNECT}. */
-    private static final String NO_TUNNEL = "Tunnel failed";
 
     private final URI url;
     private final HttpProxy proxy;
-    private final HttpClient proxied;
-    private final HttpClient direct;
-    private final Duration requestTimeout;
+    private final ConnectionPool proxied;
+    private final ConnectionPool direct;
     private volatile Optional<Route> route = Optional.empty();
 
     /** @param proxyFailure the reason for direct connections; empty while the proxy is used */
     private record Route(Optional<IOException> proxyFailure) {}
 
-    ProxiedHttp(URI url, HttpProxy proxy, HttpClient proxied, HttpClient direct, Duration requestTimeout) {
+    ProxiedHttp(URI url, HttpProxy proxy, ConnectionPool proxied, ConnectionPool direct) {
         this.url = url;
         this.proxy = proxy;
         this.proxied = proxied;
         this.direct = direct;
-        this.requestTimeout = requestTimeout;
     }
 
-    HttpResponse<byte[]> send(HttpRequest request) throws IOException, InterruptedException {
+    NodeAnswer send(NodeRequest request) throws IOException, InterruptedException {
         Optional<Route> known = route;
         Optional<IOException> failure = (known.isPresent() ? known.get() : chooseRoute()).proxyFailure();
         return failure.isPresent() ? sendDirectly(request, failure.get()) : sendThroughProxy(request);
@@ -51,8 +42,8 @@ final class ProxiedHttp {
     private Route chooseRoute() throws InterruptedException {
         Optional<IOException> failure;
         try {
-            HttpResponse<byte[]> answer = exchange(HttpRequest.newBuilder(URI.create(url + "/livez"))
-                    .timeout(proxied.connectTimeout().orElse(requestTimeout)));
+            NodeAnswer answer = proxied.send(new NodeRequest(
+                    "GET", URI.create(url + "/livez"), Map.of(), new byte[0], proxied.connectTimeout()));
             failure = isOfNode(answer) ? Optional.empty() : Optional.of(refusal(answer));
         } catch (IOException e) {
             failure = Optional.of(e);
@@ -63,15 +54,13 @@ final class ProxiedHttp {
         return chosen;
     }
 
-    private HttpResponse<byte[]> sendThroughProxy(HttpRequest request) throws IOException, InterruptedException {
-        HttpResponse<byte[]> answer;
+    private NodeAnswer sendThroughProxy(NodeRequest request) throws IOException, InterruptedException {
+        NodeAnswer answer;
         try {
-            answer = exchange(HttpRequest.newBuilder(request, (name, value) -> true));
+            answer = proxied.send(request);
         } catch (IOException e) {
             route = Optional.empty();
-            if (HttpFailures.isUnconnected(e)
-                    || e instanceof SSLHandshakeException
-                    || HttpFailures.reason(e).startsWith(NO_TUNNEL)) {
+            if (e instanceof ConnectException || e instanceof SSLHandshakeException) {
                 return sendDirectly(request, e);
             }
             throw e;
@@ -80,29 +69,24 @@ final class ProxiedHttp {
             return answer;
         }
         route = Optional.empty();
-        int status = answer.statusCode();
+        int status = answer.status();
         boolean isRepeatable = status == FORBIDDEN
-                || status == PASSWORD_REQUIRED
+                || status == HttpProxy.PASSWORD_REQUIRED
                 || (status >= SERVER_ERROR && request.method().equals("GET"));
         return isRepeatable ? sendDirectly(request, refusal(answer)) : answer;
     }
 
-    private HttpResponse<byte[]> exchange(HttpRequest.Builder request) throws IOException, InterruptedException {
-        proxy.authorization().ifPresent(secret -> request.header("Proxy-Authorization", secret));
-        return proxied.send(request.build(), BoundedBody.handler(requestTimeout));
-    }
-
-    private HttpResponse<byte[]> sendDirectly(HttpRequest request, IOException proxyFailure)
+    private NodeAnswer sendDirectly(NodeRequest request, IOException proxyFailure)
             throws IOException, InterruptedException {
         try {
-            HttpResponse<byte[]> answer = direct.send(request, BoundedBody.handler(requestTimeout));
+            NodeAnswer answer = direct.send(request);
             if (!isOfNode(answer)) { // such as the page of a firewall that allows only the proxy
                 route = Optional.empty();
             }
             return answer;
         } catch (IOException e) {
             route = Optional.empty();
-            if (!HttpFailures.isUnconnected(e)) {
+            if (!(e instanceof ConnectException)) {
                 throw e;
             }
             if (proxyFailure instanceof SSLException) { // says more, since a server was reached
@@ -113,27 +97,20 @@ final class ProxiedHttp {
     }
 
     /** Returns whether an answer is the node's. Without TLS, a proxy answers in its place when it fails or refuses. */
-    private boolean isOfNode(HttpResponse<byte[]> answer) {
+    private boolean isOfNode(NodeAnswer answer) {
         if (isTunnelled()) {
-            return answer.statusCode() != PASSWORD_REQUIRED;
+            return true;
         }
-        String type = answer.headers().firstValue("Content-Type").orElse("");
-        return answer.statusCode() / 100 == 2 ? !type.startsWith("text/html") : type.contains("problem+json");
+        String type = answer.header("Content-Type").orElse("");
+        return answer.status() / 100 == 2 ? !type.startsWith("text/html") : type.contains("problem+json");
     }
 
     private boolean isTunnelled() {
         return url.getScheme().equalsIgnoreCase("https");
     }
 
-    private IOException refusal(HttpResponse<byte[]> answer) {
-        String text = "it answers " + answer.statusCode();
-        if (answer.statusCode() == PASSWORD_REQUIRED) {
-            text += ", so check its user and password";
-            if (isTunnelled() && proxy.authorization().isPresent()) {
-                text += ", and start your own Java program with -D" + ProxySettings.WITHHELD_SCHEMES + "=\"\"";
-            }
-        }
-        return new IOException(text);
+    private static IOException refusal(NodeAnswer answer) {
+        return new IOException("it answers " + HttpProxy.explain(answer.status()));
     }
 
     private String describe(IOException failure) {

@@ -20,9 +20,6 @@ import java.util.stream.Stream;
 
 /** Chooses the proxy for a URL of HTTP or a WebSocket: by Java's settings, or else by environment variables. Thread-safe. */
 public final class ProxySettings {
-    /** The schemes of authentication that Java's HTTP client withholds from a proxy when it asks for a tunnel. */
-    static final String WITHHELD_SCHEMES = "jdk.http.auth.tunneling.disabledSchemes";
-
     /** More lenient than {@link URI}: people omit the scheme, and do not escape their passwords. */
     private static final Pattern PROXY_URL = Pattern.compile("(?i)(?:http://|(?!\\w+://))(?:(?<login>.*)@)?"
             + "(?<host>[\\w.-]+|\\[[0-9a-f:.]+])(?::(?<port>\\d{1,5}))?/?");
@@ -46,17 +43,6 @@ public final class ProxySettings {
         ProxySelector selector = ProxySelector.getDefault();
         return new ProxySettings(
                 System.getenv(), System.getProperties(), url -> selector == null ? List.of() : selector.select(url));
-    }
-
-    /**
-     * Lets Java's HTTP client send a password when it asks for a tunnel, if the user has given one and has not set Java's
-     * property for that. Has no effect once the process has used that client.
-     */
-    public void allowTunnelPassword() {
-        if (properties.getProperty("https.proxyUser") != null
-                || variable("https_proxy").filter(value -> value.contains("@")).isPresent()) {
-            properties.putIfAbsent(WITHHELD_SCHEMES, "");
-        }
     }
 
     /** Returns the proxy for a URL; empty for a direct connection. */

@@ -6,10 +6,11 @@ import io.unibus.protocol.Headers;
 import io.unibus.protocol.RequestSignature;
 import io.unibus.protocol.SignedRequest;
 import java.net.URI;
-import java.net.http.HttpRequest;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** Signs requests as one identity, each with its own time and nonce. Thread-safe. */
@@ -34,16 +35,18 @@ public final class RequestSigner {
         return new RequestSigner(caller, other, random);
     }
 
-    /** Adds the header fields that name and authenticate the caller. */
-    public void sign(HttpRequest.Builder request, String method, URI uri, byte[] body) {
+    /** Returns the header fields that name and authenticate the caller. */
+    public Map<String, String> sign(String method, URI uri, byte[] body) {
         boolean withBody = body.length > 0;
         Optional<String> digest = withBody ? Optional.of(ContentDigest.of(body)) : Optional.empty();
         RequestSignature signature = RequestSignature.of(caller.endpoint(), clock.instant(), nonce(), withBody);
         byte[] base = signature.base(SignedRequest.of(method, uri, digest));
-        request.header(Headers.ENDPOINT, caller.endpoint().nkey()); // for nodes that do not verify signatures
-        digest.ifPresent(field -> request.header(ContentDigest.FIELD, field));
-        request.header(RequestSignature.INPUT_FIELD, signature.inputField());
-        request.header(RequestSignature.SIGNATURE_FIELD, RequestSignature.signatureField(caller.sign(base)));
+        Map<String, String> fields = new LinkedHashMap<>();
+        fields.put(Headers.ENDPOINT, caller.endpoint().nkey()); // for nodes that do not verify signatures
+        digest.ifPresent(field -> fields.put(ContentDigest.FIELD, field));
+        fields.put(RequestSignature.INPUT_FIELD, signature.inputField());
+        fields.put(RequestSignature.SIGNATURE_FIELD, RequestSignature.signatureField(caller.sign(base)));
+        return fields;
     }
 
     private String nonce() {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.client.UnreachableException;
 import java.net.URI;
-import java.net.http.HttpConnectTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -21,7 +20,7 @@ final class FirstHandshakeTest {
     private NodeHttp silent(String url) {
         return new NodeHttp(URI.create(url), Optional.empty(), Duration.ofMinutes(1), request -> {
             attempts.incrementAndGet();
-            throw new HttpConnectTimeoutException("HTTP connect timed out");
+            throw new ConnectTimeoutException();
         });
     }
 

@@ -10,9 +10,7 @@ import io.unibus.client.UnreachableException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ProxySelector;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -35,14 +33,12 @@ final class ProxiedHttpTest {
 
     ProxiedHttpTest() throws IOException {
         URI url = URI.create("http://127.0.0.1:" + node.getAddress().getPort());
+        HttpProxy way = new HttpProxy(proxy.getAddress(), Optional.of("Basic secret"));
         ProxiedHttp transport = new ProxiedHttp(
                 url,
-                new HttpProxy(proxy.getAddress(), Optional.of("Basic secret")),
-                HttpClient.newBuilder()
-                        .proxy(ProxySelector.of(proxy.getAddress()))
-                        .build(),
-                HttpClient.newHttpClient(),
-                LIMIT);
+                way,
+                new ConnectionPool(url, Optional.of(way), Optional.empty(), LIMIT, LIMIT),
+                new ConnectionPool(url, Optional.empty(), Optional.empty(), LIMIT, LIMIT));
         http = new NodeHttp(url, Optional.empty(), LIMIT, transport::send);
     }
 

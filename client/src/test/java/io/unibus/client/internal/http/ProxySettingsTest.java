@@ -99,14 +99,4 @@ final class ProxySettingsTest {
         assertThat(settings.proxyFor(NODE).orElseThrow().authorization()).contains("Basic YTpi");
         assertThat(proxyOf("https://localhost")).isEqualTo("none");
     }
-
-    @Test
-    void ruleOfJavaChangesOnlyForAPasswordAndIfTheUserHasNotSetIt() {
-        settings.allowTunnelPassword();
-        assertThat(properties).isEmpty();
-        environment.put("HTTPS_PROXY", "a:b@p:1");
-        properties.setProperty(ProxySettings.WITHHELD_SCHEMES, "Basic");
-        settings.allowTunnelPassword();
-        assertThat(properties).containsEntry(ProxySettings.WITHHELD_SCHEMES, "Basic");
-    }
 }
