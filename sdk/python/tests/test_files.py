@@ -43,6 +43,18 @@ class FilesTest(BusTest):
         self.assertEqual(await theirs.files.list(), [report, await theirs.files.find("../copy")])
 
     @asynchronous
+    async def test_contents_and_results_above_their_inline_limits_become_files(self) -> None:
+        mine, theirs = await self.shared_room(queue=True)
+        worker = await theirs.work("echo", unibus.in_thread(lambda job: job.text), inline_limit=4)
+        self.addCleanup(lambda: run(worker.aclose()))
+        for text in ["abc", "abcd", "abcde"]:
+            job = await mine.submit("echo", text, inline_limit=3)
+            self.assertEqual((await job.result()).text, text)
+        self.assertEqual(sorted(file.size for file in await mine.files.list(all=True)), [4, 5, 5])
+        with self.assertRaisesRegex(unibus.UnibusError, "from 0 to 917504"):
+            await mine.submit("echo", inline_limit=-1)
+
+    @asynchronous
     async def test_jobs_and_results_have_any_size(self) -> None:
         mine, theirs = await self.shared_room(queue=True)
         worker = await theirs.work("copy", unibus.in_thread(lambda job: b"".join(job.chunks())), drop_old_results=True)

@@ -35,7 +35,7 @@ export function jobOf(request: RoomRequest, contents: Contents, fields: JobField
 export async function jobParams({ body, ...options }: JobRequest, contents: Contents, copies: Copies): Promise<Fields> {
   // Only a body may name a local file, since options may come from parsed JSON.
   const params: Fields = { ...options, path: undefined, ...(await contents.encode(body, copies)) };
-  for (const name of ['delayMs', 'at', 'priority', 'timeLimitMs', 'backoffMs'] as const) {
+  for (const name of ['delayMs', 'at', 'priority', 'timeLimitMs', 'backoffMs', 'inlineLimit'] as const) {
     const value = options[name];
     if (typeof value !== 'number' && !(value instanceof Date)) continue;
     if (!Number.isFinite(Number(value))) throw new RangeError(`The option ${name} cannot be ${value}`);

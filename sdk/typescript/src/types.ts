@@ -176,6 +176,8 @@ export interface WorkOptions extends OfferOptions {
   rateLimit?: RateLimit | undefined;
   /** Lets a large result that finds no space displace the oldest ones of this member and service. By default, its job waits. */
   dropOldResults?: boolean | undefined;
+  /** The size in bytes above which a result becomes a file, which only its readers download; 896 KiB by default. */
+  inlineLimit?: number | undefined;
   /** Stores the message and the innermost frames of an error that fails a job, in place of its name. All members can read them. */
   errorDetails?: boolean | undefined;
 }
@@ -204,6 +206,8 @@ export interface SubmitOptions extends Abortable {
   timeLimitMs?: number | undefined;
   /** The delay after the first failed attempt; 1 s by default. Later delays double up to one hour. */
   backoffMs?: number | undefined;
+  /** The size in bytes above which the content becomes a file, which only its worker downloads; 896 KiB by default. */
+  inlineLimit?: number | undefined;
   /** Texts for the handler, such as `traceparent`. */
   headers?: Readonly<Record<string, string>> | undefined;
 }

@@ -45,6 +45,15 @@ test('a worker that may drop old results keeps them while there is space', async
   assert.equal((await mine.files.list({ all: true })).length, 2);
 });
 
+test('contents and results above their inline limits become files', async () => {
+  const [mine, theirs] = await sharedRoom('files.inline', { queue: true });
+  await using _ = await theirs.work('echo', (job) => job.text, { inlineLimit: 4 });
+  for (const body of ['abc', 'abcd', 'abcde']) {
+    assert.equal((await (await mine.submit('echo', body, { inlineLimit: 3 })).result()).text, body);
+  }
+  assert.deepEqual((await mine.files.list({ all: true })).map((file) => file.size).sort(), [4, 5, 5]);
+});
+
 test('jobs and results have any size', () =>
   inDirectory(async (directory) => {
     const [mine, theirs] = await sharedRoom('files.jobs', { queue: true });

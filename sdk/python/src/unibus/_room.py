@@ -210,6 +210,7 @@ class Room:
         group: str | None = None,
         time_limit: float | None = None,
         backoff: float | None = None,
+        inline_limit: int | None = None,
         headers: Mapping[str, str] | None = None,
     ) -> Job:
         """Stores a job. `delay` and the options after it need a queue.
@@ -227,6 +228,7 @@ class Room:
             group: The jobs of a group run one at a time, in the order in which they were stored.
             time_limit: How long each run of the handler may take.
             backoff: The delay after the first failed attempt; 1 s by default. Later delays double up to one hour.
+            inline_limit: The size in bytes above which the content becomes a file, which only its worker downloads; 896 KiB by default.
             headers: Texts for the handler, such as ``traceparent``.
         """
         self._check_queue_options(delay, at, priority, group, time_limit, backoff, headers)
@@ -243,6 +245,7 @@ class Room:
             group=group,
             time_limit=time_limit,
             backoff=backoff,
+            inline_limit=inline_limit,
             headers=headers,
         )
         params = _wire.job_options(request)
@@ -305,6 +308,7 @@ class Room:
         group: str | None = None,
         time_limit: float | None = None,
         backoff: float | None = None,
+        inline_limit: int | None = None,
         headers: Mapping[str, str] | None = None,
     ) -> JobSchedule:
         """Stores a schedule in a queue, in place of one with that name. Each tick makes one job, with the options of `submit`.
@@ -321,6 +325,7 @@ class Room:
             group=group,
             time_limit=time_limit,
             backoff=backoff,
+            inline_limit=inline_limit,
             headers=headers,
         )
         params = {"name": name, "cron": cron, "zone": zone, **_wire.job_options(request)}
@@ -347,12 +352,14 @@ class Room:
         allow: Iterable[str] | None = None,
         rate_limit: tuple[int, float] | None = None,
         drop_old_results: bool = False,
+        inline_limit: int | None = None,
         error_details: bool = False,
     ) -> Service:
         """Takes jobs. After an exception of the handler, a queue tries the job again, and a room with history fails it for good.
 
         The handler's task is cancelled when its job is cancelled or lost, or its time limit has passed.
         A `rate_limit` of ``(10, 60)`` lets all workers of a queue together start 10 jobs in 60 s. Give each worker the same limit.
+        A result of more than `inline_limit` bytes, 896 KiB by default, becomes a file, which only its readers download.
         A large result that finds no space waits. With `drop_old_results`, it displaces the oldest ones of this member and service.
         With a type as `input`, the handler gets the job's content as a value of that type in its second argument.
         With `error_details`, a failure stores the exception's message and the end of its stack, which all members can read.
@@ -376,7 +383,7 @@ class Room:
         self._check_queue_options(rate_limit)
         starts, period = (None, None) if rate_limit is None else rate_limit
         rate: Json = {"rate_starts": starts, "rate_period_ms": _wire.millis(period)}
-        files: Json = {"takes_files": True, "drop_old_results": drop_old_results or None}
+        files: Json = {"takes_files": True, "drop_old_results": drop_old_results or None, "inline_limit": inline_limit}
         return self._offer(
             "work", _terms(service, description, concurrency, allow) | rate | files | {"confirms_start": True}, handle, error_details
         )

@@ -322,6 +322,7 @@ class JobRequest:
     time_limit: float | None = None
     backoff: float | None = None
     headers: Mapping[str, str] | None = field(default=None, hash=False, repr=False)
+    inline_limit: int | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -291,6 +291,7 @@ def job_options(request: values.JobRequest) -> Json:
         "group": request.group,
         "time_limit_ms": millis(request.time_limit),
         "backoff_ms": millis(request.backoff),
+        "inline_limit": request.inline_limit,
         "headers": dict(request.headers) if request.headers else None,
     }
     return {name: value for name, value in options.items() if value is not None}

@@ -165,6 +165,7 @@ class Room(_Twinned[_room.Room]):
         allow: Iterable[str] | None = None,
         rate_limit: tuple[int, float] | None = None,
         drop_old_results: bool = False,
+        inline_limit: int | None = None,
         error_details: bool = False,
     ) -> Service:
         """Takes jobs like `unibus.Room.work`, and runs their handler in up to `concurrency` threads."""
@@ -177,6 +178,7 @@ class Room(_Twinned[_room.Room]):
                 allow=allow,
                 rate_limit=rate_limit,
                 drop_old_results=drop_old_results,
+                inline_limit=inline_limit,
                 input=input,
                 error_details=error_details,
             )

@@ -56,6 +56,7 @@ public final class UnibusClientBuilder {
     private Duration drainLimit = ClientEngine.DRAIN_LIMIT;
     private Duration nodeWait = Duration.ZERO;
     private boolean opensAll = true;
+    private Optional<String> firstRoom = Optional.empty();
     private boolean rekeys = true;
     private Optional<SSLContext> tls = Optional.empty();
     private Set<BusTransport> transports = EnumSet.allOf(BusTransport.class);
@@ -216,6 +217,17 @@ public final class UnibusClientBuilder {
     }
 
     /**
+     * Opens a room while the client logs in, which saves a short program several round trips. {@link #connect} then fails if
+     * {@link UnibusClient#room(String)} would, and the first call of that method with this name returns at once.
+     *
+     * @param name the room's subject, or its id
+     */
+    public UnibusClientBuilder firstRoom(String name) {
+        firstRoom = Optional.of(name);
+        return this;
+    }
+
+    /**
      * Leaves rekeys to the program, which {@link ClientListener#onRekeyDue} tells of them. By default, the client of an owner
      * rekeys its open rooms within seconds after a member has left or was revoked, and its messages wait for the new key.
      */
@@ -336,7 +348,7 @@ public final class UnibusClientBuilder {
                 overflow,
                 opensAll,
                 state.release()));
-        engine.start();
+        engine.start(firstRoom, rooms::find);
         return new UnibusClient(control, rooms, engine, new OperationPolicy(callsWait, hook), drainLimit);
     }
 }

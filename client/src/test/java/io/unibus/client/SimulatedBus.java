@@ -82,6 +82,10 @@ final class SimulatedBus {
         });
     }
 
+    boolean isSubscribed(Endpoint peer, SimulatedRoom room) {
+        return links.stream().anyMatch(link -> link.peer.equals(peer) && link.subscriptions.contains(room.heard()));
+    }
+
     private Stream<Link> listeners(SimulatedRoom room) {
         return links.stream().filter(link -> room.granted().contains(link.peer));
     }

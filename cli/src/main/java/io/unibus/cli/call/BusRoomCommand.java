@@ -33,7 +33,7 @@ public abstract class BusRoomCommand extends PeerCommand {
 
     /** Returns a new client, which the caller closes. */
     protected final UnibusClient connect(Identity identity, StderrNotices notices) {
-        return rekeys.applyTo(bus(identity, notices)).connect();
+        return rekeys.applyTo(bus(identity, notices)).firstRoom(roomName).connect();
     }
 
     /** Returns the room as it was typed. */

@@ -103,6 +103,14 @@ public final class ServeCommand extends BusRoomCommand {
     private boolean dropOldResults;
 
     @Option(
+            names = "--inline-limit",
+            paramLabel = "SIZE",
+            converter = ArgumentConverters.ToByteSize.class,
+            description =
+                    "With --jobs in a queue: store a larger result as a file, which only its readers download. Default: 896KiB.")
+    private @Nullable Long inlineLimit;
+
+    @Option(
             names = "--error-details",
             description =
                     "With --jobs: store the end of the standard error of a failed COMMAND. All members can read it.")
@@ -146,18 +154,17 @@ public final class ServeCommand extends BusRoomCommand {
     }
 
     private ServiceOffer offer() {
-        if (rateLimit != null && !jobs) {
-            throw new ParameterException(
-                    spec.commandLine(), "--rate-limit is for the jobs of a queue: give --jobs too");
-        }
-        if (dropOldResults && !jobs) {
-            throw new ParameterException(
-                    spec.commandLine(), "--drop-old-results is for the jobs of a queue: give --jobs too");
+        for (String option : List.of("--rate-limit", "--drop-old-results", "--inline-limit")) {
+            if (!jobs && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw new ParameterException(
+                        spec.commandLine(), option + " is for the jobs of a queue: give --jobs too");
+            }
         }
         ServiceOffer offer = ServiceOffer.named(service)
                 .dropOldResults(dropOldResults)
                 .description(description)
                 .concurrency((int) Math.min(concurrency, Integer.MAX_VALUE));
+        offer = inlineLimit == null ? offer : offer.inlineLimit(inlineLimit);
         return rateLimit == null ? offer : offer.rateLimit(rateLimit.starts(), rateLimit.period());
     }
 

@@ -65,6 +65,14 @@ final class JobOptions {
             description = "How long its worker may be silent before another takes the job. Default: 60s.")
     private @Nullable Duration lease;
 
+    @Option(
+            names = "--inline-limit",
+            paramLabel = "SIZE",
+            converter = ArgumentConverters.ToByteSize.class,
+            description =
+                    "In a queue, store a larger content as a file, which only its worker downloads. Default: 896KiB.")
+    private @Nullable Long inlineLimit;
+
     @Mixin
     private final HeaderOption headers = new HeaderOption();
 
@@ -75,6 +83,7 @@ final class JobOptions {
         request = attempts == null ? request : request.attempts((int) Math.min(attempts, Integer.MAX_VALUE));
         request = backoff == null ? request : request.backoff(backoff);
         request = lease == null ? request : request.lease(lease);
+        request = inlineLimit == null ? request : request.inlineLimit(inlineLimit);
         for (Map.Entry<String, String> header : headers.entries()) {
             request = request.header(header.getKey(), header.getValue());
         }

@@ -100,7 +100,8 @@ public final class SendCommand extends PeerCommand {
         Optional<FrameMessage> single = singleMessage();
         StderrNotices notices = new StderrNotices(spec.commandLine().getErr());
         ReceiptQueue receipts = new ReceiptQueue(wait ? Optional.of(out()) : Optional.empty());
-        try (UnibusClient bus = rekeys.applyTo(bus(identity, notices)).connect()) {
+        try (UnibusClient bus =
+                rekeys.applyTo(bus(identity, notices)).firstRoom(roomName).connect()) {
             BusRoom room = bus.room(roomName);
             if (type != null && !room.info().policy().encrypted()) {
                 notices.tell("--type has no effect: a room without encryption carries only the bytes");

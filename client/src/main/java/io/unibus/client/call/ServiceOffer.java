@@ -3,6 +3,7 @@ package io.unibus.client.call;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.message.JobRecord;
 import io.unibus.protocol.message.MessageLimits;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +37,7 @@ public final class ServiceOffer {
     private final OptionalLong bufferLimit;
     private final boolean dropsOldResults;
     private final boolean hasErrorDetails;
+    private final int inlineLimit;
 
     private ServiceOffer(
             String name,
@@ -45,7 +47,8 @@ public final class ServiceOffer {
             Optional<StartRate> rateLimit,
             OptionalLong bufferLimit,
             boolean dropsOldResults,
-            boolean hasErrorDetails) {
+            boolean hasErrorDetails,
+            long inlineLimit) {
         this.name = MessageLimits.requireService(name);
         this.description = MessageLimits.requireDescription(description);
         this.concurrency = MessageLimits.requireCapacity(concurrency);
@@ -54,6 +57,7 @@ public final class ServiceOffer {
         this.bufferLimit = bufferLimit;
         this.dropsOldResults = dropsOldResults;
         this.hasErrorDetails = hasErrorDetails;
+        this.inlineLimit = QueueLimits.requireInlineLimit(inlineLimit, JobRecord.MAX_CONTENT_BYTES);
     }
 
     /**
@@ -64,19 +68,43 @@ public final class ServiceOffer {
      */
     public static ServiceOffer named(String name) {
         return new ServiceOffer(
-                name, "", DEFAULT_CONCURRENCY, Set.of(), Optional.empty(), OptionalLong.empty(), false, false);
+                name,
+                "",
+                DEFAULT_CONCURRENCY,
+                Set.of(),
+                Optional.empty(),
+                OptionalLong.empty(),
+                false,
+                false,
+                JobRecord.MAX_CONTENT_BYTES);
     }
 
     /** Sets what members see beside the name, at most 256 characters. */
     public ServiceOffer description(String text) {
         return new ServiceOffer(
-                name, text, concurrency, allowed, rateLimit, bufferLimit, dropsOldResults, hasErrorDetails);
+                name,
+                text,
+                concurrency,
+                allowed,
+                rateLimit,
+                bufferLimit,
+                dropsOldResults,
+                hasErrorDetails,
+                inlineLimit);
     }
 
     /** Sets the number of handlers that run at once, from 1 to 1,024. A further call goes to another worker, or is {@code busy}. */
     public ServiceOffer concurrency(int handlers) {
         return new ServiceOffer(
-                name, description, handlers, allowed, rateLimit, bufferLimit, dropsOldResults, hasErrorDetails);
+                name,
+                description,
+                handlers,
+                allowed,
+                rateLimit,
+                bufferLimit,
+                dropsOldResults,
+                hasErrorDetails,
+                inlineLimit);
     }
 
     /**
@@ -97,7 +125,8 @@ public final class ServiceOffer {
                 rateLimit,
                 bufferLimit,
                 dropsOldResults,
-                hasErrorDetails);
+                hasErrorDetails,
+                inlineLimit);
     }
 
     /**
@@ -113,7 +142,8 @@ public final class ServiceOffer {
                 Optional.of(new StartRate(starts, period)),
                 bufferLimit,
                 dropsOldResults,
-                hasErrorDetails);
+                hasErrorDetails,
+                inlineLimit);
     }
 
     public Optional<StartRate> rateLimit() {
@@ -126,11 +156,32 @@ public final class ServiceOffer {
      */
     public ServiceOffer dropOldResults(boolean drops) {
         return new ServiceOffer(
-                name, description, concurrency, allowed, rateLimit, bufferLimit, drops, hasErrorDetails);
+                name, description, concurrency, allowed, rateLimit, bufferLimit, drops, hasErrorDetails, inlineLimit);
     }
 
     public boolean dropsOldResults() {
         return dropsOldResults;
+    }
+
+    /**
+     * Makes a queue store a result of more bytes than this as a file, which only those download who read it. The default and the most
+     * is 896 KiB. It has no effect on calls, or in a room that is no queue.
+     */
+    public ServiceOffer inlineLimit(long bytes) {
+        return new ServiceOffer(
+                name,
+                description,
+                concurrency,
+                allowed,
+                rateLimit,
+                bufferLimit,
+                dropsOldResults,
+                hasErrorDetails,
+                bytes);
+    }
+
+    public long inlineLimit() {
+        return inlineLimit;
     }
 
     /**
@@ -139,7 +190,7 @@ public final class ServiceOffer {
      */
     public ServiceOffer errorDetails(boolean stores) {
         return new ServiceOffer(
-                name, description, concurrency, allowed, rateLimit, bufferLimit, dropsOldResults, stores);
+                name, description, concurrency, allowed, rateLimit, bufferLimit, dropsOldResults, stores, inlineLimit);
     }
 
     public boolean hasErrorDetails() {
@@ -165,7 +216,8 @@ public final class ServiceOffer {
                 rateLimit,
                 OptionalLong.of(bytes),
                 dropsOldResults,
-                hasErrorDetails);
+                hasErrorDetails,
+                inlineLimit);
     }
 
     public OptionalLong bufferLimit() {

@@ -40,6 +40,7 @@ public final class JobRequest {
         Optional<Duration> delay = Optional.empty();
         Optional<Instant> at = Optional.empty();
         int priority;
+        int inlineLimit = MAX_BYTES;
         Optional<String> group = Optional.empty();
         Optional<Duration> timeLimit = Optional.empty();
         Optional<Duration> backoff = Optional.empty();
@@ -67,6 +68,7 @@ public final class JobRequest {
         next.timeLimit = options.timeLimit;
         next.backoff = options.backoff;
         next.headers = options.headers;
+        next.inlineLimit = options.inlineLimit;
         change.accept(next);
         return new JobRequest(service, next);
     }
@@ -167,6 +169,18 @@ public final class JobRequest {
         Map<String, String> headers = new HashMap<>(options.headers);
         headers.put(name.toLowerCase(Locale.ROOT), value);
         return with(next -> next.headers = Map.copyOf(MessageLimits.requireHeaders(headers)));
+    }
+
+    /**
+     * Makes a queue store a content of more bytes than this as a file, which only the job's worker downloads. The default and the most is
+     * {@link #MAX_BYTES}. It has no effect in a room that is no queue.
+     */
+    public JobRequest inlineLimit(long bytes) {
+        return with(next -> next.inlineLimit = QueueLimits.requireInlineLimit(bytes, MAX_BYTES));
+    }
+
+    public long inlineLimit() {
+        return options.inlineLimit;
     }
 
     public String service() {

@@ -26,7 +26,7 @@ public record Route(String method, String path, String operation, Body body, Lis
     private static final String START = "from after ago_ms max_age_ms saved";
     private static final String TARGET = "timeout_ms header workers instance idempotent wait";
     private static final String OFFER = "description concurrency allow";
-    private static final String JOB = "priority group time_limit_ms backoff_ms header";
+    private static final String JOB = "priority group time_limit_ms backoff_ms inline_limit header";
 
     /** All routes. */
     public static final List<Route> ALL = List.of(
@@ -79,7 +79,8 @@ public record Route(String method, String path, String operation, Body body, Lis
             get(
                     ROOM + "/work/{service}",
                     "work",
-                    OFFER + " drop_old_results confirms_start rate_starts rate_period_ms confirms_end takes_files"),
+                    OFFER
+                            + " drop_old_results inline_limit confirms_start rate_starts rate_period_ms confirms_end takes_files"),
             get(ROOM + "/files", "files.list", "all"),
             post(ROOM + "/files/{name}", "files.put", Body.CONTENT, "keep_ms"),
             get(ROOM + "/files/{name}", "files.get", "timeout_ms"),

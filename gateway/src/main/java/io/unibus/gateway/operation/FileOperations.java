@@ -94,7 +94,7 @@ final class FileOperations {
 
     /** Answers with work that stores jobs. An upload leaves this thread, which short requests share. */
     static void storeJobs(OpenRequest request, List<JobRequest> jobs, Supplier<JsonMap> work) {
-        if (jobs.stream().anyMatch(job -> job.content().size() > JobRequest.MAX_BYTES)) {
+        if (jobs.stream().anyMatch(job -> job.content().size() > job.inlineLimit())) {
             request.gateway().threads().execute(() -> transfer(request, work));
         } else {
             request.succeed(work.get());

@@ -39,6 +39,7 @@ final class JobParams {
         job = params.text("group").map(job::group).orElse(job);
         job = Params.duration(params, "time_limit_ms").map(job::timeLimit).orElse(job);
         job = Params.duration(params, "backoff_ms").map(job::backoff).orElse(job);
+        job = params.integer("inline_limit").map(job::inlineLimit).orElse(job);
         JsonMap headers = params.object("headers").orElse(Json.object());
         for (String name : headers.fields().keySet()) {
             job = job.header(name, headers.requiredText(name));
@@ -101,6 +102,7 @@ final class JobParams {
         }
         ServiceOffer offer = Params.offer(params)
                 .dropOldResults(params.bool("drop_old_results").orElse(false));
+        offer = params.integer("inline_limit").map(offer::inlineLimit).orElse(offer);
         return starts.isPresent() ? offer.rateLimit(starts.get(), period.orElseThrow()) : offer;
     }
 }

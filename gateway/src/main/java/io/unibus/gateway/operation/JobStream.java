@@ -3,7 +3,6 @@ package io.unibus.gateway.operation;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.job.IncomingJob;
-import io.unibus.client.job.JobRequest;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.session.HandlerError;
@@ -78,7 +77,7 @@ final class JobStream implements PartSink {
     /** Returns false if the program is stuck. */
     private boolean awaitStart(StartWatch watch) throws InterruptedException, ExecutionException {
         var unused = outcome.thenRun(watch::noteLife);
-        boolean needsDownload = job.content().size() > JobRequest.MAX_BYTES;
+        boolean needsDownload = job.content().fileId().isPresent();
         try {
             return job.untimed(() -> watch.await(CompletableFuture.anyOf(started, outcome), needsDownload));
         } catch (InterruptedException e) {

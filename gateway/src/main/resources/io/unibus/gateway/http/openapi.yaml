@@ -359,6 +359,7 @@ paths:
         - $ref: "#/components/parameters/group"
         - $ref: "#/components/parameters/time_limit_ms"
         - $ref: "#/components/parameters/backoff_ms"
+        - $ref: "#/components/parameters/inline_limit"
         - $ref: "#/components/parameters/header"
       requestBody: {$ref: "#/components/requestBodies/Content"}
       responses:
@@ -403,6 +404,7 @@ paths:
         - $ref: "#/components/parameters/concurrency"
         - $ref: "#/components/parameters/allow"
         - $ref: "#/components/parameters/drop_old_results"
+        - $ref: "#/components/parameters/inline_limit"
         - $ref: "#/components/parameters/confirms_start"
         - $ref: "#/components/parameters/rate_starts"
         - $ref: "#/components/parameters/rate_period_ms"
@@ -512,6 +514,7 @@ paths:
         - $ref: "#/components/parameters/group"
         - $ref: "#/components/parameters/time_limit_ms"
         - $ref: "#/components/parameters/backoff_ms"
+        - $ref: "#/components/parameters/inline_limit"
         - $ref: "#/components/parameters/header"
       requestBody: {$ref: "#/components/requestBodies/Content"}
       responses:
@@ -790,6 +793,7 @@ components:
     cron: {name: cron, in: query, required: true, schema: {type: string}, description: "Five fields as in a crontab, or six with the seconds first."}
     zone: {name: zone, in: query, schema: {type: string}, description: "A time zone such as Europe/Berlin; UTC by default."}
     drop_old_results: {name: drop_old_results, in: query, schema: {type: boolean}, description: "Lets a large result that finds no space displace the oldest ones."}
+    inline_limit: {name: inline_limit, in: query, schema: {type: integer, format: int64}, description: "The size in bytes above which a queue stores the content or the result as a file; 896 KiB by default."}
     rate_starts: {name: rate_starts, in: query, schema: {type: integer, format: int64}, description: "The jobs that all workers together may start within `rate_period_ms`. Needs a queue."}
     rate_period_ms: {name: rate_period_ms, in: query, schema: {type: integer, format: int64}, description: "The period of `rate_starts`."}
     confirms_start: {name: confirms_start, in: query, schema: {type: boolean}, description: "Promises to report the start of each handler. A time limit counts from then."}
@@ -1090,6 +1094,7 @@ components:
         group: {type: string}
         time_limit_ms: {type: integer, format: int64}
         backoff_ms: {type: integer, format: int64}
+        inline_limit: {type: integer, format: int64}
         headers: {type: object, additionalProperties: {type: string}}
     FailedAttempt:
       type: object

@@ -167,7 +167,8 @@ final class GatewayApiIT {
         String service = QUEUE + ",'service':'sum'";
         String job = QUEUE + ","
                 + idOf(alice.ask(
-                        "jobs.submit", service + ",'key':'k','group':'g','time_limit_ms':60000,'backoff_ms':5"));
+                        "jobs.submit",
+                        service + ",'key':'k','group':'g','time_limit_ms':60000,'backoff_ms':5,'inline_limit':65536"));
         alice.ask("jobs.submit_all", QUEUE + ",'jobs':[{'service':'sum','key':'k'}]");
         alice.error(
                 alice.begin("jobs.submit_all", QUEUE + ",'jobs':[{'service':'sum','delay_ms':600000},{'service':''}]"));
@@ -214,7 +215,8 @@ final class GatewayApiIT {
         String job = QUEUE + "," + idOf(alice.ask("jobs.submit", service + path));
         alice.ask("jobs.content", job + ",'takes_files':true");
         String stream = "'stream':"
-                + alice.item(alice.open("work", service + ",'takes_files':true,'drop_old_results':true"))
+                + alice.item(alice.open(
+                                "work", service + ",'takes_files':true,'drop_old_results':true,'inline_limit':65536"))
                         .get("stream")
                         .orElseThrow();
         alice.ask("reply", stream + ",'text':'replaced'");

@@ -167,8 +167,8 @@ final class DamagedQueueIT {
                         "a trim",
                         SOON,
                         () -> http.fetch(page, "application/vnd.unibus.history")
-                                        .headers()
-                                        .firstValueAsLong("Unibus-First-Sequence")
+                                        .header("Unibus-First-Sequence")
+                                        .map(Long::parseLong)
                                         .orElseThrow()
                                 > 1);
     }

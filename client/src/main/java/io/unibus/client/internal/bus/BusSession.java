@@ -73,6 +73,7 @@ public final class BusSession implements AutoCloseable {
     private final RoomGrants grants = new RoomGrants();
 
     private volatile boolean isSuspended;
+    private volatile boolean hasFirstSubject;
 
     // Guarded by this session.
     private State state = State.STARTING;
@@ -106,15 +107,26 @@ public final class BusSession implements AutoCloseable {
         grants.expect(rooms);
     }
 
+    /** Finds the nodes, and begins to log in. Fails like {@link #awaitStart}. */
+    public void begin() {
+        nodes.fetch();
+        maintenance.request();
+    }
+
+    /** Subscribes to the subject without which no link counts. Earlier subscriptions have waited, and share its round trip. */
+    public void subscribeFirst(GrantedSubject first) {
+        subscribe(first);
+        hasFirstSubject = true;
+        maintenance.request();
+    }
+
     /**
-     * Finds the nodes, logs in, and subscribes to a first subject.
+     * Waits until the server has answered the first subscriptions.
      *
      * @throws UnreachableException when no node answers, or none on the bus
      * @throws RevokedException when this identity is not let in
      */
-    public void open(GrantedSubject first) {
-        nodes.fetch();
-        subscribe(first);
+    public void awaitStart() {
         runtime.await(this::isStartOver, LOGIN_LIMIT);
         synchronized (this) {
             if (state == State.STARTING || state == State.CLOSED) {
@@ -189,7 +201,7 @@ public final class BusSession implements AutoCloseable {
             current = Optional.empty();
         }
         if (wantsLink) {
-            current.or(this::connect).ifPresent(this::renewSubscriptions);
+            current.or(this::connect).filter(made -> hasFirstSubject).ifPresent(this::renewSubscriptions);
         }
     }
 
@@ -281,7 +293,7 @@ public final class BusSession implements AutoCloseable {
             return;
         }
         if (isConnecting()) {
-            listener.onConnected(current.server()); // first, since the new state ends the wait in open
+            listener.onConnected(current.server()); // first, since the new state ends awaitStart
             enterConnected();
         }
         for (String subject : unanswered) {

@@ -6,6 +6,7 @@ import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.job.ResultWaiters;
 import io.unibus.client.internal.job.SlotWatch;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.log.EndedJobs;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
@@ -24,6 +25,7 @@ final class QueueHandle implements JobHandle {
     private final QueueLog log;
     private final QueueResults results;
     private final QueueViews views;
+    private final QueueIdling idling;
     private final BinaryId id;
     private final boolean isDuplicate;
     private final LiveLedger live;
@@ -32,7 +34,13 @@ final class QueueHandle implements JobHandle {
     @GuardedBy("live")
     private LedgerJob job;
 
-    QueueHandle(QueueLog log, QueueResults results, QueueViews views, LedgerJob job, boolean isDuplicate) {
+    QueueHandle(
+            QueueLog log,
+            QueueResults results,
+            QueueViews views,
+            QueueIdling idling,
+            LedgerJob job,
+            boolean isDuplicate) {
         this.log = log;
         this.live = log.live();
         this.results = results;
@@ -40,6 +48,8 @@ final class QueueHandle implements JobHandle {
         this.id = job.id();
         this.job = job;
         this.isDuplicate = isDuplicate;
+        this.idling = idling;
+        idling.watch(job);
     }
 
     private LedgerJob latest() {
@@ -56,7 +66,17 @@ final class QueueHandle implements JobHandle {
         }
     }
 
+    /** Returns whether the job could change unseen, since the queue was not followed. A member may have retried a failed one. */
+    private boolean endsPause() {
+        synchronized (live) {
+            return !EndedJobs.hasLeft(latest()) && idling.noteUse();
+        }
+    }
+
     private void searchIfLost() {
+        if (endsPause()) {
+            log.reader().awaitCurrent();
+        }
         if (isLost()) {
             Optional<LedgerJob> found = log.ended().find(id);
             synchronized (live) {
@@ -116,6 +136,7 @@ final class QueueHandle implements JobHandle {
 
     @Override
     public CompletableFuture<JobResult> result() {
+        boolean unused = endsPause();
         LedgerJob known = latest();
         return SlotWatch.noted(results, known.terms().service(), results.resultOf(known));
     }
@@ -127,7 +148,9 @@ final class QueueHandle implements JobHandle {
 
     @Override
     public boolean retry() {
-        return QueueRefusals.write(log, new QueueRecord.Retry(id));
+        boolean isRetried = QueueRefusals.write(log, new QueueRecord.Retry(id));
+        idling.watch(latest());
+        return isRetried;
     }
 
     @Override

@@ -73,6 +73,7 @@ public final class RoomQueue implements JobEngine {
     private final QueueWorkers workers;
     private final QueueResults results;
     private final QueueViews views;
+    private final QueueIdling idling;
 
     public RoomQueue(QueueHost host) {
         this.frames = new QueueFrameOpener(host.epochs());
@@ -93,6 +94,7 @@ public final class RoomQueue implements JobEngine {
         this.workers = new QueueWorkers(log);
         this.results = new QueueResults(log);
         this.views = new QueueViews(log);
+        this.idling = new QueueIdling(log, () -> isInUse() || !workers.isIdle());
         writer.takeFrom(workers);
         // The caches come first, since the others read them. The writer comes last, and so sends what the others have
         // written.
@@ -104,9 +106,14 @@ public final class RoomQueue implements JobEngine {
                 workers,
                 new LeaseWatch(log, job -> workers.worksOn(job.source()) || results.isAwaited(job)),
                 new ScheduleTicker(log, workers),
-                new QueueUpkeep(log, keeper, () -> workers.hasServices() || results.isAnyAwaited() || !writer.isIdle()),
+                new QueueUpkeep(log, keeper, this::isInUse),
                 keeper,
+                idling,
                 writer));
+    }
+
+    private boolean isInUse() {
+        return workers.hasServices() || results.isAnyAwaited() || !log.writer().isIdle();
     }
 
     @Override
@@ -116,7 +123,7 @@ public final class RoomQueue implements JobEngine {
 
     @Override
     public void start() {
-        log.reader().checkEnd();
+        log.reader().start();
     }
 
     @Override
@@ -130,13 +137,15 @@ public final class RoomQueue implements JobEngine {
     }
 
     private void awaitStart() {
+        idling.noteUse();
         if (!live.isCurrent()) {
-            log.reader().awaitEnd();
+            log.reader().awaitCurrent();
         }
     }
 
     /** Reads the ledger once it has all that the log has now. */
     private <T> T atEnd(Function<LedgerState, T> query) {
+        idling.noteUse();
         while (true) {
             log.reader().awaitEnd();
             synchronized (live) {
@@ -167,7 +176,7 @@ public final class RoomQueue implements JobEngine {
     /** Returns the record of a job, after it has uploaded a large content. */
     private QueueRecord.Submit recordOf(JobRequest request) {
         requireTime();
-        QueueContent content = log.files().store(request.content(), BoundedWaits.TIMEOUT);
+        QueueContent content = log.files().store(request, BoundedWaits.TIMEOUT);
         return JobRequests.toRecord(request, content, log.host().runtime().instant());
     }
 
@@ -183,7 +192,7 @@ public final class RoomQueue implements JobEngine {
     }
 
     private static boolean isSmall(JobRequest request) {
-        return !QueueFiles.needsFile(request.content());
+        return !QueueFiles.needsFile(request);
     }
 
     @Override
@@ -222,7 +231,7 @@ public final class RoomQueue implements JobEngine {
         boolean isNew = QueueRefusals.isApplied(log, effect.verdict());
         BinaryId id = effect.verdict().jobs().get(0);
         LedgerJob job = effect.job().orElseGet(() -> doneJob(id, request));
-        return new QueueHandle(log, results, views, job, !isNew);
+        return new QueueHandle(log, results, views, idling, job, !isNew);
     }
 
     /** Finds the done job that a submission has repeated. It does not fail, since the other jobs of its batch are stored. */
@@ -264,7 +273,7 @@ public final class RoomQueue implements JobEngine {
         Optional<LedgerJob> job =
                 digits.length() == BinaryId.DIGITS ? find(BinaryId.parse(digits)) : findByPrefix(digits);
         synchronized (live) {
-            return job.filter(views::isKept).map(found -> new QueueHandle(log, results, views, found, false));
+            return job.filter(views::isKept).map(found -> new QueueHandle(log, results, views, idling, found, false));
         }
     }
 
@@ -346,7 +355,7 @@ public final class RoomQueue implements JobEngine {
         Instant first = CronLine.parse(QueueLimits.requireName("cron", stored.line()), stored.zone())
                 .after(now)
                 .orElseThrow(() -> new MalformedException("cron", "the line never ticks again"));
-        QueueContent content = log.files().store(request.content(), BoundedWaits.TIMEOUT);
+        QueueContent content = log.files().store(request, BoundedWaits.TIMEOUT);
         QueueRecord.Schedule record = new QueueRecord.Schedule(
                 name, stored.line(), stored.zone(), JobRequests.toRecord(request.at(first), content, now));
         boolean unused =
@@ -387,6 +396,7 @@ public final class RoomQueue implements JobEngine {
     @Override
     public ServiceHandle work(ServiceOffer offer, JobHandler handler) {
         live.requireOpen();
+        idling.noteUse();
         return workers.add(offer, SlotWatch.around(log.host().runtime(), results, offer, handler));
     }
 

@@ -27,13 +27,17 @@ import io.unibus.client.internal.state.RoomMemory;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomHint;
+import io.unibus.protocol.RoomId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Connects the parts of one client, starts them, and ends them in order. Thread-safe. */
@@ -48,6 +52,9 @@ public final class ClientEngine {
     private static final Duration END_LIMIT = Duration.ofSeconds(1);
     /** The part of that in which the last messages of calls go out. */
     private static final Duration FAREWELL_LIMIT = Duration.ofMillis(400);
+
+    /** The delay of a look for what no chain shows, and what no hint could tell during the login: revocations, and the room's end. */
+    private static final Duration LIST_AFTER_START = Duration.ofSeconds(3);
 
     /**
      * Everything that a client is built with.
@@ -80,6 +87,7 @@ public final class ClientEngine {
     private final RoomDirectory directory;
     private final AdmissionTask admission;
     private final RoomPatrol patrol;
+    private final Map<String, JoinedRoom> firstRoom = new ConcurrentHashMap<>();
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
@@ -112,12 +120,26 @@ public final class ClientEngine {
         this.patrol = new RoomPatrol(nodes, directory, admission, parts);
     }
 
-    /** Connects, and opens the joined rooms. Closes the client if that fails. */
-    public void start() {
+    /**
+     * Connects, and opens the joined rooms. Closes the client if that fails.
+     *
+     * @param firstName names a room that is opened during the login
+     */
+    public void start(Optional<String> firstName, Function<String, RoomId> finder) {
         try {
             session.expect(setup.memory().joined());
-            session.open(new HintSubject(BusSubjects.hints(setup.signer().endpoint())));
+            session.begin();
+            Optional<JoinedRoom> first = firstName.map(finder).map(directory::joinListed);
+            session.subscribeFirst(
+                    new HintSubject(BusSubjects.hints(setup.signer().endpoint())));
+            Optional<Runnable> confirmation = first.map(JoinedRoom::prepareConfirmation);
+            session.awaitStart();
             admission.runNow();
+            if (first.isPresent()) {
+                confirmation.orElseThrow().run();
+                firstRoom.put(firstName.orElseThrow(), first.get());
+                runtime.schedule(LIST_AFTER_START, directory::requestUpdate);
+            }
             directory.start();
             patrol.start();
             requireNoFault();
@@ -126,6 +148,11 @@ public final class ClientEngine {
             requireNoFault(); // which says more than the wait that it has ended
             throw e;
         }
+    }
+
+    /** Returns the room that the start has opened under a name. Does so only once, since a subject can pass to another room. */
+    public Optional<JoinedRoom> takeFirstRoom(String name) {
+        return Optional.ofNullable(firstRoom.remove(name)).filter(room -> !room.isClosed());
     }
 
     /** Throws the fault with which a task has ended the client, if one has. */

@@ -122,6 +122,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
                     this::refresh,
                     this::failed));
             if (calls.compareAndSet(null, begun)) {
+                messages.forbidPauses();
                 begun.start();
                 closeReason().ifPresent(this::closeCalls);
             }
@@ -240,10 +241,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
 
     /** Subscribes to the room on the bus. */
     void listen() {
-        client.session().subscribe(messages);
-        if (isClosed()) {
-            client.session().unsubscribe(messages);
-        }
+        messages.listen();
         members.ifPresent(MemberKeeper::start);
     }
 
@@ -261,7 +259,28 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
 
     /** Waits until the bus has granted the room, for some seconds at most. */
     public void awaitGrant() {
+        messages.resume();
         boolean unused = client.runtime().await(() -> messages.isGranted() || isClosed(), GRANT_LIMIT);
+    }
+
+    /**
+     * Begins to check a room that was opened before any hint could arrive. Returns the rest, which needs a link: it fetches the chain
+     * as a quorum knows it. While no node can answer, that is left to the background, and nothing is sealed.
+     */
+    Runnable prepareConfirmation() {
+        Runnable onConfirmed = messages.locateAhead();
+        return () -> {
+            awaitGrant();
+            try {
+                advanceTo(chain.confirm());
+                onConfirmed.run();
+            } catch (ClientException e) {
+                if (!ClientFailures.isTransient(e)) {
+                    throw e;
+                }
+                mayHaveNewKey();
+            }
+        };
     }
 
     /** Calls a handler of the program between two messages. */

@@ -92,6 +92,16 @@ final class LaneQueueHost implements QueueHost {
     }
 
     @Override
+    public boolean pauseDelivery(Runnable onResume) {
+        return lane.pause(onResume);
+    }
+
+    @Override
+    public void resumeDelivery() {
+        lane.resume();
+    }
+
+    @Override
     public Runnable announce(ServiceOffer offer) {
         return calls.get().announceJobs(offer);
     }

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.room;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.ClientException;
 import io.unibus.client.Receipt;
 import io.unibus.client.internal.bus.BusLink;
@@ -69,6 +70,12 @@ public final class RoomLane implements GrantedSubject {
 
     private volatile boolean isSubscribed;
 
+    /** Present during a pause. Written with the lock of this lane. */
+    private volatile Optional<Runnable> onResume = Optional.empty();
+
+    @GuardedBy("this")
+    private boolean mayPause = true;
+
     /** The link during whose life the chain was last put in doubt, or fetched. Used by the session's task. */
     private Optional<BusLink> checkedFor;
 
@@ -126,6 +133,9 @@ public final class RoomLane implements GrantedSubject {
 
     /** Returns the link on which the room is granted, unless its key is in doubt. If it is, has the chain fetched. */
     Optional<BusLink> permittedLink() {
+        if (onResume.isPresent()) {
+            resume();
+        }
         return grantedLink().filter(link -> chain.isCurrent());
     }
 
@@ -138,6 +148,38 @@ public final class RoomLane implements GrantedSubject {
         return grantedLink().isPresent();
     }
 
+    /** Subscribes on the bus. */
+    void listen() {
+        client.session().subscribe(this);
+        if (closed.get()) {
+            client.session().unsubscribe(this);
+        }
+    }
+
+    /** Unsubscribes until the lane is needed, and returns false if it is needed now. */
+    synchronized boolean pause(Runnable beforeResuming) {
+        if (!mayPause || !isGranted() || !outbox.isEmpty()) {
+            return false;
+        }
+        onResume = Optional.of(beforeResuming);
+        client.session().unsubscribe(this);
+        disconnected();
+        return true;
+    }
+
+    synchronized void resume() {
+        if (onResume.isPresent()) {
+            onResume.get().run();
+            onResume = Optional.empty();
+            listen();
+        }
+    }
+
+    synchronized void forbidPauses() {
+        mayPause = false;
+        resume();
+    }
+
     public FrameInput input() {
         return input;
     }
@@ -145,6 +187,7 @@ public final class RoomLane implements GrantedSubject {
     /** Returns the input for a new subscriber. */
     FrameInput subscribedInput() {
         isSubscribed = true;
+        forbidPauses();
         return input;
     }
 
@@ -181,6 +224,11 @@ public final class RoomLane implements GrantedSubject {
         PendingMessage pending = outbox.add(message);
         wake();
         return pending.receipt();
+    }
+
+    /** Returns what {@link FrameSource#locateAhead} does. */
+    Runnable locateAhead() {
+        return output.locateAhead();
     }
 
     /** Schedules the sending of what may be sent. */

@@ -23,6 +23,11 @@ public interface FrameSource {
     /** Handles a frame that the bus has delivered, which may be a receipt. Never blocks. */
     default void arrived(BusMessage message) {}
 
+    /** Asks a node for what the first frame needs, and returns an action for the time when the chain was confirmed after that. */
+    default Runnable locateAhead() {
+        return () -> {};
+    }
+
     /** Handles the loss of the link. Never blocks. */
     default void disconnected() {}
 

@@ -308,6 +308,22 @@ public final class HistorySender implements FrameSource {
 
     /** Finds the end of the history and then confirms the chain, so that no frame up to there is of an unknown epoch. */
     private void locate() {
+        Runnable onConfirmed = readEnd();
+        permit.confirmChain();
+        onConfirmed.run();
+    }
+
+    @Override
+    public Runnable locateAhead() {
+        try {
+            return readEnd();
+        } catch (ClientException e) { // the first frame asks again
+            return () -> {};
+        }
+    }
+
+    /** Returns the action that adopts the end of the history. */
+    private Runnable readEnd() {
         HistoryWatch asked;
         long doubtful;
         synchronized (this) {
@@ -315,12 +331,13 @@ public final class HistorySender implements FrameSource {
             doubtful = asked.doubtful();
         }
         long last = pages.range().last();
-        permit.confirmChain();
-        synchronized (this) {
-            asked.located(last, doubtful);
-            state = state == State.LOCATING ? State.LOCATED : state;
-        }
-        sender.wake(this);
+        return () -> {
+            synchronized (this) {
+                asked.located(last, doubtful);
+                state = state == State.LOCATING ? State.LOCATED : state;
+            }
+            sender.wake(this);
+        };
     }
 
     private void act(List<OutgoingFrame> sent, FrameLookup.Finding finding) {

@@ -88,7 +88,7 @@ final class BusSessionTest {
     }
 
     private void openWithRoom() {
-        session.open(hints);
+        open();
         session.subscribe(room);
         runtime.runReady();
     }
@@ -103,7 +103,7 @@ final class BusSessionTest {
     @Test
     void aLoginThatIsRefusedOnceIsNoRevocation() {
         nodes.loginFailures.add(refused);
-        session.open(hints);
+        open();
 
         nodes.loginFailures.addAll(Collections.nCopies(20, refused));
         nodes.link().close();
@@ -117,7 +117,7 @@ final class BusSessionTest {
     void aBusThatRefusesEveryLoginEndsTheStartSoon() {
         nodes.loginFailures.addAll(Collections.nCopies(100, refused));
 
-        assertThatExceptionOfType(RevokedException.class).isThrownBy(() -> session.open(hints));
+        assertThatExceptionOfType(RevokedException.class).isThrownBy(this::open);
         assertThat(runtime.elapsed()).isLessThan(Duration.ofSeconds(2));
     }
 
@@ -126,7 +126,7 @@ final class BusSessionTest {
         nodes.loginFailures.addAll(Collections.nCopies(100, noServer));
 
         assertThatExceptionOfType(UnreachableException.class)
-                .isThrownBy(() -> session.open(hints))
+                .isThrownBy(this::open)
                 .withMessageContainingAll(ScriptedNodes.FIRST, "no server");
         assertThat(runtime.elapsed()).hasSeconds(15);
     }
@@ -134,7 +134,7 @@ final class BusSessionTest {
     @Test
     void aNodeThatRefusesTheIdentityEndsTheSession() {
         refuseOverHttp(403, "revoked");
-        session.open(hints);
+        open();
         nodes.loginFailures.addAll(Collections.nCopies(100, refused));
 
         nodes.link().close();
@@ -147,7 +147,7 @@ final class BusSessionTest {
     @Test
     void aMigratedNodeEndsTheSession() {
         refuseOverHttp(503, "store-migrated");
-        session.open(hints);
+        open();
         nodes.loginFailures.addAll(Collections.nCopies(100, refused));
 
         nodes.link().close();
@@ -160,7 +160,7 @@ final class BusSessionTest {
     @Test
     void aRefusedSignatureIsNoRevocation() {
         refuseOverHttp(401, "signature-expired");
-        session.open(hints);
+        open();
         nodes.loginFailures.add(refused);
 
         nodes.link().close();
@@ -187,7 +187,7 @@ final class BusSessionTest {
 
     @Test
     void aLinkThatEndsWithoutAnEventIsFoundByTheCheck() {
-        session.open(hints);
+        open();
         nodes.link().endSilently();
 
         session.checkLink();
@@ -289,7 +289,7 @@ final class BusSessionTest {
     void aSlowServerIsAskedAgainBeforeAnythingIsGranted() {
         nodes.onLogin = link -> link.unansweredFlushes.set(2);
 
-        session.open(hints);
+        open();
 
         assertThat(nodes.link().flushes).hasValue(3);
         assertThat(hints.events).containsExactly("granted");
@@ -312,7 +312,7 @@ final class BusSessionTest {
 
     @Test
     void aLinkThatComesAfterTheEndIsClosed() {
-        session.open(hints);
+        open();
         nodes.onLogin = link -> session.close();
 
         nodes.link().close();
@@ -323,7 +323,7 @@ final class BusSessionTest {
 
     @Test
     void linksThatAreLostAtOnceAreTriedWithBackoffAndNotReported() {
-        session.open(hints);
+        open();
         nodes.onLogin = link -> link.isLostAtFlush.set(true);
 
         nodes.link().close();
@@ -339,7 +339,7 @@ final class BusSessionTest {
         nodes.loginFailures.add(noServer);
         nodes.onNodes = () -> nodes.loginFailures.add(runtime.elapsed().toSeconds() < 10 ? noServer : refused);
 
-        assertThatExceptionOfType(UnreachableException.class).isThrownBy(() -> session.open(hints));
+        assertThatExceptionOfType(UnreachableException.class).isThrownBy(this::open);
     }
 
     @Test
@@ -347,8 +347,14 @@ final class BusSessionTest {
         List<Boolean> wasOver = new ArrayList<>();
         listener.onEvent = () -> wasOver.add(session.link().isPresent());
 
-        session.open(hints);
+        open();
 
         assertThat(wasOver).containsExactly(false);
+    }
+
+    private void open() {
+        session.begin();
+        session.subscribeFirst(hints);
+        session.awaitStart();
     }
 }

@@ -97,7 +97,9 @@ final class LinkGroupTest {
             granted.put(link, rooms);
             link.permits = subject -> roomOf(subject).map(rooms::contains).orElse(true);
         };
-        session.open(new Listening("hints"));
+        session.begin();
+        session.subscribeFirst(new Listening("hints"));
+        session.awaitStart();
     }
 
     /** Runs the session, and grants what it requests until it requests no more. */

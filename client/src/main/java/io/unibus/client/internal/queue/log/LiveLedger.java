@@ -12,6 +12,7 @@ import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** The ledger that follows the end of the log. Its monitor guards all of a client's state about the queue. Thread-safe. */
@@ -27,6 +28,9 @@ public final class LiveLedger {
 
     @GuardedBy("this")
     private QueueLedger ledger;
+
+    @GuardedBy("this")
+    private CompletableFuture<Boolean> becameCurrent = new CompletableFuture<>();
 
     @GuardedBy("this")
     private boolean isCurrent;
@@ -66,6 +70,17 @@ public final class LiveLedger {
     /** Returns whether the ledger has reached the end of the log since it was replaced. */
     public synchronized boolean isCurrent() {
         return isCurrent;
+    }
+
+    /** Returns the event that the ledger is current, or closed. */
+    synchronized CompletableFuture<Boolean> whenCurrent() {
+        return becameCurrent.copy();
+    }
+
+    /** Notes that the ledger is not current until a reading of the log ends. */
+    public synchronized void outdate() {
+        becameCurrent = isCurrent && closed.isEmpty() ? new CompletableFuture<>() : becameCurrent;
+        isCurrent = false;
     }
 
     /** Returns the time since which the end of the log is followed without an outage; {@link LeaseClock#NEVER} during one. */
@@ -109,7 +124,7 @@ public final class LiveLedger {
         List<Runnable> actions;
         synchronized (this) {
             ledger = next;
-            isCurrent = false;
+            outdate();
             setListening(false);
             actions = tell(observer -> observer.replaced(origin, unreadable));
         }
@@ -134,6 +149,8 @@ public final class LiveLedger {
         synchronized (this) {
             if (!isCurrent) {
                 isCurrent = true;
+                CompletableFuture<Boolean> event = becameCurrent;
+                defer(() -> event.complete(true));
                 actions = tell(LedgerObserver::caughtUp);
             }
         }
@@ -154,5 +171,6 @@ public final class LiveLedger {
     /** Calls no observer any more. */
     public synchronized void close(ClientException reason) {
         closed = Optional.of(reason);
+        becameCurrent.complete(true);
     }
 }

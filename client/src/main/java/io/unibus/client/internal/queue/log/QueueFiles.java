@@ -48,13 +48,14 @@ public final class QueueFiles implements LedgerObserver {
         this.task = host.task(this::sendNotices);
     }
 
-    public static boolean needsFile(JobContent content) {
-        return content.size() > JobRequest.MAX_BYTES;
+    public static boolean needsFile(JobRequest request) {
+        return request.content().size() > request.inlineLimit();
     }
 
     /** Returns a content as a record holds it. A large one is uploaded first, and the record gets its id and its size. */
-    public QueueContent store(JobContent content, Duration timeout) {
-        if (!needsFile(content)) {
+    public QueueContent store(JobRequest request, Duration timeout) {
+        JobContent content = request.content();
+        if (!needsFile(request)) {
             return new QueueContent(content.type(), content.bytes());
         }
         return referenceTo(host.files().hold(content, timeout), content.type(), content.size());

@@ -39,6 +39,15 @@ public interface QueueHost {
     /** Returns whether the room's key is certain, so that something may be sealed. If not, has the chain fetched. */
     boolean maySeal();
 
+    /**
+     * Stops the delivery of frames until anything in the room needs it. Returns false if something does now.
+     *
+     * @param onResume called before the delivery begins again; it must not block
+     */
+    boolean pauseDelivery(Runnable onResume);
+
+    void resumeDelivery();
+
     /** Tells the members of a worker, and returns the action that withdraws this. */
     Runnable announce(ServiceOffer offer);
 

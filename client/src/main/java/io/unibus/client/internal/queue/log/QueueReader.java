@@ -27,8 +27,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +82,7 @@ public final class QueueReader implements LaneFollower {
     private final QueueCheckpoints checkpoints;
     private final SerialTask task;
     private final SerialTask probe;
+    private final AtomicBoolean maySkip = new AtomicBoolean();
 
     @GuardedBy("this")
     private final ArrayDeque<Delivered> delivered = new ArrayDeque<>();
@@ -166,6 +169,19 @@ public final class QueueReader implements LaneFollower {
         checkEnd();
     }
 
+    /** Starts the first reading, unless a grant has done so. */
+    public void start() {
+        synchronized (this) {
+            isReadingDue |= connectionGeneration == 0;
+        }
+        task.request();
+    }
+
+    /** Lets the next reading begin at the newest checkpoint, if that is ahead of the ledger. */
+    public void skipAhead() {
+        maySkip.set(true);
+    }
+
     /** Starts reading everything that the log has now. Never blocks. */
     public void checkEnd() {
         synchronized (this) {
@@ -217,11 +233,20 @@ public final class QueueReader implements LaneFollower {
      * @throws UnreachableException when nothing could be read for half a minute
      */
     public void awaitEnd() {
+        await(this::catchUp);
+    }
+
+    /** Waits like {@link #awaitEnd}, but a reading that is under way will do. */
+    public void awaitCurrent() {
+        await(live::whenCurrent);
+    }
+
+    private void await(Supplier<CompletableFuture<Boolean>> event) {
         live.requireOpen();
         AtomicLong reached = new AtomicLong(live.position());
         BoundedWaits.awaitRead(
                 runtime,
-                catchUp(),
+                event.get(),
                 "queue " + host.epochs().room(),
                 () -> reached.getAndSet(live.position()) != reached.get()
                         || host.pages().isReading()
@@ -344,6 +369,9 @@ public final class QueueReader implements LaneFollower {
             synchronized (this) {
                 isAuditDue = false;
             }
+        } else if (maySkip.getAndSet(false)
+                && host.storage().checkpoints().stream().anyMatch(one -> one.position() > live.position())) {
+            origin = OptionalLong.empty();
         } else if (origin.isPresent() && isFollowing() && host.pages().range().last() == live.position()) {
             return; // which spares the download of the anchor
         } else if (anchor == null && beganAfter(0)) {

@@ -64,6 +64,14 @@ public final class QueueLimits {
         return starts;
     }
 
+    /** Returns the size above which a content becomes a file. No record holds more than the given most. */
+    public static int requireInlineLimit(long bytes, int most) {
+        if (bytes < 0 || bytes > most) {
+            throw new MalformedException("inline-limit", "it must be from 0 to " + most + " bytes, not " + bytes);
+        }
+        return (int) bytes;
+    }
+
     /** Requires the name of a group, a step or a schedule, a cron line or a time zone. */
     public static String requireName(String what, String name) {
         boolean hasLoneSurrogate = name.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE);

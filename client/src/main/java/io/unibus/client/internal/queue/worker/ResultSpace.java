@@ -57,7 +57,7 @@ final class ResultSpace {
 
     /** @param pause waits for a time, and throws when the attempt has ended */
     QueueContent store(QueueAttempt attempt, JobContent content, Consumer<Duration> pause) {
-        if (!QueueFiles.needsFile(content)) {
+        if (content.size() <= offer.inlineLimit()) {
             return new QueueContent(content.type(), content.bytes());
         }
         ResultName name = new ResultName(

@@ -1,0 +1,115 @@
+package io.unibus.client.internal.queue;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.log.LedgerObserver;
+import io.unibus.client.internal.queue.log.LiveLedger;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueBatch;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Stops following a busy queue that the program does not use, until its next use. A quiet queue is always followed: it costs little,
+ * and may have no other member for its upkeep. Thread-safe.
+ */
+final class QueueIdling implements LedgerObserver {
+    private static final long IDLE_NANOS = Duration.ofMinutes(1).toNanos();
+
+    /** The traffic since the last use from which a queue is busy. */
+    private static final long BUSY_BYTES = 1 << 20;
+
+    /** What a frame counts besides its length, for its signature. */
+    private static final int FRAME_BYTES = 4 << 10;
+
+    private final QueueLog log;
+    private final LiveLedger live;
+    private final BooleanSupplier isInUse;
+
+    /** The open jobs of which the program has a handle. Their end must be seen, since the log may be trimmed before it asks. */
+    @GuardedBy("live")
+    private final Set<BinaryId> watched = new HashSet<>();
+
+    @GuardedBy("live")
+    private long traffic;
+
+    @GuardedBy("live")
+    private boolean wasPaused;
+
+    private volatile long usedAt;
+
+    /** @param isInUse returns whether this client works, waits or writes */
+    QueueIdling(QueueLog log, BooleanSupplier isInUse) {
+        this.log = log;
+        this.live = log.live();
+        this.isInUse = isInUse;
+    }
+
+    /** Notes a use by the program. If that ends a pause, returns true, and the ledger is not current for a while. Never blocks. */
+    boolean noteUse() {
+        synchronized (live) {
+            usedAt = live.clock().now();
+            traffic = 0;
+            if (!wasPaused) {
+                return false;
+            }
+            wasPaused = false;
+            live.outdate();
+            log.host().resumeDelivery();
+            log.reader().checkEnd();
+            return true;
+        }
+    }
+
+    void watch(LedgerJob job) {
+        synchronized (live) {
+            if (job.isOpen()) {
+                watched.add(job.id());
+            }
+        }
+    }
+
+    @Override
+    public void applied(StoredFrame frame, Optional<QueueBatch> counted, QueueLedger.FrameEffect effect) {
+        synchronized (live) {
+            traffic += live.isListening() ? frame.bytes().length + FRAME_BYTES : 0;
+            for (LedgerJob job : effect.ended()) {
+                if (!job.isOpen()) {
+                    watched.remove(job.id());
+                }
+            }
+        }
+    }
+
+    @Override
+    public void caughtUp() {
+        synchronized (live) {
+            LedgerState state = live.state();
+            watched.removeIf(id -> state.job(id).filter(LedgerJob::isOpen).isEmpty());
+        }
+    }
+
+    @Override
+    public void review() {
+        synchronized (live) {
+            if (isInUse.getAsBoolean() || !watched.isEmpty()) {
+                noteUse();
+            } else if (traffic >= BUSY_BYTES && live.clock().now() - usedAt >= IDLE_NANOS) {
+                traffic = 0;
+                wasPaused |= log.host().pauseDelivery(this::resumed);
+            }
+        }
+    }
+
+    private void resumed() {
+        usedAt = live.clock().now();
+        log.reader().skipAhead();
+    }
+}
