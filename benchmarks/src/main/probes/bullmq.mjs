@@ -1,13 +1,14 @@
 // Submits jobs to BullMQ, or works on them. JobProbe describes its input and output.
-// Its arguments are the npm prefix that has BullMQ, and the port of Redis.
+// Its arguments are the npm prefix that has BullMQ, and the port and the certificate of Redis.
 import { randomUUID } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 
-const [prefix, port] = process.argv.slice(2);
+const [prefix, port, certificate] = process.argv.slice(2);
 const { Queue, QueueEvents, Worker } = createRequire(resolve(prefix, 'package.json'))('bullmq');
-const connection = { host: '127.0.0.1', port: Number(port) };
+const connection = { host: '127.0.0.1', port: Number(port), tls: { ca: readFileSync(certificate) } };
 const CONTENT = 'x'.repeat(1024);
 
 /**

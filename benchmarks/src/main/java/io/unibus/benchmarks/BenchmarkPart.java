@@ -19,6 +19,8 @@ enum BenchmarkPart {
     CALLS,
     WEBSOCKET,
     PORTS,
+    COMMANDS,
+    DISTANCE,
     HISTORY,
     HISTORIES,
     DISK,
@@ -44,7 +46,21 @@ enum BenchmarkPart {
         return compareTo(MIGRATION) <= 0;
     }
 
+    /** Returns why the part does not run with {@code enforce} and TLS; empty if it does. */
+    private Optional<String> whyNotAsDeployed() {
+        return switch (this) {
+            case READS, WRITES, GROWTH ->
+                Optional.of("it measures the store, with a load whose requests are not signed");
+            case MIGRATION, ROOMS, MEMORY, FRAMES -> Optional.of("no peer connects to a node");
+            case ACCESS -> Optional.of("it measures what enforce alone costs");
+            case HISTORY, HISTORIES, DISK ->
+                Optional.of("it measures storage, whose cost the grants and ciphers would hide");
+            default -> Optional.empty();
+        };
+    }
+
     void run(BenchmarkRun run) throws Exception {
+        whyNotAsDeployed().ifPresent(why -> run.say("not with enforce and TLS, since " + why));
         switch (this) {
             case START -> StartBenchmark.run(run);
             case READS -> ReadBenchmark.run(run);
@@ -59,6 +75,8 @@ enum BenchmarkPart {
             case CALLS -> new CallBenchmark(run).run();
             case WEBSOCKET -> new WebSocketBenchmark(run).run();
             case PORTS -> new PortBenchmark(run).run();
+            case COMMANDS -> CommandBenchmark.run(run);
+            case DISTANCE -> DistanceBenchmark.run(run);
             case HISTORY -> new HistoryBenchmark(run).run();
             case FILES -> new FileBenchmark(run).run();
             case FILE_MEMORY -> new FileMemoryBenchmark(run).run();

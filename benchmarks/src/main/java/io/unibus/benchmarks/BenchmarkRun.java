@@ -37,6 +37,16 @@ record BenchmarkRun(
         return NodeUnderTest.start(root, scratch.child(name), arguments);
     }
 
+    /** Starts such a node with {@code enforce} and TLS. */
+    NodeUnderTest deployNode(String name, String... arguments) throws IOException {
+        return startNode(name, NodeUnderTest.asDeployed(arguments));
+    }
+
+    /** Returns the built source tree of the last release, for the parts that compare with it. */
+    static Path release() {
+        return Path.of(System.getProperty("unibus.bench.release", ""));
+    }
+
     /** Measures in all rounds, and tells which round of what begins. */
     void eachRound(String what, Round round) throws Exception {
         eachOf(options.rounds(), what, round);

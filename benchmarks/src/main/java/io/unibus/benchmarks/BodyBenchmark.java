@@ -1,9 +1,9 @@
 package io.unibus.benchmarks;
 
+import io.unibus.client.Profile;
 import io.unibus.client.call.OutgoingCall;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +27,8 @@ public final class BodyBenchmark {
     private static final SecretKeySpec KEY = new SecretKeySpec(new byte[32], "AES");
 
     private final CallPeers peers;
+    private final String partSubject;
+    private final String ackSubject;
     private final Semaphore window = new Semaphore(WINDOW_PARTS);
     private final Cipher sealing = Cipher.getInstance("AES/GCM/NoPadding");
     private final Cipher opening = Cipher.getInstance("AES/GCM/NoPadding");
@@ -35,9 +37,11 @@ public final class BodyBenchmark {
 
     private BodyBenchmark(CallPeers peers) throws GeneralSecurityException {
         this.peers = peers;
+        this.partSubject = peers.admin.bareSubject("part");
+        this.ackSubject = peers.admin.bareSubject("ack");
     }
 
-    static void measure(BenchmarkRun run, URI node) throws Exception {
+    static void measure(BenchmarkRun run, BusAdmin admin) throws Exception {
         run.say("a body of 1 GiB");
         Path figures = run.scratch().child("body").resolve("figures");
         ProcessBuilder builder = new ProcessBuilder(
@@ -47,7 +51,7 @@ public final class BodyBenchmark {
                 "-cp",
                 System.getProperty("java.class.path"),
                 BodyBenchmark.class.getName(),
-                node.toString(),
+                admin.profile().file().toString(),
                 Integer.toString(run.options().rounds()));
         try (ChildProcess process =
                 ChildProcess.start(builder.redirectErrorStream(true).redirectOutput(figures.toFile()))) {
@@ -68,12 +72,12 @@ public final class BodyBenchmark {
     /**
      * Prints the seconds of the call and of its floor, a line for each round.
      *
-     * @param arguments the URL of a node, and the number of rounds
+     * @param arguments the profile of a node's admin, and the number of rounds
      */
     public static void main(String[] arguments) throws Exception {
         LogManager.getLogManager().reset();
-        URI node = URI.create(arguments[0]);
-        try (CallPeers peers = new CallPeers(node, node)) {
+        BusAdmin admin = new BusAdmin(Profile.load(Path.of(arguments[0])));
+        try (CallPeers peers = new CallPeers(admin, admin.url())) {
             BodyBenchmark body = new BodyBenchmark(peers);
             body.serve();
             var unused = body.call(BODY_BYTES / 2) + body.floor(BODY_BYTES / 2);
@@ -90,11 +94,11 @@ public final class BodyBenchmark {
                 .createDispatcher(part -> {
                     byte[] unused = crypt(opening, Cipher.DECRYPT_MODE, ++opened, part.getData());
                     if (opened % PARTS_PER_ACK == 0) {
-                        peers.bareWorker.publish("raw.ack", new byte[0]);
+                        peers.bareWorker.publish(ackSubject, new byte[0]);
                     }
                 })
-                .subscribe("raw.part");
-        peers.bareCaller.createDispatcher(ack -> window.release(PARTS_PER_ACK)).subscribe("raw.ack");
+                .subscribe(partSubject);
+        peers.bareCaller.createDispatcher(ack -> window.release(PARTS_PER_ACK)).subscribe(ackSubject);
         peers.bareWorker.flush(MessagePath.LIMIT);
     }
 
@@ -129,7 +133,7 @@ public final class BodyBenchmark {
         long begin = System.nanoTime();
         for (long sent = 0; sent < bytes; sent += PART_BYTES) {
             CallBenchmark.acquire(window, 1);
-            peers.bareCaller.publish("raw.part", crypt(sealing, Cipher.ENCRYPT_MODE, ++sealed, part));
+            peers.bareCaller.publish(partSubject, crypt(sealing, Cipher.ENCRYPT_MODE, ++sealed, part));
         }
         CallBenchmark.acquire(window, WINDOW_PARTS);
         window.release(WINDOW_PARTS);

@@ -8,8 +8,6 @@ import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.PresenceEvent;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.protocol.frame.MessageType;
-import java.net.URI;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -43,6 +41,15 @@ final class CallBenchmark {
 
     /** One way to make a round trip. */
     record Requests(Callable<?> blocking, Supplier<CompletableFuture<?>> async) {
+        /** Serves {@code echo}, and returns calls of 1 KiB to it. */
+        static Requests ofEcho(BusRoom caller, BusRoom worker) {
+            worker.serve(
+                    ServiceOffer.named("echo").concurrency(IN_FLIGHT),
+                    call -> call.reply(MessageType.BYTES, call.bytes()));
+            CallRequest echo = CallRequest.to("echo").bytes(MessageType.BYTES, MessagePath.randomBytes(BYTES));
+            return new Requests(() -> caller.request(echo), () -> caller.requestAsync(echo));
+        }
+
         static Requests oneAtATime(Callable<?> blocking) {
             return new Requests(blocking, () -> CompletableFuture.failedFuture(new UnsupportedOperationException()));
         }
@@ -65,33 +72,32 @@ final class CallBenchmark {
     }
 
     void run() throws Exception {
-        try (NodeUnderTest node = run.startNode("node")) {
-            try (CallPeers peers = new CallPeers(node.url(), node.url())) {
+        try (NodeUnderTest node = run.deployNode("node")) {
+            BusAdmin admin = BusAdmin.of(run, node);
+            try (CallPeers peers = new CallPeers(admin, node.url())) {
                 measureRequests("one node", peers, WARM_UP);
             }
-            BodyBenchmark.measure(run, node.url());
-            measureIdlePresence(node.url());
+            BodyBenchmark.measure(run, admin);
+            measureIdlePresence(admin);
         }
         try (ClusterUnderTest cluster =
-                        ClusterUnderTest.start(run.root(), run.scratch().child("cluster"));
-                CallPeers peers = new CallPeers(cluster.url(), cluster.url(2))) {
+                        ClusterUnderTest.deploy(run.root(), run.scratch().child("cluster"));
+                CallPeers peers = new CallPeers(BusAdmin.of(run, cluster), cluster.url(2))) {
             measureRequests("two nodes", peers, turn);
         }
     }
 
     private void measureRequests(String where, CallPeers peers, Duration warmUp) throws Exception {
         byte[] data = MessagePath.randomBytes(BYTES);
-        CallRequest echo = CallRequest.to("echo").bytes(MessageType.BYTES, data);
-        peers.worker.serve(
-                ServiceOffer.named("echo").concurrency(IN_FLIGHT), call -> call.reply(MessageType.BYTES, call.bytes()));
+        String subject = peers.admin.bareSubject("echo");
         Dispatcher dispatcher = peers.bareWorker.createDispatcher(
                 request -> peers.bareWorker.publish(request.getReplyTo(), request.getData()));
-        dispatcher.subscribe("raw.echo");
+        dispatcher.subscribe(subject);
         peers.bareWorker.flush(MessagePath.LIMIT);
-        Requests calls = new Requests(() -> peers.caller.request(echo), () -> peers.caller.requestAsync(echo));
+        Requests calls = Requests.ofEcho(peers.caller, peers.worker);
         Requests bare = new Requests(
-                () -> Objects.requireNonNull(peers.bareCaller.request("raw.echo", data, MessagePath.LIMIT)),
-                () -> peers.bareCaller.request("raw.echo", data));
+                () -> Objects.requireNonNull(peers.bareCaller.request(subject, data, MessagePath.LIMIT)),
+                () -> peers.bareCaller.request(subject, data));
         for (int inFlight : List.of(IN_FLIGHT, 1)) {
             var unused = List.of(take(calls, inFlight, warmUp), take(bare, inFlight, warmUp));
             String what = "calls of 1 KiB, " + where + ", " + inFlight + " in flight";
@@ -177,17 +183,13 @@ final class CallBenchmark {
     }
 
     /** Measures the processor time of this process, which has all instances and does nothing else. */
-    private void measureIdlePresence(URI node) throws InterruptedException {
+    private void measureIdlePresence(BusAdmin admin) throws InterruptedException {
         run.say(INSTANCES + " idle instances");
-        Identity shared = Identity.generate(new SecureRandom());
+        Identity shared = admin.newUser();
         List<UnibusClient> clients = new ArrayList<>();
         try {
             while (clients.size() < INSTANCES) {
-                clients.add(UnibusClient.builder(node)
-                        .identity(shared)
-                        .stateless()
-                        .onlyNamedRooms()
-                        .connect());
+                clients.add(admin.client(admin.url(), shared).onlyNamedRooms().connect());
             }
             BusRoom room = clients.get(0).createRoom();
             CountDownLatch unseen = new CountDownLatch(INSTANCES * INSTANCES);

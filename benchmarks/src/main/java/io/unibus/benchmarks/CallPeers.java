@@ -1,15 +1,11 @@
 package io.unibus.benchmarks;
 
 import io.nats.client.Connection;
-import io.nats.client.Nats;
-import io.nats.client.Options;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ClientListener;
-import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
 import java.io.IOException;
 import java.net.URI;
-import java.security.SecureRandom;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -17,6 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 final class CallPeers implements AutoCloseable {
     private static final int MAX_ATTEMPTS = 30;
 
+    final BusAdmin admin;
     final UnibusClient callerClient;
     final UnibusClient workerClient;
     final BusRoom caller;
@@ -24,7 +21,9 @@ final class CallPeers implements AutoCloseable {
     final Connection bareCaller;
     final Connection bareWorker;
 
-    CallPeers(URI callerNode, URI workerNode) throws IOException, InterruptedException {
+    CallPeers(BusAdmin admin, URI workerNode) throws IOException, InterruptedException {
+        this.admin = admin;
+        URI callerNode = admin.url();
         AtomicReference<String> callerBus = new AtomicReference<>("");
         AtomicReference<String> workerBus = new AtomicReference<>("");
         this.callerClient = connect(callerNode, callerBus);
@@ -42,17 +41,12 @@ final class CallPeers implements AutoCloseable {
         this.caller = callerClient.createRoom();
         caller.invite(workerClient.endpoint());
         this.worker = workerClient.room(caller.id());
-        this.bareCaller = Nats.connect(Options.builder()
-                .server(callerBus.get())
-                .dontForceFlushOnRequest()
-                .build());
-        this.bareWorker = Nats.connect(workerBus.get());
+        this.bareCaller = admin.connectBare(String.valueOf(callerBus.get()));
+        this.bareWorker = admin.connectBare(String.valueOf(workerBus.get()));
     }
 
-    private static UnibusClient connect(URI node, AtomicReference<String> bus) {
-        return UnibusClient.builder(node)
-                .identity(Identity.generate(new SecureRandom()))
-                .stateless()
+    private UnibusClient connect(URI node, AtomicReference<String> bus) {
+        return admin.client(node, admin.newUser())
                 .listener(new ClientListener() {
                     @Override
                     public void onConnected(String server) {

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 /** A process that a benchmark has started. The creator closes it, which stops it and waits for its end. */
 final class ChildProcess implements AutoCloseable {
     private static final long STOP_SECONDS = 20;
+    private static final long COMMAND_MINUTES = 5;
 
     private final Process process;
     private final ProcessBuilder builder;
@@ -19,6 +20,18 @@ final class ChildProcess implements AutoCloseable {
 
     static ChildProcess start(ProcessBuilder builder) throws IOException {
         return new ChildProcess(builder.start(), builder);
+    }
+
+    /** Runs a command to its successful end, and returns the time that it took. */
+    static double secondsOf(ProcessBuilder builder) throws IOException, InterruptedException {
+        long begin = System.nanoTime();
+        try (ChildProcess child = start(builder)) {
+            if (!child.process.waitFor(COMMAND_MINUTES, TimeUnit.MINUTES)) {
+                throw child.failure("has not ended");
+            }
+            child.awaitSuccess();
+            return (System.nanoTime() - begin) / 1e9;
+        }
     }
 
     Process process() {

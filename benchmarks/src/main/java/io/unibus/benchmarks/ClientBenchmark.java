@@ -2,17 +2,11 @@ package io.unibus.benchmarks;
 
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
-import io.nats.client.Nats;
-import io.unibus.client.ControlPlaneClient;
-import io.unibus.client.Identity;
-import io.unibus.client.Rooms;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
-import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,20 +37,31 @@ final class ClientBenchmark {
     }
 
     void run() throws Exception {
+        try (NodeUnderTest node = run.deployNode("node")) {
+            measureAll(BusAdmin.of(run, node), node.bus().toString());
+        }
+    }
+
+    private void measureAll(BusAdmin admin, String bus) throws Exception {
+        RoomPolicy plain =
+                new RoomPolicy(false).withHistory(ClientProbe.KEPT.history().orElseThrow());
+        RoomId history = admin.roomsOf(admin.profile().identity())
+                .create(Optional.empty(), plain)
+                .roomId();
         Optional<Path> otherJar = Optional.ofNullable(System.getProperty("unibus.bench.client-jar"))
                 .filter(name -> !name.isEmpty())
                 .map(Path::of);
-        try (NodeUnderTest node = run.startNode("node");
-                ClientProbe own = new ClientProbe(node.url(), seedIn("own"), burst);
-                AutoCloseable other = otherJar.isPresent() ? probeOf(otherJar.get(), node) : () -> {}) {
-            Connection sender = Nats.connect(node.bus().toString());
-            Connection receiver = Nats.connect(node.bus().toString());
+        try (ClientProbe own = new ClientProbe(admin.profile().file(), botIn("own"), burst);
+                AutoCloseable other = otherJar.isPresent() ? probeOf(otherJar.get(), admin) : () -> {}) {
+            Connection sender = admin.connectBare(bus);
+            Connection receiver = admin.connectBare(bus);
             try {
                 for (ClientMeasure measure : ClientMeasure.values()) {
                     Map<String, Callable<Double>> sides = new LinkedHashMap<>();
                     sides.put(OWN, own.apply(measure.name()));
                     otherJar.ifPresent(jar -> sides.put(OTHER, asProbe(other).apply(measure.name())));
-                    bare(measure, node, sender, receiver).ifPresent(turn -> sides.put(BARE, turn));
+                    bare(measure, admin.bareSubject(measure.name()), history, sender, receiver)
+                            .ifPresent(turn -> sides.put(BARE, turn));
                     measure(measure, sides);
                 }
             } finally {
@@ -66,17 +71,17 @@ final class ClientBenchmark {
         }
     }
 
-    private Path seedIn(String directory) throws Exception {
-        return run.scratch().child(directory).resolve("bot.seed");
+    private Path botIn(String directory) throws Exception {
+        return run.scratch().child(directory).resolve("bot");
     }
 
-    private AutoCloseable probeOf(Path jar, NodeUnderTest node) throws Exception {
+    private AutoCloseable probeOf(Path jar, BusAdmin admin) throws Exception {
         URL benchmarks = ClientProbe.class.getProtectionDomain().getCodeSource().getLocation();
         ClassLoader loader = new URLClassLoader(
                 new URL[] {jar.toRealPath().toUri().toURL(), benchmarks}, ClassLoader.getPlatformClassLoader());
         return (AutoCloseable) loader.loadClass(ClientProbe.class.getName())
-                .getConstructor(URI.class, Path.class, Duration.class)
-                .newInstance(node.url(), seedIn("other"), burst);
+                .getConstructor(Path.class, Path.class, Duration.class)
+                .newInstance(admin.profile().file(), botIn("other"), burst);
     }
 
     @SuppressWarnings("unchecked") // a ClientProbe of another class loader
@@ -85,10 +90,10 @@ final class ClientBenchmark {
     }
 
     private Optional<Callable<Double>> bare(
-            ClientMeasure measure, NodeUnderTest node, Connection sender, Connection receiver) throws Exception {
-        String subject = "raw." + measure;
+            ClientMeasure measure, String subject, RoomId history, Connection sender, Connection receiver)
+            throws Exception {
         MessagePath path = measure == ClientMeasure.STORED
-                ? throughHistory(node, sender, receiver)
+                ? path(sender, receiver, "_W." + history, "_L." + history)
                 : path(sender, receiver, subject, subject);
         return switch (measure) {
             case LATENCY -> Optional.of(() -> path.aloneMicros(128, ClientProbe.ALONE));
@@ -96,19 +101,8 @@ final class ClientBenchmark {
             case MEDIUM -> Optional.of(() -> path.perSecond(1_024, burst));
             case LARGE -> Optional.of(() -> path.perSecond(64 << 10, burst));
             case STORED -> Optional.of(() -> 1e6 / path.aloneMicros(1_024, STORED_ALONE));
-            case READ, MANY_ROOMS, THREADS -> Optional.empty();
+            case CALL, CALLS, READ, MANY_ROOMS, THREADS -> Optional.empty();
         };
-    }
-
-    private static MessagePath throughHistory(NodeUnderTest node, Connection sender, Connection receiver)
-            throws Exception {
-        Identity owner = Identity.generate(new SecureRandom());
-        RoomPolicy plain =
-                new RoomPolicy(false).withHistory(ClientProbe.KEPT.history().orElseThrow());
-        RoomId room = new Rooms(ControlPlaneClient.of(node.url(), owner), owner)
-                .create(Optional.empty(), plain)
-                .roomId();
-        return path(sender, receiver, "_W." + room, "_L." + room);
     }
 
     private static MessagePath path(Connection sender, Connection receiver, String published, String heard)

@@ -1,18 +1,15 @@
 package io.unibus.benchmarks;
 
 import io.unibus.client.BusRoom;
-import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.From;
-import io.unibus.client.Identity;
+import io.unibus.client.Profile;
 import io.unibus.client.Receipt;
 import io.unibus.client.Rooms;
 import io.unibus.client.UnibusClient;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.frame.MessageType;
-import java.net.URI;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +25,7 @@ import java.util.function.Function;
 
 /**
  * Measures the client library that its class loader has. It maps the name of a {@link ClientMeasure} to one turn of it. Only
- * types of the JDK cross its interface, and it uses only the API of release 0.1, so that it can be loaded with another jar.
+ * types of the JDK cross its interface, and it uses only the API of release 0.2, so that it can be loaded with another jar.
  */
 public final class ClientProbe implements Function<String, Callable<Double>>, AutoCloseable {
     static final RoomPolicy KEPT = RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofDays(1), 1L << 30));
@@ -39,8 +36,8 @@ public final class ClientProbe implements Function<String, Callable<Double>>, Au
     private static final int ROOMS = 1_000;
     private static final Duration ROOMS_LIMIT = Duration.ofMinutes(2);
 
-    private final URI node;
-    private final Path seed;
+    private final BusAdmin admin;
+    private final Path botProfile;
     private final Duration burst;
     private final UnibusClient sender;
     private final UnibusClient receiver;
@@ -50,26 +47,21 @@ public final class ClientProbe implements Function<String, Callable<Double>>, Au
     /**
      * Connects two peers, and gives them a room.
      *
-     * @param seed where it may create an identity
+     * @param botProfile where it may create a profile
      * @param burst the duration of a turn that measures a rate
      */
-    public ClientProbe(URI node, Path seed, Duration burst) {
-        this.node = node;
-        this.seed = seed;
+    public ClientProbe(Path adminProfile, Path botProfile, Duration burst) {
+        this.admin = new BusAdmin(Profile.load(adminProfile));
+        this.botProfile = botProfile;
         this.burst = burst;
-        Identity guest = Identity.generate(new SecureRandom());
-        this.sender = connect(node, Identity.generate(new SecureRandom()));
-        this.receiver = connect(node, guest);
+        this.sender = admin.newClient().connect();
+        this.receiver = admin.newClient().connect();
         BusRoom room = sender.createRoom();
-        room.invite(guest.endpoint());
+        room.invite(receiver.endpoint());
         this.path = new MessagePath(data -> {
             var unused = room.publish(MessageType.BYTES, data);
         });
         receiver.room(room.id()).subscribe(message -> path.arrived());
-    }
-
-    private static UnibusClient connect(URI node, Identity identity) {
-        return UnibusClient.builder(node).identity(identity).stateless().connect();
     }
 
     /** Prepares a measurement, and returns what takes one turn of it. */
@@ -80,11 +72,20 @@ public final class ClientProbe implements Function<String, Callable<Double>>, Au
             case SMALL -> () -> path.perSecond(128, burst);
             case MEDIUM -> () -> path.perSecond(1_024, burst);
             case LARGE -> () -> path.perSecond(64 << 10, burst);
+            case CALLS -> calling(64);
+            case CALL -> calling(1);
             case STORED -> storing();
             case READ -> reading();
             case MANY_ROOMS -> starting();
             case THREADS -> () -> (double) threads;
         };
+    }
+
+    private Callable<Double> calling(int inFlight) {
+        BusRoom room = sender.createRoom();
+        room.invite(receiver.endpoint());
+        CallBenchmark.Requests calls = CallBenchmark.Requests.ofEcho(room, receiver.room(room.id()));
+        return () -> CallBenchmark.take(calls, inFlight, burst).perSecond();
     }
 
     private Callable<Double> storing() {
@@ -121,8 +122,7 @@ public final class ClientProbe implements Function<String, Callable<Double>>, Au
 
     /** Creates the rooms of a bot, and starts it once. */
     private Callable<Double> starting() {
-        Identity bot = Identity.create(seed);
-        Rooms rooms = new Rooms(ControlPlaneClient.of(node, bot), bot);
+        Rooms rooms = admin.roomsOf(admin.newProfile(botProfile).identity());
         for (int i = 0; i < ROOMS; i++) {
             rooms.create(Optional.empty(), RoomPolicy.DEFAULT);
         }
@@ -139,7 +139,7 @@ public final class ClientProbe implements Function<String, Callable<Double>>, Au
         Set<Thread> before = Thread.getAllStackTraces().keySet();
         CountDownLatch unready = new CountDownLatch(ROOMS);
         long begin = System.nanoTime();
-        try (UnibusClient bot = UnibusClient.connect(node, seed)) {
+        try (UnibusClient bot = UnibusClient.builder(Profile.load(botProfile)).connect()) {
             bot.onRoom(room -> {
                 room.subscribe(message -> {});
                 var unused = room.publish("ready").thenRun(unready::countDown);

@@ -6,16 +6,21 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import javax.net.ssl.SSLContext;
 
 /** Three packaged nodes, started through {@code bin/unibus-cluster} in a directory of their own. The creator closes it. */
 final class ClusterUnderTest implements RunningBus {
     private final Path script;
     private final Path directory;
     private final String network;
+    private final boolean isDeployed;
     private double millisUntilReady;
 
-    private ClusterUnderTest(Path root, Path directory) {
+    private ClusterUnderTest(Path root, Path directory, boolean isDeployed) {
+        this.isDeployed = isDeployed;
         this.script = root.resolve("bin/unibus-cluster");
         this.directory = directory;
         this.network = networkOf(directory);
@@ -23,7 +28,15 @@ final class ClusterUnderTest implements RunningBus {
 
     /** Starts a cluster, and returns when all three nodes are ready. */
     static ClusterUnderTest start(Path root, Path directory) throws IOException, InterruptedException {
-        ClusterUnderTest cluster = new ClusterUnderTest(root, directory);
+        return up(root, new ClusterUnderTest(root, directory, false));
+    }
+
+    /** Starts a cluster with {@code enforce} and TLS. */
+    static ClusterUnderTest deploy(Path root, Path directory) throws IOException, InterruptedException {
+        return up(root, new ClusterUnderTest(root, directory, true));
+    }
+
+    private static ClusterUnderTest up(Path root, ClusterUnderTest cluster) throws IOException, InterruptedException {
         cluster.createKeyIfMissing(root.resolve("bin/unibus"));
         long begin = System.nanoTime();
         try {
@@ -54,7 +67,7 @@ final class ClusterUnderTest implements RunningBus {
 
     /** Returns the URL of a node, 1 to 3. */
     URI url(int node) {
-        return URI.create("http://" + network + "." + node + ":8420");
+        return URI.create((isDeployed ? "https://" : "http://") + network + "." + node + ":8420");
     }
 
     @Override
@@ -101,8 +114,8 @@ final class ClusterUnderTest implements RunningBus {
     }
 
     /** Returns a connection to the account of histories and files at the first node, which the caller closes. */
-    Connection connectToHistories() throws Exception {
-        return ControlLogin.connect(network + ".1:4222", key(), "HISTORY");
+    Connection connectToHistories(Optional<SSLContext> tls) throws Exception {
+        return ControlLogin.connect(network + ".1:4222", key(), "HISTORY", tls);
     }
 
     private Path key() {
@@ -121,6 +134,9 @@ final class ClusterUnderTest implements RunningBus {
         builder.command().addAll(List.of(arguments));
         builder.environment().put("UNIBUS_CLUSTER_DIR", directory.toString());
         builder.environment().put("UNIBUS_CLUSTER_NETWORK", network);
+        if (isDeployed) {
+            builder.environment().putAll(Map.of("UNIBUS_BUS_AUTH", "enforce", "UNIBUS_TLS", "auto"));
+        }
         run(builder, command + ".log");
     }
 

@@ -13,8 +13,10 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,11 +36,11 @@ final class ControlLogin implements AuthHandler {
     /** Returns a connection to the account that holds the control plane, which the caller closes. */
     static Connection connect(String address, Path clusterKey)
             throws IOException, GeneralSecurityException, InterruptedException {
-        return connect(address, clusterKey, "CONTROL");
+        return connect(address, clusterKey, "CONTROL", Optional.empty());
     }
 
     /** Returns a connection to an account, which the caller closes. */
-    static Connection connect(String address, Path clusterKey, String account)
+    static Connection connect(String address, Path clusterKey, String account, Optional<SSLContext> tls)
             throws IOException, GeneralSecurityException, InterruptedException {
         String line = Files.readString(clusterKey).strip();
         byte[] key = Base64.getUrlDecoder().decode(line.substring(line.indexOf(':') + 1));
@@ -46,6 +48,7 @@ final class ControlLogin implements AuthHandler {
                 hmac(hmac(new byte[key.length], key), (LABEL + account + '\u0001').getBytes(StandardCharsets.UTF_8));
         return Nats.connect(Options.builder()
                 .server("nats://" + address)
+                .sslContext(tls.orElse(null))
                 .ignoreDiscoveredServers()
                 .connectionTimeout(CONNECTION_TIMEOUT)
                 .authHandler(new ControlLogin(NKey.fromSeed(NKeyText.encodeSeed(NKeyText.Kind.USER, seed))))

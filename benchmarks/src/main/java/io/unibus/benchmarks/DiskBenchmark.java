@@ -30,7 +30,7 @@ final class DiskBenchmark {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
     private final BenchmarkRun run;
-    private final Path release = Path.of(System.getProperty("unibus.bench.release", ""));
+    private final Path release = BenchmarkRun.release();
 
     DiskBenchmark(BenchmarkRun run) {
         this.run = run;

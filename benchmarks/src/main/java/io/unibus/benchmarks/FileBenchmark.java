@@ -1,6 +1,6 @@
 package io.unibus.benchmarks;
 
-import io.unibus.client.Identity;
+import io.nats.client.Connection;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.file.RoomFiles;
 import io.unibus.protocol.internal.file.FileReservation;
@@ -9,7 +9,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
 
 /** Puts and gets a file with the Java client, in turn with {@link RawChunks}, on one node and on three. */
@@ -25,15 +24,26 @@ final class FileBenchmark {
 
     void run() throws Exception {
         Path source = write(run.scratch().child("source").resolve("file"), MEBIBYTES);
-        try (NodeUnderTest node = run.startNode("node");
-                RawChunks raw = new RawChunks(ControlLogin.connect(
-                        node.bus().getAuthority(), node.data().resolve("cluster.key"), "HISTORY"))) {
-            measure("one node", node, raw, source);
+        try (NodeUnderTest node = run.deployNode("node")) {
+            BusAdmin admin = BusAdmin.of(run, node);
+            measure(
+                    "one node",
+                    admin,
+                    ControlLogin.connect(
+                            node.bus().getAuthority(),
+                            node.data().resolve("cluster.key"),
+                            "HISTORY",
+                            admin.profile().trust()),
+                    source);
         }
         try (ClusterUnderTest cluster =
-                        ClusterUnderTest.start(run.root(), run.scratch().child("cluster"));
-                RawChunks raw = new RawChunks(cluster.connectToHistories())) {
-            measure("three nodes", cluster, raw, source);
+                ClusterUnderTest.deploy(run.root(), run.scratch().child("cluster"))) {
+            BusAdmin admin = BusAdmin.of(run, cluster);
+            measure(
+                    "three nodes",
+                    admin,
+                    cluster.connectToHistories(admin.profile().trust()),
+                    source);
         }
     }
 
@@ -47,11 +57,9 @@ final class FileBenchmark {
         return file;
     }
 
-    private void measure(String where, RunningBus bus, RawChunks raw, Path source) throws Exception {
-        try (UnibusClient client = UnibusClient.builder(bus.url())
-                .identity(Identity.generate(new SecureRandom()))
-                .stateless()
-                .connect()) {
+    private void measure(String where, BusAdmin admin, Connection bare, Path source) throws Exception {
+        try (RawChunks raw = new RawChunks(bare);
+                UnibusClient client = admin.newClient().connect()) {
             RoomFiles files = client.createRoom().files();
             run.say(where + ", warming up");
             long end =

@@ -1,11 +1,8 @@
 package io.unibus.benchmarks;
 
-import io.unibus.client.Identity;
-import io.unibus.client.UnibusClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -35,16 +32,19 @@ final class FileMemoryBenchmark {
         run.say(mebibytes + " MiB");
         Path directory = run.scratch().child("peer-" + mebibytes);
         Path source = FileBenchmark.write(directory.resolve("source"), mebibytes);
-        Identity identity = Identity.create(directory.resolve("seed"));
         Map<String, Double> peaks = new TreeMap<>();
-        try (NodeUnderTest node = run.startNode("node-" + mebibytes);
-                UnibusClient client = UnibusClient.builder(node.url())
-                        .identity(identity)
-                        .stateless()
-                        .connect()) {
-            String room = client.createRoom().id().value();
-            peaks.put("file put", peakOf(node, directory, "put", room, "source"));
-            peaks.put("file get", peakOf(node, directory, "get", room, "source", "-o", "copy"));
+        try (NodeUnderTest node = run.deployNode("node-" + mebibytes)) {
+            CommandUser user = CommandUser.of(run, run.root(), BusAdmin.of(run, node));
+            peaks.put("file put", peakOf(user.command("file", "put", CommandUser.ROOM, source.toString())));
+            peaks.put(
+                    "file get",
+                    peakOf(user.command(
+                            "file",
+                            "get",
+                            CommandUser.ROOM,
+                            "source",
+                            "-o",
+                            directory.resolve("copy").toString())));
             new NodeMemory(node.data()).peakMemory().forEach((name, peak) -> peaks.put("node, " + name, peak));
         }
         if (Files.mismatch(source, directory.resolve("copy")) >= 0) {
@@ -53,23 +53,7 @@ final class FileMemoryBenchmark {
         return peaks;
     }
 
-    private double peakOf(NodeUnderTest node, Path directory, String... words) throws Exception {
-        ProcessBuilder builder = new ProcessBuilder(
-                        run.root().resolve("bin/unibus").toString(), "file")
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("log").toFile());
-        builder.command().addAll(List.of(words));
-        builder.environment()
-                .putAll(Map.of(
-                        "JAVA_HOME",
-                        System.getProperty("java.home"),
-                        "UNIBUS_URL",
-                        node.url().toString(),
-                        "UNIBUS_IDENTITY",
-                        "seed",
-                        "XDG_STATE_HOME",
-                        directory.toString()));
+    private static double peakOf(ProcessBuilder builder) throws Exception {
         double peak = 0;
         try (ChildProcess command = ChildProcess.start(builder)) {
             while (!command.process().waitFor(20, TimeUnit.MILLISECONDS)) {

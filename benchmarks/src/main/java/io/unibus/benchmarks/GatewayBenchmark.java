@@ -2,16 +2,9 @@ package io.unibus.benchmarks;
 
 import io.unibus.benchmarks.CallBenchmark.Requests;
 import io.unibus.benchmarks.CallBenchmark.Turn;
-import io.unibus.client.BusRoom;
-import io.unibus.client.Identity;
 import io.unibus.client.Profile;
-import io.unibus.client.call.CallRequest;
-import io.unibus.client.call.ServiceOffer;
-import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -60,18 +53,13 @@ final class GatewayBenchmark {
     }
 
     void run() throws Exception {
-        try (NodeUnderTest node = run.startNode("node");
-                CallPeers peers = new CallPeers(node.url(), node.url())) {
-            Path profile = invite("caller", node.url(), peers.caller);
+        try (NodeUnderTest node = run.deployNode("node");
+                CallPeers peers = new CallPeers(BusAdmin.of(run, node), node.url())) {
+            Path profile = invite("caller", peers);
             String room = peers.caller.id().value();
             GatewayBuild own = GatewayBuild.current(run, profile);
-            Optional<GatewayBuild> release = GatewayBuild.release(run, invite("release", node.url(), peers.caller));
-            peers.worker.serve(
-                    ServiceOffer.named("echo").concurrency(IN_FLIGHT),
-                    call -> call.reply(MessageType.BYTES, call.bytes()));
-
-            CallRequest echo = CallRequest.to("echo").bytes(MessageType.BYTES, MessagePath.randomBytes(BYTES));
-            Requests java = new Requests(() -> peers.caller.request(echo), () -> peers.caller.requestAsync(echo));
+            Optional<GatewayBuild> release = GatewayBuild.release(run, invite("release", peers));
+            Requests java = Requests.ofEcho(peers.caller, peers.worker);
             var unused = CallBenchmark.take(java, IN_FLIGHT, warmUp);
             for (Library library : Library.values()) {
                 measureStarts(library, own, release, room);
@@ -82,16 +70,15 @@ final class GatewayBenchmark {
                 }
             }
             BurstBenchmark.measure(run, own, room);
-            McpBenchmark.measure(run, room, invite("server", node.url(), peers.caller), profile);
+            McpBenchmark.measure(run, room, invite("server", peers), profile);
         }
     }
 
     /** Returns the profile of a new member. */
-    private Path invite(String name, URI node, BusRoom room) {
-        Identity identity = Identity.generate(new SecureRandom());
-        room.invite(identity.endpoint());
-        return Profile.create(run.scratch().path().resolve(name), identity, List.of(node), List.of())
-                .file();
+    private Path invite(String name, CallPeers peers) {
+        Profile profile = peers.admin.newProfile(run.scratch().path().resolve(name));
+        peers.caller.invite(profile.identity().endpoint());
+        return profile.file();
     }
 
     private LineProcess load(Library library, GatewayBuild build, String room) throws IOException {
@@ -110,9 +97,15 @@ final class GatewayBenchmark {
         }
         peers.bareWorker
                 .createDispatcher(request -> peers.bareWorker.publish(request.getReplyTo(), request.getData()))
-                .subscribe("raw.echo");
+                .subscribe(peers.admin.bareSubject("echo"));
         peers.bareWorker.flush(MessagePath.LIMIT);
-        return build.start("node", run.probe("nats.mjs"), prefix, String.valueOf(peers.bareWorker.getConnectedUrl()));
+        return build.start(
+                "node",
+                run.probe("nats.mjs"),
+                prefix,
+                String.valueOf(peers.bareWorker.getConnectedUrl()),
+                String.valueOf(peers.admin.profile().file().getParent()),
+                peers.admin.bareSubject("echo"));
     }
 
     private void measureStarts(Library library, GatewayBuild own, Optional<GatewayBuild> release, String room)

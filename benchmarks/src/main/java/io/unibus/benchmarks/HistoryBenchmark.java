@@ -12,6 +12,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Random;
 
 /**
@@ -46,8 +47,8 @@ final class HistoryBenchmark {
 
     private void measure(NodeUnderTest node) throws Exception {
         Connection bus = Nats.connect(node.bus().toString());
-        Connection history =
-                ControlLogin.connect(node.bus().getAuthority(), node.data().resolve("cluster.key"), "HISTORY");
+        Connection history = ControlLogin.connect(
+                node.bus().getAuthority(), node.data().resolve("cluster.key"), "HISTORY", Optional.empty());
         try {
             createRoom(node.url(), "kept");
             store(bus);

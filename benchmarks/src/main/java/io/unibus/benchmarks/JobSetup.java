@@ -1,7 +1,5 @@
 package io.unibus.benchmarks;
 
-import io.unibus.client.ControlPlaneClient;
-import io.unibus.client.Identity;
 import io.unibus.client.Profile;
 import io.unibus.client.Rooms;
 import io.unibus.protocol.Endpoint;
@@ -10,9 +8,7 @@ import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,25 +21,22 @@ final class JobSetup implements AutoCloseable {
     static final RoomPolicy HISTORY = RoomPolicy.DEFAULT.withHistory(LIMITS);
 
     private final BenchmarkRun run;
-    private final URI node;
+    private final BusAdmin admin;
     private final Rooms rooms;
     private final List<Endpoint> members = new ArrayList<>();
     private final List<LineProcess> probes = new ArrayList<>();
 
-    JobSetup(BenchmarkRun run, URI node) {
-        Identity owner = Identity.generate(new SecureRandom());
+    JobSetup(BenchmarkRun run, BusAdmin admin) {
         this.run = run;
-        this.node = node;
-        this.rooms = new Rooms(ControlPlaneClient.of(node, owner), owner);
+        this.admin = admin;
+        this.rooms = admin.roomsOf(admin.newUser());
     }
 
     /** Returns the profile of a new member of all later rooms. */
     Path newProfile() {
-        Identity identity = Identity.generate(new SecureRandom());
-        members.add(identity.endpoint());
-        return Profile.create(
-                        run.scratch().path().resolve("member" + members.size()), identity, List.of(node), List.of())
-                .file();
+        Profile profile = admin.newProfile(run.scratch().path().resolve("member" + members.size()));
+        members.add(profile.identity().endpoint());
+        return profile.file();
     }
 
     /** Returns the id of a new room. */

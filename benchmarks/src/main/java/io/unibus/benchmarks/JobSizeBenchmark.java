@@ -1,17 +1,14 @@
 package io.unibus.benchmarks;
 
 import io.unibus.client.BusRoom;
-import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -39,18 +36,19 @@ final class JobSizeBenchmark {
     }
 
     void run() throws Exception {
-        try (NodeUnderTest node = run.startNode("node")) {
-            measureManyJobs(node.url());
-            countLostJobs(node.url());
+        try (NodeUnderTest node = run.deployNode("node")) {
+            BusAdmin admin = BusAdmin.of(run, node);
+            measureManyJobs(admin);
+            countLostJobs(admin);
         }
     }
 
-    private void measureManyJobs(URI node) throws Exception {
+    private void measureManyJobs(BusAdmin admin) throws Exception {
         int count = run.options().records();
         Path profile;
         String used;
         String empty;
-        try (JobSetup setup = new JobSetup(run, node)) {
+        try (JobSetup setup = new JobSetup(run, admin)) {
             List<LineProcess> java = setup.startJava(2);
             profile = setup.newProfile();
             used = setup.newRoom(JobSetup.QUEUE);
@@ -100,12 +98,12 @@ final class JobSizeBenchmark {
     }
 
     /** Lets jobs wait while ten logs pass, removes the only worker, and counts the jobs that a new member does not get. */
-    private void countLostJobs(URI node) throws Exception {
+    private void countLostJobs(BusAdmin admin) throws Exception {
         String what = "of " + WAITING_JOBS + " waiting jobs, lost after ten logs and a rekey";
         run.say(what);
-        try (UnibusClient owner = connect(node);
-                UnibusClient first = connect(node);
-                UnibusClient second = connect(node)) {
+        try (UnibusClient owner = admin.newClient().connect();
+                UnibusClient first = admin.newClient().connect();
+                UnibusClient second = admin.newClient().connect()) {
             BusRoom room = owner.createRoom(
                     Optional.empty(),
                     RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofDays(1), SMALLEST_LOG)));
@@ -128,12 +126,5 @@ final class JobSizeBenchmark {
             boolean unused = missing.await(MessagePath.LIMIT.toSeconds(), TimeUnit.SECONDS);
             run.report().add(what, MeasureUnit.COUNT, (double) missing.getCount());
         }
-    }
-
-    private static UnibusClient connect(URI node) {
-        return UnibusClient.builder(node)
-                .identity(Identity.generate(new SecureRandom()))
-                .stateless()
-                .connect();
     }
 }

@@ -22,9 +22,9 @@ final class JobSpeedBenchmark {
     }
 
     void measureRates() throws Exception {
-        try (NodeUnderTest node = run.startNode("node");
+        try (NodeUnderTest node = run.deployNode("node");
                 RawBullMq bullMq = RawBullMq.start(run);
-                JobSetup setup = new JobSetup(run, node.url())) {
+                JobSetup setup = new JobSetup(run, BusAdmin.of(run, node))) {
             List<LineProcess> java = setup.startJava(1 + WORKERS);
             Optional<List<LineProcess>> others = bullMq.startProbes(setup, 1 + WORKERS);
             for (int workers : List.of(WORKERS, 1)) {
@@ -43,8 +43,8 @@ final class JobSpeedBenchmark {
 
     void measureCluster() throws Exception {
         try (ClusterUnderTest cluster =
-                        ClusterUnderTest.start(run.root(), run.scratch().child("cluster"));
-                JobSetup setup = new JobSetup(run, cluster.url())) {
+                        ClusterUnderTest.deploy(run.root(), run.scratch().child("cluster"));
+                JobSetup setup = new JobSetup(run, BusAdmin.of(run, cluster))) {
             List<LineProcess> java = setup.startJava(2);
             compareRates("three nodes, queue", setup.crew(JobSetup.QUEUE, java), setup.floor(java), Optional.empty());
         }
@@ -113,8 +113,8 @@ final class JobSpeedBenchmark {
     }
 
     void measureBacklogs() throws Exception {
-        try (NodeUnderTest node = run.startNode("node");
-                JobSetup setup = new JobSetup(run, node.url())) {
+        try (NodeUnderTest node = run.deployNode("node");
+                JobSetup setup = new JobSetup(run, BusAdmin.of(run, node))) {
             List<LineProcess> java = setup.startJava(1 + WORKERS);
             setup.floor(java).rate(SLOTS, warmUp.dividedBy(2));
             setup.crew(JobSetup.QUEUE, java).rate(SLOTS, warmUp);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A packaged node, started through {@code bin/unibus} in a directory of its own. The creator closes it. */
 final class NodeUnderTest implements RunningBus {
@@ -34,16 +35,22 @@ final class NodeUnderTest implements RunningBus {
         this.ready = ready;
     }
 
+    /** Returns the options that {@code unibus init} sets, and further ones. */
+    static String[] asDeployed(String... more) {
+        return Stream.concat(Stream.of("--bus-auth", "enforce", "--tls", "auto"), Stream.of(more))
+                .toArray(String[]::new);
+    }
+
     /** Starts a node with additional command-line options, and returns when it is ready. */
     static NodeUnderTest start(Path root, Path directory, String... options) throws IOException {
         return startWith(new ProcessBuilder(), root, directory, options);
     }
 
     /** Starts the node of a release's tree, whatever {@code UNIBUS_JAR} says. */
-    static NodeUnderTest startRelease(Path tree, Path directory) throws IOException {
+    static NodeUnderTest startRelease(Path tree, Path directory, String... options) throws IOException {
         ProcessBuilder builder = new ProcessBuilder();
         builder.environment().remove("UNIBUS_JAR");
-        return startWith(builder, tree, directory);
+        return startWith(builder, tree, directory, options);
     }
 
     private static NodeUnderTest startWith(ProcessBuilder builder, Path root, Path directory, String... options)
@@ -51,15 +58,10 @@ final class NodeUnderTest implements RunningBus {
         Path data = directory.resolve("data");
         Path log = directory.resolve("node.log");
         List<String> command = new ArrayList<>(List.of(
-                root.resolve("bin/unibus").toString(),
-                "node",
-                "--data-dir",
-                data.toString(),
-                "--http",
-                "127.0.0.1:0",
-                "--nats",
-                "127.0.0.1:0"));
+                root.resolve("bin/unibus").toString(), "node", "--data-dir", data.toString(), "--nats", "127.0.0.1:0"));
+
         command.addAll(List.of(options));
+        builder.environment().put("UNIBUS_HTTP", "127.0.0.1:0"); // an option overrides it
         builder.command(command).redirectError(log.toFile());
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         long begin = System.nanoTime();

@@ -34,14 +34,14 @@ final class PortBenchmark {
     }
 
     void run() throws Exception {
-        try (NodeUnderTest node = run.startNode("node");
-                CallPeers peers = new CallPeers(node.url(), node.url());
+        try (NodeUnderTest node = run.deployNode("node");
+                CallPeers peers = new CallPeers(BusAdmin.of(run, node), node.url());
                 PortServer server = PortServer.start();
                 PortTunnel room = new PortTunnel(run.scratch().child("room"));
                 PortTunnel ssh = new PortTunnel(run.scratch().child("ssh"))) {
             peers.worker.serve("echo", call -> call.reply(MessageType.BYTES, call.bytes()));
             peers.worker.serve("count", call -> call.reply(MessageType.BYTES, PortServer.count(call.input())));
-            int port = room.throughRoom(run, node.url(), peers.caller, server.port());
+            int port = room.throughRoom(run, peers.admin, peers.caller, server.port());
             OptionalInt sshPort = startSsh(ssh, server.port());
             run.say("warming up");
             Duration warmUp = Duration.ofSeconds(run.options().warmUp());
@@ -59,7 +59,7 @@ final class PortBenchmark {
 
     private OptionalInt startSsh(PortTunnel tunnel, int target) throws InterruptedException {
         try {
-            return OptionalInt.of(tunnel.throughSsh(target));
+            return OptionalInt.of(tunnel.throughSsh(target, "127.0.0.1", "127.0.0.1"));
         } catch (IOException e) {
             run.say("ssh is left out (Debian: apt-get install openssh-server): " + e.getMessage());
             return OptionalInt.empty();

@@ -12,10 +12,11 @@ import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** A TCP server on loopback, and its clients. The first byte of a connection asks it to echo or to count. The creator closes it. */
+/** A TCP server on loopback, and its clients. The first byte of a connection asks it to echo, count or flood. The creator closes it. */
 final class PortServer implements AutoCloseable {
     private static final int ECHO = 1;
     private static final int COUNT = 2;
+    private static final int FLOOD = 3;
     private static final int PART_BYTES = 128 << 10;
 
     private final ServerSocket server = new ServerSocket(0, 1_024, InetAddress.getLoopbackAddress());
@@ -38,7 +39,14 @@ final class PortServer implements AutoCloseable {
             threads.execute(this::serveNext);
             socket.setTcpNoDelay(true);
             InputStream input = socket.getInputStream();
-            if (input.read() == ECHO) {
+            int mode = input.read();
+            if (mode == FLOOD) {
+                socket.setSendBufferSize(PART_BYTES);
+                byte[] part = new byte[8 << 10];
+                while (!server.isClosed()) {
+                    socket.getOutputStream().write(part);
+                }
+            } else if (mode == ECHO) {
                 socket.getOutputStream().write(ECHO);
                 input.transferTo(socket.getOutputStream());
             } else {
@@ -72,6 +80,11 @@ final class PortServer implements AutoCloseable {
         Socket socket = connect(port, ECHO);
         socket.getInputStream().skipNBytes(1);
         return socket;
+    }
+
+    /** Returns a connection on which the server sends without end. */
+    static Socket openFlood(int port) throws IOException {
+        return connect(port, FLOOD);
     }
 
     static Socket echo(Socket socket, byte[] bytes) throws IOException {

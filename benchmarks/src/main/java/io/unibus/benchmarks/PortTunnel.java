@@ -1,15 +1,12 @@
 package io.unibus.benchmarks;
 
 import io.unibus.client.BusRoom;
-import io.unibus.client.Identity;
 import io.unibus.client.Profile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,24 +20,25 @@ final class PortTunnel implements AutoCloseable {
 
     private final Path directory;
     private final Map<String, ChildProcess> processes = new LinkedHashMap<>();
+    private String sshServer = "";
 
     PortTunnel(Path directory) {
         this.directory = directory;
     }
 
     /** Starts {@code port expose} and {@code port connect} as new members of a room, and returns the listener's port. */
-    int throughRoom(BenchmarkRun run, URI node, BusRoom room, int target) throws IOException, InterruptedException {
+    int throughRoom(BenchmarkRun run, BusAdmin admin, BusRoom room, int target)
+            throws IOException, InterruptedException {
         int port = freePort();
-        start("port expose", asMember(run, node, room, "expose", HOST + ":" + target), "serving ");
-        start("port connect", asMember(run, node, room, "connect", "--listen=" + HOST + ":" + port), "listening on ");
+        start("port expose", asMember(run, admin, room, "expose", HOST + ":" + target), "serving ");
+        start("port connect", asMember(run, admin, room, "connect", "--listen=" + HOST + ":" + port), "listening on ");
         return port;
     }
 
-    private ProcessBuilder asMember(BenchmarkRun run, URI node, BusRoom room, String command, String address) {
-        Identity identity = Identity.generate(new SecureRandom());
-        room.invite(identity.endpoint());
-        Path profile = Profile.create(directory.resolve(command), identity, List.of(node), List.of())
-                .file();
+    private ProcessBuilder asMember(BenchmarkRun run, BusAdmin admin, BusRoom room, String command, String address) {
+        Profile member = admin.newProfile(directory.resolve(command));
+        room.invite(member.identity().endpoint());
+        Path profile = member.file();
         return LineProcess.command(
                 run,
                 profile,
@@ -49,54 +47,66 @@ final class PortTunnel implements AutoCloseable {
                 command,
                 room.id().value(),
                 "bench",
+                "--transport=" + (HOST.equals(admin.url().getHost()) ? "nats" : "websocket"),
                 address);
     }
 
-    /** Starts an OpenSSH server that takes only a new key, with {@code ssh -R} and {@code ssh -L}. Returns the port of the latter. */
-    int throughSsh(int target) throws IOException, InterruptedException {
-        Path key = directory.resolve("key");
-        try (ChildProcess generator = ChildProcess.start(
-                new ProcessBuilder("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key.toString()))) {
-            generator.awaitSuccess();
+    /**
+     * Starts an OpenSSH server that takes only a new key, with {@code ssh -R} and {@code ssh -L}. Returns the port of the latter.
+     *
+     * @param listened the server's own address
+     * @param reached the address at which clients reach it
+     */
+    int throughSsh(int target, String listened, String reached) throws IOException, InterruptedException {
+        if (Files.isExecutable(SSHD)
+                && Files.isWritable(Path.of("/run"))) { // root's sshd needs it, and only its service makes it
+            Files.createDirectories(Path.of("/run/sshd"));
         }
+        Path key = directory.resolve("key");
+        var unused = ChildProcess.secondsOf(
+                new ProcessBuilder("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key.toString()));
         int server = freePort();
         Files.writeString(directory.resolve("known"), "* " + Files.readString(directory.resolve("key.pub")));
         Path options = Files.write(
                 directory.resolve("sshd_config"),
                 List.of(
-                        "ListenAddress " + HOST + ":" + server,
+                        "ListenAddress " + listened + ":" + server,
                         "HostKey " + key,
                         "AuthorizedKeysFile " + key + ".pub",
                         "AuthenticationMethods publickey",
                         "StrictModes no",
-                        "PidFile none",
-                        "ForceCommand echo forwarding; cat"));
+                        "PidFile none"));
         start("sshd", new ProcessBuilder(SSHD.toString(), "-D", "-e", "-f", options.toString()), "Server listening");
+        sshServer = "ssh://" + reached + ":" + server;
         int middle = freePort();
-        forward("-R", middle, target, server);
+        forward("-R", middle, target);
         int port = freePort();
-        forward("-L", port, middle, server);
+        forward("-L", port, middle);
         return port;
     }
 
-    /** Starts ssh with the cipher of calls, and with a terminal so that both ends set TCP_NODELAY. */
-    private void forward(String flag, int from, int to, int server) throws IOException, InterruptedException {
+    /** Starts ssh with a terminal, so that both ends set TCP_NODELAY. */
+    private void forward(String flag, int from, int to) throws IOException, InterruptedException {
         start(
                 "ssh " + flag,
-                new ProcessBuilder(
-                        "ssh",
-                        "-tt",
-                        "-Fnone",
-                        "-caes256-gcm@openssh.com",
-                        "-oBatchMode=yes",
-                        "-oIdentityAgent=none",
-                        "-oExitOnForwardFailure=yes",
-                        "-oUserKnownHostsFile=" + directory.resolve("known"),
-                        "-i" + directory.resolve("key"),
-                        "-p" + server,
-                        flag + HOST + ":" + from + ":" + HOST + ":" + to,
-                        HOST),
-                "forwarding");
+                ssh("echo ready to forward; cat", "-tt", flag + HOST + ":" + from + ":" + HOST + ":" + to),
+                "ready to forward");
+    }
+
+    /** Returns a command for the OpenSSH server, with the cipher of calls. */
+    ProcessBuilder ssh(String command, String... options) {
+        ProcessBuilder builder = new ProcessBuilder(
+                "ssh",
+                "-Fnone",
+                "-caes256-gcm@openssh.com",
+                "-oBatchMode=yes",
+                "-oIdentityAgent=none",
+                "-oExitOnForwardFailure=yes",
+                "-oUserKnownHostsFile=" + directory.resolve("known"),
+                "-i" + directory.resolve("key"));
+        builder.command().addAll(List.of(options));
+        builder.command().addAll(List.of(sshServer, command));
+        return builder.redirectOutput(ProcessBuilder.Redirect.DISCARD);
     }
 
     private void start(String name, ProcessBuilder command, String ready) throws IOException, InterruptedException {

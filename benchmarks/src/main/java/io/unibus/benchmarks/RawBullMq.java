@@ -8,8 +8,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** BullMQ on a {@code redis-server} that syncs each write, if both are installed. The creator closes it, after its probes. */
+/** BullMQ on a {@code redis-server} with TLS that syncs each write, if both are installed. The creator closes it, after its probes. */
 final class RawBullMq implements AutoCloseable {
+    private static final String MAKE_CERTIFICATE =
+            "openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out cert.pem -subj /CN=redis -addext subjectAltName=IP:127.0.0.1";
+
     private final Optional<ChildProcess> redis;
     private final List<String> probe;
 
@@ -18,7 +21,7 @@ final class RawBullMq implements AutoCloseable {
         this.probe = probe;
     }
 
-    static RawBullMq start(BenchmarkRun run) throws IOException {
+    static RawBullMq start(BenchmarkRun run) throws IOException, InterruptedException {
         String prefix = System.getenv("BULLMQ_PREFIX");
         if (prefix == null || !BenchmarkRun.isInstalled("redis-server") || !BenchmarkRun.isInstalled("node")) {
             run.say("BullMQ is left out: it needs redis-server, node and BULLMQ_PREFIX; see bin/bench --help");
@@ -29,6 +32,9 @@ final class RawBullMq implements AutoCloseable {
                     "BULLMQ_PREFIX has no BullMQ: run npm install --prefix " + prefix + " bullmq ioredis");
         }
         Path directory = run.scratch().child("redis");
+        var unused = ChildProcess.secondsOf(new ProcessBuilder(MAKE_CERTIFICATE.split(" ", -1))
+                .directory(directory.toFile())
+                .redirectError(directory.resolve("log").toFile()));
         String port;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) { // Redis cannot choose one
             port = String.valueOf(free.getLocalPort());
@@ -38,6 +44,14 @@ final class RawBullMq implements AutoCloseable {
                         "--bind",
                         "127.0.0.1",
                         "--port",
+                        "0",
+                        "--tls-cert-file",
+                        "cert.pem",
+                        "--tls-key-file",
+                        "key.pem",
+                        "--tls-auth-clients",
+                        "no",
+                        "--tls-port",
                         port,
                         "--appendonly",
                         "yes",
@@ -48,7 +62,14 @@ final class RawBullMq implements AutoCloseable {
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("log").toFile()));
-        return new RawBullMq(Optional.of(redis), List.of("node", run.probe("bullmq.mjs"), prefix, port));
+        return new RawBullMq(
+                Optional.of(redis),
+                List.of(
+                        "node",
+                        run.probe("bullmq.mjs"),
+                        prefix,
+                        port,
+                        directory.resolve("cert.pem").toString()));
     }
 
     /** Starts that many probes, which connect as soon as the server listens. Returns empty if BullMQ is not installed. */

@@ -1,14 +1,9 @@
 package io.unibus.benchmarks;
 
 import io.unibus.client.BusRoom;
-import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnibusClientBuilder;
-import io.unibus.client.call.CallRequest;
-import io.unibus.client.call.ServiceOffer;
 import io.unibus.protocol.frame.MessageType;
-import java.net.URI;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,9 +32,9 @@ final class WebSocketBenchmark {
         private final MessagePath messages;
         private final CallBenchmark.Requests calls;
 
-        Peers(URI node, UnaryOperator<UnibusClientBuilder> way) {
-            this.sender = connect(node, way);
-            this.receiver = connect(node, way);
+        Peers(BusAdmin admin, UnaryOperator<UnibusClientBuilder> way) {
+            this.sender = way.apply(admin.newClient()).connect();
+            this.receiver = way.apply(admin.newClient()).connect();
             BusRoom room = sender.createRoom();
             room.invite(receiver.endpoint());
             this.messages = new MessagePath(data -> {
@@ -47,18 +42,7 @@ final class WebSocketBenchmark {
             });
             BusRoom other = receiver.room(room.id());
             other.subscribe(message -> messages.arrived());
-            other.serve(
-                    ServiceOffer.named("echo").concurrency(IN_FLIGHT),
-                    call -> call.reply(MessageType.BYTES, call.bytes()));
-            CallRequest echo = CallRequest.to("echo").bytes(MessageType.BYTES, MessagePath.randomBytes(BYTES));
-            this.calls = new CallBenchmark.Requests(() -> room.request(echo), () -> room.requestAsync(echo));
-        }
-
-        private static UnibusClient connect(URI node, UnaryOperator<UnibusClientBuilder> way) {
-            return way.apply(UnibusClient.builder(node))
-                    .identity(Identity.generate(new SecureRandom()))
-                    .stateless()
-                    .connect();
+            this.calls = CallBenchmark.Requests.ofEcho(room, other);
         }
 
         @Override
@@ -73,9 +57,14 @@ final class WebSocketBenchmark {
     }
 
     void run() throws Exception {
-        try (NodeUnderTest node = run.startNode("node");
-                Peers spliced = new Peers(node.url(), UnibusClientBuilder::onlyWebSocket);
-                Peers direct = new Peers(node.url(), UnibusClientBuilder::onlyNatsPort)) {
+        try (NodeUnderTest node = run.deployNode("node")) {
+            measure(BusAdmin.of(run, node));
+        }
+    }
+
+    private void measure(BusAdmin admin) throws Exception {
+        try (Peers spliced = new Peers(admin, UnibusClientBuilder::onlyWebSocket);
+                Peers direct = new Peers(admin, UnibusClientBuilder::onlyNatsPort)) {
             compare("messages of 1 KiB", spliced, direct, (peers, time) -> peers.messages.perSecond(BYTES, time));
             for (int inFlight : List.of(IN_FLIGHT, 1)) {
                 compare(
