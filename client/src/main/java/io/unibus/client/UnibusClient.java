@@ -143,7 +143,9 @@ public final class UnibusClient implements AutoCloseable {
 
     /** Returns a room by its subject, or its id in text, as {@link Rooms#find} finds it; see {@link #room(RoomId)}. */
     public BusRoom room(String name) {
-        return whenGranted(engine.takeFirstRoom(name).orElseGet(() -> directory.joinListed(rooms.find(name))));
+        return engine.takeFirstRoom(name)
+                .map(first -> new BusRoom(first, rooms, operations))
+                .orElseGet(() -> whenGranted(directory.joinListed(rooms.find(name))));
     }
 
     private BusRoom whenGranted(JoinedRoom joined) {

@@ -35,14 +35,24 @@ final class FirstRoomTest {
         };
 
         var unused = startWith(room.id().value()).room(room.id().value()).publish("secret");
-        world.time.pass(Duration.ofSeconds(10));
 
-        assertThat(room.hasMember(world.carol.endpoint())).isFalse();
-        assertThat(room.history().entries())
-                .extracting(entry ->
-                        room.header(entry.frame().bytes()).orElseThrow().epoch())
-                .containsExactly(room.control().epoch());
+        assertOneMessageThatCarolCannotRead();
         assertThat(world.alice.texts(room)).containsExactly("secret");
+    }
+
+    @Test
+    void ownerRekeysBeforeItsFirstMessageIfAMemberIsRevokedDuringTheLogin() {
+        SimulatedPeer owner = world.alice;
+        owner.network.hintLoss = 1;
+        owner.options = builder -> builder.onlyNamedRooms().firstRoom(room.id().value());
+        world.node.onPage = length -> {
+            world.node.onPage = later -> {};
+            world.revoke(room, world.carol.endpoint());
+        };
+
+        var unused = owner.startWithoutReaders().room(room.id().value()).publish("secret");
+
+        assertOneMessageThatCarolCannotRead();
     }
 
     @Test
@@ -50,6 +60,16 @@ final class FirstRoomTest {
         assertThatThrownBy(() -> startWith("absent"))
                 .isInstanceOf(ProblemException.class)
                 .hasMessageContaining("room-not-found");
+    }
+
+    private void assertOneMessageThatCarolCannotRead() {
+        world.time.pass(Duration.ofSeconds(10));
+
+        assertThat(room.hasMember(world.carol.endpoint())).isFalse();
+        assertThat(room.history().entries())
+                .extracting(entry ->
+                        room.header(entry.frame().bytes()).orElseThrow().epoch())
+                .containsExactly(room.control().epoch());
     }
 
     private UnibusClient startWith(String name) {

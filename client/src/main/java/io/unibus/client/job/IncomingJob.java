@@ -66,7 +66,7 @@ public interface IncomingJob {
 
     /**
      * Sets the result, which is stored when the handler returns. Without it the result is empty text. In a queue, one of
-     * more than {@link JobRequest#MAX_BYTES} is uploaded before this method returns.
+     * more than the offer's inline limit is uploaded before this method returns.
      *
      * @throws CallException {@code too-large} when it has that size outside a queue
      */

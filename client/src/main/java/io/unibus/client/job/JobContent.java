@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The content of a job or of a result. In a queue, one of more than {@link JobRequest#MAX_BYTES} is stored as a file. Immutable. */
+/** The content of a job or of a result. In a queue, one of more than its inline limit is stored as a file. Immutable. */
 public final class JobContent {
 
     private final MessageType type;

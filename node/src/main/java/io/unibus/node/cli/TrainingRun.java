@@ -100,6 +100,17 @@ public final class TrainingRun {
             runCommands("alone", peer);
             runCommand(peer, "room", "create", "jobs", "--queue", "--history-bytes=1M");
             runCommand(peer, "job", "submit", "--transport=websocket", "jobs", "work", "text");
+            runCommand(peer, "room", "create", "kept", "--history=1h", "--history-bytes=1M");
+            runCommand(peer, "send", "kept", "text");
+            runCommand(peer, "file", "put", "kept", authority.toString());
+            runCommand(
+                    peer,
+                    "file",
+                    "get",
+                    "kept",
+                    "ca.pem",
+                    "-o",
+                    directory.resolve("copy").toString());
         } finally {
             node.stop();
         }

@@ -82,13 +82,22 @@ public final class ChainUpdater {
      * @throws ClientException when no node answers, or the chain differs from what the owners signed
      */
     public long confirm() {
+        return confirm(0);
+    }
+
+    /** Confirms a chain that was compared during the login, and whose length a node has repeated on the first link. */
+    public long confirmOnFirstLink() {
+        return confirm(1);
+    }
+
+    private long confirm(int doubtsWithoutRestore) {
         long before;
         boolean mayHaveGoneBack;
         synchronized (this) {
             before = doubts;
             // The chain was compared when the room was opened. A restore since then has ended the link, which raises a
             // doubt.
-            mayHaveGoneBack = wasConfirmed || doubts > 0;
+            mayHaveGoneBack = wasConfirmed || doubts > doubtsWithoutRestore;
             wasConfirmed = true;
         }
         long last = epochs.map(open -> open.fetchConfirmed(mayHaveGoneBack)).orElse(0L);

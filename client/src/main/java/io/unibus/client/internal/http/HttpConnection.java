@@ -1,16 +1,15 @@
 package io.unibus.client.internal.http;
 
+import io.unibus.client.UntrustedNodeException;
 import io.unibus.client.internal.runtime.ClientLog;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -51,20 +50,20 @@ final class HttpConnection implements AutoCloseable {
         try {
             connection = new HttpConnection(SocketChannel.open());
         } catch (IOException e) {
-            throw unconnected(e);
+            throw unconnected(url, e);
         }
         try {
             connection.connect(url, proxy, tls, limit);
             return connection;
         } catch (IOException | RuntimeException e) { // the latter for an address of a kind that the host lacks
             connection.close();
-            throw connection.alarm.hasRung() ? new ConnectTimeoutException() : unconnected(e);
+            throw connection.alarm.hasRung() ? new ConnectTimeoutException() : unconnected(url, e);
         }
     }
 
-    private static IOException unconnected(Exception failure) {
-        boolean isCutOff = failure.getCause() instanceof SocketException || failure.getCause() instanceof EOFException;
-        if (failure instanceof SSLException distrust && !isCutOff) {
+    private static IOException unconnected(URI url, Exception failure) {
+        if (failure instanceof SSLException distrust
+                && UntrustedNodeException.of(url, distrust).isPresent()) {
             return distrust;
         }
         IOException unconnected =

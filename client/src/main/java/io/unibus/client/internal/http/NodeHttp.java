@@ -173,6 +173,9 @@ public final class NodeHttp {
         try {
             return exchange(method, path, body, mediaType, clockError);
         } catch (ProblemException e) {
+            if (e.hasCode("signature-replayed") && method.equals("GET")) { // the transport has sent it twice
+                return exchange(method, path, body, mediaType, clockError);
+            }
             if (e.hasCode("signature-outdated")
                     && !clockError.isZero()
                     && clock.hostError().isZero()) {

@@ -50,6 +50,7 @@ final class JobRequests {
                 .attempts(terms.attempts())
                 .priority(terms.priority())
                 .backoff(Duration.ofMillis(record.backoff()));
+        request = record.content().file().isEmpty() ? request : request.inlineLimit(0);
         request = terms.key().isEmpty() ? request : request.key(terms.key());
         request = terms.group().isEmpty() ? request : request.group(terms.group());
         request = record.due() == 0 ? request : request.at(Instant.ofEpochMilli(record.due()));

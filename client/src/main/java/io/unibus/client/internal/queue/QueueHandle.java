@@ -2,6 +2,7 @@ package io.unibus.client.internal.queue;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
+import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.job.ResultWaiters;
 import io.unibus.client.internal.job.SlotWatch;
@@ -11,6 +12,7 @@ import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.runtime.BoundedWaits;
+import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
@@ -75,7 +77,11 @@ final class QueueHandle implements JobHandle {
 
     private void searchIfLost() {
         if (endsPause()) {
-            log.reader().awaitCurrent();
+            try {
+                log.reader().awaitCurrent();
+            } catch (UnreachableException e) {
+                ClientLog.debug("job {0} is shown as it was last seen: {1}", id, e.getMessage());
+            }
         }
         if (isLost()) {
             Optional<LedgerJob> found = log.ended().find(id);

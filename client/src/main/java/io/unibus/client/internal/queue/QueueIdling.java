@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -26,7 +27,7 @@ final class QueueIdling implements LedgerObserver {
     /** The traffic since the last use from which a queue is busy. */
     private static final long BUSY_BYTES = 1 << 20;
 
-    /** What a frame counts besides its length, for its signature. */
+    /** The bytes that a frame counts besides its length, for its signature. */
     private static final int FRAME_BYTES = 4 << 10;
 
     private final QueueLog log;
@@ -43,7 +44,14 @@ final class QueueIdling implements LedgerObserver {
     @GuardedBy("live")
     private boolean wasPaused;
 
-    private volatile long usedAt;
+    @GuardedBy("live")
+    private boolean isResuming;
+
+    @GuardedBy("live")
+    private long usedAt;
+
+    /** True after the room has ended a pause, on a thread that must not take the monitor. */
+    private final AtomicBoolean wasResumed = new AtomicBoolean();
 
     /** @param isInUse returns whether this client works, waits or writes */
     QueueIdling(QueueLog log, BooleanSupplier isInUse) {
@@ -52,19 +60,19 @@ final class QueueIdling implements LedgerObserver {
         this.isInUse = isInUse;
     }
 
-    /** Notes a use by the program. If that ends a pause, returns true, and the ledger is not current for a while. Never blocks. */
+    /** Notes a use by the program, which ends a pause. Returns whether the ledger has yet to catch up after one. Never blocks. */
     boolean noteUse() {
         synchronized (live) {
             usedAt = live.clock().now();
             traffic = 0;
-            if (!wasPaused) {
-                return false;
+            if (wasPaused) {
+                wasPaused = false;
+                isResuming = true;
+                live.outdate();
+                log.host().resumeDelivery();
+                log.reader().checkEnd();
             }
-            wasPaused = false;
-            live.outdate();
-            log.host().resumeDelivery();
-            log.reader().checkEnd();
-            return true;
+            return isResuming && !live.isClosed();
         }
     }
 
@@ -91,6 +99,7 @@ final class QueueIdling implements LedgerObserver {
     @Override
     public void caughtUp() {
         synchronized (live) {
+            isResuming = false;
             LedgerState state = live.state();
             watched.removeIf(id -> state.job(id).filter(LedgerJob::isOpen).isEmpty());
         }
@@ -99,7 +108,7 @@ final class QueueIdling implements LedgerObserver {
     @Override
     public void review() {
         synchronized (live) {
-            if (isInUse.getAsBoolean() || !watched.isEmpty()) {
+            if (wasResumed.getAndSet(false) || isInUse.getAsBoolean() || !watched.isEmpty()) {
                 noteUse();
             } else if (traffic >= BUSY_BYTES && live.clock().now() - usedAt >= IDLE_NANOS) {
                 traffic = 0;
@@ -109,7 +118,8 @@ final class QueueIdling implements LedgerObserver {
     }
 
     private void resumed() {
-        usedAt = live.clock().now();
+        wasResumed.set(true);
         log.reader().skipAhead();
+        live.wake();
     }
 }

@@ -53,9 +53,6 @@ public final class ClientEngine {
     /** The part of that in which the last messages of calls go out. */
     private static final Duration FAREWELL_LIMIT = Duration.ofMillis(400);
 
-    /** The delay of a look for what no chain shows, and what no hint could tell during the login: revocations, and the room's end. */
-    private static final Duration LIST_AFTER_START = Duration.ofSeconds(3);
-
     /**
      * Everything that a client is built with.
      *
@@ -138,7 +135,6 @@ public final class ClientEngine {
             if (first.isPresent()) {
                 confirmation.orElseThrow().run();
                 firstRoom.put(firstName.orElseThrow(), first.get());
-                runtime.schedule(LIST_AFTER_START, directory::requestUpdate);
             }
             directory.start();
             patrol.start();

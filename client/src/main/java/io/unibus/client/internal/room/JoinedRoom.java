@@ -264,15 +264,17 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
     }
 
     /**
-     * Begins to check a room that was opened before any hint could arrive. Returns the rest, which needs a link: it fetches the chain
-     * as a quorum knows it. While no node can answer, that is left to the background, and nothing is sealed.
+     * Begins to check a room that was opened before any hint could arrive. Returns the rest, which needs a link: it asks for revoked
+     * members, and for the chain as a quorum knows it. Without a quorum, that is left to the background, and nothing is sealed.
      */
     Runnable prepareConfirmation() {
         Runnable onConfirmed = messages.locateAhead();
         return () -> {
             awaitGrant();
+            boolean isUnchanged =
+                    epochs.isEmpty() || compareWithList(epochs.get().sealingState());
             try {
-                advanceTo(chain.confirm());
+                advanceTo(isUnchanged ? chain.confirmOnFirstLink() : chain.confirm());
                 onConfirmed.run();
             } catch (ClientException e) {
                 if (!ClientFailures.isTransient(e)) {
@@ -281,6 +283,18 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
                 mayHaveNewKey();
             }
         };
+    }
+
+    /** Reads this room's entry in the node's list, and returns whether it agrees with a state. */
+    private boolean compareWithList(ChainState state) {
+        Optional<MemberRoom> entry =
+                client.control().roomsOf(client.signer().endpoint(), Set.of(room.roomId())).stream()
+                        .filter(listed -> listed.roomId().equals(room.roomId()))
+                        .findFirst();
+        entry.ifPresent(this::listedAs);
+        return entry.filter(listed -> listed.lastLink() == state.head().number()
+                        && listed.epoch().equals(state.epoch()))
+                .isPresent();
     }
 
     /** Calls a handler of the program between two messages. */

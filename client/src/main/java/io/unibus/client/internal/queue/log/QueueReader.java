@@ -369,8 +369,7 @@ public final class QueueReader implements LaneFollower {
             synchronized (this) {
                 isAuditDue = false;
             }
-        } else if (maySkip.getAndSet(false)
-                && host.storage().checkpoints().stream().anyMatch(one -> one.position() > live.position())) {
+        } else if (maySkip.get() && takeSkip()) {
             origin = OptionalLong.empty();
         } else if (origin.isPresent() && isFollowing() && host.pages().range().last() == live.position()) {
             return; // which spares the download of the anchor
@@ -384,6 +383,13 @@ public final class QueueReader implements LaneFollower {
                 throw whyLogEnds();
             }
         }
+    }
+
+    /** Returns whether a checkpoint is ahead of the ledger. Keeps the permission to skip if no node answers. */
+    private boolean takeSkip() {
+        List<StoredCheckpoint> stored = host.storage().checkpoints();
+        maySkip.set(false);
+        return stored.stream().anyMatch(one -> one.position() > live.position());
     }
 
     /** Explains why the log does not continue the newest checkpoint that opens. */
