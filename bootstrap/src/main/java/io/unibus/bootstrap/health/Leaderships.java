@@ -53,6 +53,12 @@ public final class Leaderships {
         return count;
     }
 
+    boolean hasAny() {
+        return accounts.stream()
+                .flatMap(account -> new SystemAccountMonitor(system, account.name()).ownReport().stream())
+                .anyMatch(report -> report.leadsMeta() || !ledStreams(report).isEmpty());
+    }
+
     private static List<String> ledStreams(ServerReport report) {
         return report.streams().entrySet().stream()
                 .filter(stream -> stream.getValue().leader().equals(report.name())

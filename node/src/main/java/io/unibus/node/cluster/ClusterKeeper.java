@@ -125,7 +125,12 @@ public final class ClusterKeeper implements AutoCloseable {
                 new Leaderships.Account(NodeBus.CONTROL, bus.child()::controlConnection),
                 new Leaderships.Account(NodeBus.HISTORY, bus.child()::historyConnection));
         this.slowLeader = new SlowLeaderGuard(
-                config.name(), servers, replicas, guard, new Leaderships(bus.child()::systemConnection, accounts));
+                config.name(),
+                servers,
+                replicas,
+                guard,
+                new Leaderships(bus.child()::systemConnection, accounts),
+                child);
         this.responder = new JoinResponder(
                 config.name(),
                 listen,

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +39,7 @@ final class RoomDirectoryTest {
         client.addJoined("joined");
         client.addInvitation("offered");
 
-        client.engine.start();
+        client.engine.start(Optional.empty(), RoomId::new);
         assertThat(names(directory.rooms())).containsExactly("joined");
         assertThat(directory.invitations()).hasSize(1);
 

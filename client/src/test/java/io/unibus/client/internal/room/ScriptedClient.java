@@ -105,7 +105,7 @@ final class ScriptedClient {
 
     /** Connects, and forgets the events of that. */
     void start() {
-        engine.start();
+        engine.start(Optional.empty(), RoomId::new);
         listener.events.clear();
     }
 
