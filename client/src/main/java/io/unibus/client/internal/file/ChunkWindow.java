@@ -7,7 +7,7 @@ import java.time.Duration;
 /** The number of chunks that a transfer moves at once. It grows on a long line, and shrinks on a slow one. Thread-safe. */
 final class ChunkWindow implements AutoCloseable {
     private static final int USUAL = 4;
-    private static final int MAX = 16;
+    private static final int MAX = 32;
 
     /** The memory of a chunk, as plaintext and encrypted. */
     private static final long BYTES_OF_A_CHUNK = 512 << 10;
@@ -50,7 +50,7 @@ final class ChunkWindow implements AutoCloseable {
             resize(USUAL);
         } else if (nanos > 2 * leastNanos + TOLERATED_DELAY_NANOS || budget.isTight()) {
             resize(Math.max(USUAL, size - 1));
-        } else if (nanos < leastNanos * 3 / 2) {
+        } else if (nanos < 2 * leastNanos) {
             resize(Math.min(MAX, size + 1));
         }
     }

@@ -43,6 +43,9 @@ public final class NodeHttp {
     private final Transport transport;
     private final CheckedClock clock;
     private final AtomicBoolean isFirst = new AtomicBoolean(true);
+private volatile ParsedDate lastDate = new ParsedDate("", Optional.empty());
+
+private record ParsedDate(String text, Optional<Instant> time) {}
 
     /** Carries a request to a node and its whole answer back. Tests replace it to do without sockets. */
     public interface Transport {
@@ -204,10 +207,19 @@ public final class NodeHttp {
         throw ProblemException.ofResponse(response.status(), contentType, response.body());
     }
 
-    private static Optional<Instant> timeOf(NodeAnswer response) {
-        try {
-            return response.header("Date").map(date -> DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from));
-        } catch (DateTimeParseException e) {
+    private Optional<Instant> timeOf(NodeAnswer response) {
+String text = response.header("Date").orElse("");
+ParsedDate date = lastDate;
+if (!date.text().equals(text)) {
+date = new ParsedDate(text, parseDate(text));
+lastDate = date;
+}
+return date.time();
+}
+
+private static Optional<Instant> parseDate(String text) {
+try { return Optional.of(DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from));
+} catch (DateTimeParseException e) {
             return Optional.empty();
         }
     }

@@ -23,7 +23,7 @@ final class ChunkWindowTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 2, 4", "50, 2, 16", "50, 10, 9", "20, 250, 4", "20, 2500, 1"})
+    @CsvSource({"1, 2, 4", "50, 2, 32", "50, 10, 12", "20, 250, 4", "20, 2500, 1"})
     void followsTheLine(int roundTripMillis, long millisOfAChunk, int size) {
         assertThat(onLine(roundTripMillis, millisOfAChunk).size()).isEqualTo(size);
     }
@@ -37,6 +37,6 @@ final class ChunkWindowTest {
         windows.forEach(ChunkWindow::close);
         windows.forEach(window -> window.moved(Duration.ofMillis(52).toNanos()));
 
-        assertThat(onLine(50, 2).size()).isEqualTo(16);
+        assertThat(onLine(50, 2).size()).isEqualTo(32);
     }
 }
