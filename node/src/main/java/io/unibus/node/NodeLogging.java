@@ -11,6 +11,9 @@ import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import io.unibus.embeddednats.DebugMode;
 import io.unibus.node.config.NodeConfig;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +27,9 @@ public final class NodeLogging extends ContextAwareBase implements Configurator 
     private static final String BOUNDED = "bounded";
     private static final String CONSOLE = "console";
     private static final String XNIO = "org.xnio";
+
+    /** Most commands never log, and must not start Logback only to stop it. */
+    private static final AtomicReference<@Nullable LoggerContext> CONFIGURED = new AtomicReference<>();
 
     @Override
     public ExecutionStatus configure(LoggerContext context) {
@@ -43,6 +49,7 @@ public final class NodeLogging extends ContextAwareBase implements Configurator 
         bounded.start();
         context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(bounded);
         context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
+        CONFIGURED.set(context);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
@@ -101,7 +108,7 @@ public final class NodeLogging extends ContextAwareBase implements Configurator 
 
     /** Writes the queued lines, within a second. Must be the last call. */
     public static void flush() {
-        ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
+        Optional.ofNullable(CONFIGURED.get()).ifPresent(LoggerContext::stop);
     }
 
     private static void setLevel(String logger, Level level) {

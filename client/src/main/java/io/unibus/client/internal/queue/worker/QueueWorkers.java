@@ -23,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 
 /** The services of this client in a queue. It asks for jobs, and runs those that the ledger says this client holds. Thread-safe. */
@@ -188,11 +187,12 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
     @Override
     public boolean expectsOutcomes() {
         synchronized (live) {
-            OptionalLong latest = attempts.values().stream()
-                    .mapToLong(QueueAttempt::runningSince)
-                    .filter(since -> since != LeaseClock.NEVER)
-                    .max();
-            return latest.isPresent() && !live.clock().isDue(latest.getAsLong() + LINGER);
+            long latest = -1;
+            for (QueueAttempt attempt : attempts.values()) {
+                long since = attempt.runningSince();
+                latest = since == LeaseClock.NEVER ? latest : Math.max(latest, since);
+            }
+            return latest >= 0 && !live.clock().isDue(latest + LINGER);
         }
     }
 
@@ -211,10 +211,14 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
     @GuardedBy("live")
     private Optional<QueueRecord.Take> takeFor(Service service) {
         ServiceOffer offer = service.offer;
-        List<QueueAttempt> own = attemptsOf(offer.name()).stream()
-                .filter(attempt -> !steps.lendsSlot(attempt))
-                .toList();
-        int busy = (int) own.stream().filter(QueueAttempt::takesSlot).count();
+        int own = 0;
+        int busy = 0;
+        for (QueueAttempt attempt : attempts.values()) {
+            if (attempt.job.terms().service().equals(offer.name()) && !steps.lendsSlot(attempt)) {
+                own++;
+                busy += attempt.takesSlot() ? 1 : 0;
+            }
+        }
         LedgerService jobs = live.state().services().get(offer.name());
         if (busy >= offer.concurrency() || jobs == null) {
             return Optional.empty();
@@ -225,7 +229,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
                 offer.allowed(),
                 offer.rateLimit().map(ServiceOffer.StartRate::starts).orElse(0),
                 offer.rateLimit().map(rate -> rate.period().toMillis()).orElse(0L));
-        if (busy < own.size()) {
+        if (busy < own) {
             return Optional.of(take);
         }
         if (!live.clock()
