@@ -25,8 +25,12 @@ class DelayLine:
     def __init__(self, near: str, far: str) -> None:
         self.device = os.open("/dev/net/tun", os.O_RDWR)
         fcntl.ioctl(self.device, TUNSETIFF, DEVICE.encode().ljust(16, b"\0") + (IFF_TUN | IFF_NO_PI).to_bytes(2, sys.byteorder) + bytes(22))
-        setup = f"link set {DEVICE} addrgenmode none\nlink set {DEVICE} mtu {MTU} txqueuelen 10000 up\naddress add {near} peer {far} dev {DEVICE}\n"
-        subprocess.run(["ip", "-batch", "-"], input=setup, text=True, check=True)
+        for command in (
+            f"link set {DEVICE} addrgenmode none",
+            f"link set {DEVICE} mtu {MTU} txqueuelen 10000 up",
+            f"address add {near} peer {far} dev {DEVICE}",
+        ):
+            subprocess.run(["ip", *command.split()], check=True)
         os.set_blocking(self.device, False)
         self.one_way = 0.0
         self.bursts: deque[list[bytearray]] = deque()
