@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class GatewayBenchmark {
     private static final String JAVA = "the Java library";
     private static final String RELEASE = "the release";
-    private static final int BYTES = 1_024;
     private static final int IN_FLIGHT = 64;
     private static final int TURNS = 3;
 

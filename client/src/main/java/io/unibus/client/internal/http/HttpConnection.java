@@ -21,7 +21,12 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 
-/** One connection of HTTP/1.1, which works on the calling thread. One thread uses it at a time; an interrupt closes it. */
+/**
+ * One connection of HTTP/1.1, which works on the calling thread. One thread uses it at a time; an interrupt closes it.
+ *
+ * <p>Loading and compiling {@code java.net.http} would cost a command more than its requests. {@code HttpURLConnection} can neither be
+ * interrupted nor limit the time of a write, and a library would become a dependency of every program.
+ */
 final class HttpConnection implements AutoCloseable {
     /** Shorter than a node's limit, so that no request meets the node's close. */
     private static final Duration IDLE_LIMIT = Duration.ofSeconds(45);

@@ -4,6 +4,7 @@ import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.store.snapshot.HistoryFailure;
+import io.unibus.streams.history.stream.StreamNames;
 import io.unibus.streams.history.transfer.HistoryImport;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -78,8 +79,10 @@ record MessageReport(
             return ExitCode.OK.code();
         }
         for (HistoryFailure failure : failures) {
-            err.println("unibus: the history of room " + failure.room() + " is incomplete: "
-                    + PrintableText.of(failure.reason()));
+            String what = StreamNames.OF_FILES.contains(failure.room().value())
+                    ? "the stored files are"
+                    : "the history of room " + failure.room() + " is";
+            err.println("unibus: " + what + " incomplete: " + PrintableText.of(failure.reason()));
         }
         err.println("unibus: " + advice);
         return ExitCode.UNEXPECTED.code();
