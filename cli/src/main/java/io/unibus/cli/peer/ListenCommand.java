@@ -114,7 +114,9 @@ public final class ListenCommand extends PeerCommand implements IExitCodeGenerat
         MessagePrinter printer = new MessagePrinter(System.out, format(), count == null ? Long.MAX_VALUE : count, end);
         StderrNotices notices = new StderrNotices(spec.commandLine().getErr());
         try (PipeWatcher pipe = new PipeWatcher(printer::outputClosed);
-                UnibusClient bus = rekeys.applyTo(bus(identity, notices)).firstRoom(roomNames.get(0)).connect()) {
+                UnibusClient bus = rekeys.applyTo(bus(identity, notices))
+                        .firstRoom(roomNames.get(0))
+                        .connect()) {
             pipe.start();
             var unused = end.whenComplete((reason, failure) -> bus.stop());
             List<BusRoom> rooms = open(bus, start);

@@ -43,9 +43,9 @@ public final class NodeHttp {
     private final Transport transport;
     private final CheckedClock clock;
     private final AtomicBoolean isFirst = new AtomicBoolean(true);
-private volatile ParsedDate lastDate = new ParsedDate("", Optional.empty());
+    private volatile ParsedDate lastDate = new ParsedDate("", Optional.empty());
 
-private record ParsedDate(String text, Optional<Instant> time) {}
+    private record ParsedDate(String text, Optional<Instant> time) {}
 
     /** Carries a request to a node and its whole answer back. Tests replace it to do without sockets. */
     public interface Transport {
@@ -208,18 +208,19 @@ private record ParsedDate(String text, Optional<Instant> time) {}
     }
 
     private Optional<Instant> timeOf(NodeAnswer response) {
-String text = response.header("Date").orElse("");
-ParsedDate date = lastDate;
-if (!date.text().equals(text)) {
-date = new ParsedDate(text, parseDate(text));
-lastDate = date;
-}
-return date.time();
-}
+        String text = response.header("Date").orElse("");
+        ParsedDate date = lastDate;
+        if (!date.text().equals(text)) {
+            date = new ParsedDate(text, parseDate(text));
+            lastDate = date;
+        }
+        return date.time();
+    }
 
-private static Optional<Instant> parseDate(String text) {
-try { return Optional.of(DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from));
-} catch (DateTimeParseException e) {
+    private static Optional<Instant> parseDate(String text) {
+        try {
+            return Optional.of(DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from));
+        } catch (DateTimeParseException e) {
             return Optional.empty();
         }
     }
