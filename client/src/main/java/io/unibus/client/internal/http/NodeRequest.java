@@ -21,7 +21,7 @@ public record NodeRequest(String method, URI uri, Map<String, String> headers, b
 
     public NodeRequest {
         if (!METHOD.matcher(method).matches()) {
-            throw new IllegalArgumentException("illegal method");
+            throw new IllegalArgumentException("illegal method \"" + method + "\"");
         }
     }
 
