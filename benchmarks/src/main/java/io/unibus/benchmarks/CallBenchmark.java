@@ -185,13 +185,18 @@ final class CallBenchmark {
     /** Measures the processor time of this process, which has all instances and does nothing else. */
     private void measureIdlePresence(BusAdmin admin) throws InterruptedException {
         run.say(INSTANCES + " idle instances");
-        Identity shared = admin.newUser();
+        // two users, since the connections of one are limited
+        List<Identity> users = List.of(admin.newUser(), admin.newUser());
         List<UnibusClient> clients = new ArrayList<>();
         try {
-            while (clients.size() < INSTANCES) {
-                clients.add(admin.client(admin.url(), shared).onlyNamedRooms().connect());
-            }
+            clients.add(admin.client(admin.url(), users.get(0)).connect());
             BusRoom room = clients.get(0).createRoom();
+            room.invite(users.get(1).endpoint());
+            while (clients.size() < INSTANCES) {
+                clients.add(admin.client(admin.url(), users.get(clients.size() % 2))
+                        .onlyNamedRooms()
+                        .connect());
+            }
             CountDownLatch unseen = new CountDownLatch(INSTANCES * INSTANCES);
             for (UnibusClient client : clients) {
                 BusRoom joined = client.room(room.id());

@@ -35,7 +35,7 @@ final class NodeUnderTest implements RunningBus {
         this.ready = ready;
     }
 
-    /** Returns the options that {@code unibus init} sets, and further ones. */
+    /** Returns the options for {@code enforce} and TLS, and further ones. */
     static String[] asDeployed(String... more) {
         return Stream.concat(Stream.of("--bus-auth", "enforce", "--tls", "auto"), Stream.of(more))
                 .toArray(String[]::new);

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** BullMQ on a {@code redis-server} with TLS that syncs each write, if both are installed. The creator closes it, after its probes. */
 final class RawBullMq implements AutoCloseable {
@@ -23,7 +24,7 @@ final class RawBullMq implements AutoCloseable {
 
     static RawBullMq start(BenchmarkRun run) throws IOException, InterruptedException {
         String prefix = System.getenv("BULLMQ_PREFIX");
-        if (prefix == null || !BenchmarkRun.isInstalled("redis-server") || !BenchmarkRun.isInstalled("node")) {
+        if (prefix == null || !Stream.of("redis-server", "node", "openssl").allMatch(BenchmarkRun::isInstalled)) {
             run.say("BullMQ is left out: it needs redis-server, node and BULLMQ_PREFIX; see bin/bench --help");
             return new RawBullMq(Optional.empty(), List.of());
         }
