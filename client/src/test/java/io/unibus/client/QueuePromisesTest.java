@@ -51,13 +51,8 @@ final class QueuePromisesTest {
         for (int job = 0; job < 2; job++) { // by which they learn of each other and of the line
             scene.submit(JOB).await(LONG);
         }
-        long before = scene.room.history().last();
 
-        scene.submit(JOB).await(LONG);
-
-        assertThat(scene.room.history().last() - before)
-                .as("a submit, a take and an outcome")
-                .isEqualTo(3);
+        assertThat(framesOfAJob()).as("a submit, a take and an outcome").isEqualTo(3);
     }
 
     @Test
@@ -68,6 +63,24 @@ final class QueuePromisesTest {
 
         assertThatThrownBy(() -> found.copyTo(scene.jobs(bob))).hasMessageContaining("has changed since it was read");
         assertThat(scene.jobs(bob).list()).hasSize(2);
+    }
+
+    @Test
+    void suddenDelayMakesOnlyFewOfManyIdleWorkersTakeAndOnlyOnce() {
+        for (int worker = 0; worker < 12; worker++) {
+            scene.work(scene.started(world.invite(scene.room, "worker " + worker)), Duration.ZERO);
+        }
+        IntStream.range(0, 3).forEach(job -> framesOfAJob());
+        world.peers.forEach(peer -> peer.network.latency = Duration.ofMillis(125));
+
+        assertThat(framesOfAJob()).as("a submit, four takes and an outcome").isLessThanOrEqualTo(6);
+        assertThat(List.of(framesOfAJob(), framesOfAJob())).containsOnly(3L);
+    }
+
+    private long framesOfAJob() {
+        long before = scene.room.history().last();
+        scene.submit(JOB).await(LONG);
+        return scene.room.history().last() - before;
     }
 
     @Test

@@ -28,6 +28,9 @@ final class TakeRanks {
 
     private long waitingSince = LeaseClock.NEVER;
 
+    /** The time from the last job to its take. By it, a worker that writes nothing learns of a slower line. */
+    private long lastWait;
+
     TakeRanks(WriterId self, LeaseClock clock) {
         this.self = self;
         this.clock = clock;
@@ -39,6 +42,7 @@ final class TakeRanks {
             free.put(worker, slots - taken);
         }
         if (taken > 0) {
+            lastWait = waitingSince == LeaseClock.NEVER || worker.equals(self) ? 0 : clock.now() - waitingSince;
             stopWaiting();
         }
     }
@@ -68,13 +72,18 @@ final class TakeRanks {
             return true;
         }
         waitingSince = Math.min(waitingSince, clock.now());
-        // Each further rank has twice as many workers.
-        int rank = Integer.SIZE - Integer.numberOfLeadingZeros(ahead.size());
-        long step = Math.max(MIN_STEP, Math.min(MAX_STEP, batchNanos * 3 / 2));
-        boolean isTurn = clock.isDue(waitingSince + rank * step);
+        boolean isTurn = clock.isDue(waitingSince + waitBehind(ahead.size(), Math.max(batchNanos, lastWait)));
         if (isTurn) {
             ahead.forEach(free::remove);
         }
         return isTurn;
+    }
+
+    private static long waitBehind(int workers, long takeNanos) {
+        // Each further rank has twice as many workers.
+        int rank = Integer.SIZE - Integer.numberOfLeadingZeros(workers);
+        long step = Math.min(MAX_STEP, takeNanos * 3 / 2);
+        // The second part grows steeply, so that a sudden delay makes only the first few take.
+        return rank * step + Math.min(MAX_STEP, MIN_STEP * workers * workers);
     }
 }
