@@ -6,7 +6,7 @@ enum ClientMeasure {
     SMALL("messages of 128 B, encrypted room", MeasureUnit.PER_SECOND, 8, 5),
     MEDIUM("messages of 1 KiB, encrypted room", MeasureUnit.PER_SECOND, 4, 5),
     LARGE("messages of 64 KiB, encrypted room", MeasureUnit.PER_SECOND, 4, 5),
-    CALLS("calls of 1 KiB, 64 in flight", MeasureUnit.PER_SECOND, 8, 5),
+    CALLS("calls of 1 KiB, 64 in flight", MeasureUnit.PER_SECOND, 40, 9),
     CALL("calls of 1 KiB, 1 in flight", MeasureUnit.PER_SECOND, 8, 5),
     STORED("messages of 1 KiB stored, encrypted room with history", MeasureUnit.PER_SECOND, 3, 9),
     READ("single messages read from a history", MeasureUnit.PER_SECOND, 2, 3),
