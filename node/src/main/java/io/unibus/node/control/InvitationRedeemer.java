@@ -17,6 +17,7 @@ import io.unibus.protocol.invitation.RegisteredInvitation;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
 import io.unibus.store.Store;
+import io.unibus.store.invitation.InvitationRegistry;
 import io.unibus.store.invitation.InvitationRejections;
 import io.unibus.store.invitation.InvitationRules;
 import java.time.InstantSource;
@@ -115,6 +116,14 @@ public final class InvitationRedeemer {
         Optional<String> lapse = invitation.inviter().flatMap(inviter -> lapse(inviter, invitation.terms()));
         if (lapse.isPresent()) {
             return lapse.map(InvitationRejections::voided);
+        }
+        // A member of the room is refused too, which its client passes over. One who still waits for the inviter learns
+        // why.
+        boolean asksForNothing = invitation.isRedeemedBy(joiner)
+                && invitation.terms().room().isEmpty()
+                && !isOwedSomething(user, invitation.terms());
+        if (!asksForNothing && new InvitationRegistry(store, clock).hasRevokedJoiner(invitation)) {
+            return Optional.of(InvitationRejections.voided("a user who joined by it was revoked"));
         }
         boolean mustBeListed = mode == BusAuth.ENFORCE || invitation.terms().role() == UserRole.ADMIN;
         return user.isEmpty() && invitation.terms().handle().isEmpty() && mustBeListed

@@ -21,6 +21,7 @@ import io.unibus.protocol.invitation.InvitationProof;
 import io.unibus.protocol.invitation.InvitationStatus;
 import io.unibus.protocol.invitation.InvitationTerms;
 import io.unibus.protocol.invitation.Redemption;
+import io.unibus.protocol.invitation.RegisteredInvitation;
 import io.unibus.store.MemoryStore;
 import io.unibus.store.Outcome;
 import io.unibus.store.PageRequest;
@@ -109,6 +110,24 @@ final class InvitationsTest {
                 .map(line -> line.replaceAll(".*\"what\":\"invitation-([a-z]+)\".*\"answer\":\"([a-z-]+)\".*", "$1 $2"))
                 .containsExactly(
                         "created done", "redeemed done", "redeemed done", "redeemed done", "redeemed invitation-used");
+    }
+
+    @Test
+    void revokedJoinerVoidsTheInvitationForAllWhoHaveNotJoined() {
+        Invited invited = toBus(admin, "bot", UserRole.MEMBER, 5);
+        Endpoint stolen = stranger();
+        Endpoint earlier = stranger();
+        invited.redeem(stolen);
+        invited.redeem(earlier);
+
+        var unused = store.revokeUser(stolen, now);
+
+        assertThat(invited.redeem(stranger())).isEqualTo("invitation-void");
+        assertThat(invited.redeem(bob)).isEqualTo("invitation-void");
+        assertThat(invited.redeem(earlier)).isEqualTo(DONE);
+        assertThat(new InvitationRegistry(store, clock).all())
+                .map(RegisteredInvitation::status)
+                .containsExactly(InvitationStatus.VOID);
     }
 
     @Test

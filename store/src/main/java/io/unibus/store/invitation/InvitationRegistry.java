@@ -12,10 +12,12 @@ import io.unibus.store.Outcome;
 import io.unibus.store.PageRequest;
 import io.unibus.store.Rejection;
 import io.unibus.store.UserStore;
+import io.unibus.store.errors.StoreUnusableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +32,8 @@ public final class InvitationRegistry {
 
     /** The number of old invitations that each new one removes, which is more than it adds. */
     private static final int PRUNED_AT_ONCE = 4;
+
+    private static final int PAGE = 1_000;
 
     private final UserStore store;
     private final InstantSource clock;
@@ -107,7 +111,7 @@ public final class InvitationRegistry {
 
     /** Returns an invitation with every use that any node has counted before this call. */
     public Optional<RegisteredInvitation> find(InvitationId id) {
-        return store.findLatestInvitation(id);
+        return store.findLatestInvitation(id).map(this::judged);
     }
 
     /**
@@ -116,7 +120,43 @@ public final class InvitationRegistry {
      * @param inviter empty for those of everybody
      */
     public List<RegisteredInvitation> list(Optional<Endpoint> inviter, PageRequest<InvitationId> page) {
-        return store.invitations(inviter, page);
+        return store.invitations(inviter, page).stream()
+                .map(this::judgedIfReadable)
+                .toList();
+    }
+
+    /** Returns the invitations of everybody, ordered by id. */
+    public List<RegisteredInvitation> all() {
+        List<RegisteredInvitation> page = list(Optional.empty(), PageRequest.first(PAGE));
+        List<RegisteredInvitation> all = new ArrayList<>(page);
+        while (page.size() == PAGE) {
+            page = list(
+                    Optional.empty(),
+                    new PageRequest<>(Optional.of(page.get(PAGE - 1).id()), PAGE));
+            all.addAll(page);
+        }
+        return all;
+    }
+
+    /** Returns whether a revoked user has joined by an invitation. Whoever has that user's machine may have its string too. */
+    public boolean hasRevokedJoiner(RegisteredInvitation invitation) {
+        return invitation.redemptions().stream()
+                .flatMap(use -> store.findUser(use.endpoint()).stream())
+                .anyMatch(user -> !user.isActive());
+    }
+
+    /** Returns an invitation as void if a joiner is revoked, so that inviters of any release stop admitting by it. */
+    private RegisteredInvitation judged(RegisteredInvitation stored) {
+        return hasRevokedJoiner(stored) ? InvitationRules.end(stored, InvitationStatus.VOID) : stored;
+    }
+
+    /** Lets no damaged record of a joiner spoil a list. Nobody is admitted by a list. */
+    private RegisteredInvitation judgedIfReadable(RegisteredInvitation stored) {
+        try {
+            return judged(stored);
+        } catch (StoreUnusableException e) {
+            return stored;
+        }
     }
 
     /** Ends an invitation for good, as revoked or void. One that has ended is returned unchanged. */

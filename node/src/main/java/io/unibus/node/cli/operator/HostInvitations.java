@@ -22,7 +22,6 @@ import io.unibus.protocol.invitation.InvitationStatus;
 import io.unibus.protocol.invitation.InvitationTerms;
 import io.unibus.protocol.invitation.RegisteredInvitation;
 import io.unibus.store.Outcome;
-import io.unibus.store.PageRequest;
 import io.unibus.store.UserStore;
 import io.unibus.store.invitation.InvitationRegistry;
 import java.io.PrintWriter;
@@ -31,7 +30,6 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +37,6 @@ import java.util.function.Function;
 
 /** The invitations in the store of a node on this host. Those that the host makes lead to no room. */
 public final class HostInvitations implements LocalInvitations {
-    private static final int PAGE = 1_000;
 
     private final NodeChoice choice;
     private final HostAllowlist store;
@@ -97,20 +94,10 @@ public final class HostInvitations implements LocalInvitations {
 
     @Override
     public List<InvitationInfo> list() {
-        return store.onStore(false, users -> {
-            InvitationRegistry registry = registryOf(users);
-            List<InvitationInfo> all = new ArrayList<>();
-            List<RegisteredInvitation> page;
-            do {
-                Optional<InvitationId> after = all.isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(all.get(all.size() - 1).id());
-                page = registry.list(Optional.empty(), new PageRequest<>(after, PAGE));
-                page.forEach(registered -> all.add(InvitationStates.info(registered, Instant.now())));
-            } while (page.size() == PAGE);
-            all.sort(Comparator.comparing(info -> info.terms().expiresAt()));
-            return all;
-        });
+        return store.onStore(false, users -> registryOf(users).all()).stream()
+                .map(registered -> InvitationStates.info(registered, Instant.now()))
+                .sorted(Comparator.comparing(info -> info.terms().expiresAt()))
+                .toList();
     }
 
     @Override
