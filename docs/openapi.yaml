@@ -1821,7 +1821,7 @@ components:
     Usage:
       name: usage
       in: query
-      description: With any value, rooms with a history have `history_usage`.
+      description: With any value, rooms have `upkeep`, and those with a history have `history_usage`.
       schema: { type: string }
     PageLimit:
       name: limit
@@ -2091,6 +2091,7 @@ components:
           $ref: "#/components/schemas/HistoryUsage"
           x-api-level: 2
           description: Only with the parameter `usage`. In lists it is some seconds old, and missing for a new room.
+        upkeep: { $ref: "#/components/schemas/RoomUpkeep", x-api-level: 4, description: Only with the parameter `usage`. }
     Member:
       type: object
       additionalProperties: false
@@ -2129,6 +2130,7 @@ components:
           $ref: "#/components/schemas/HistoryUsage"
           x-api-level: 2
           description: Only with the parameter `usage`. It is some seconds old, and missing for a new room.
+        upkeep: { $ref: "#/components/schemas/RoomUpkeep", x-api-level: 4, description: Only with the parameter `usage`. }
     RoomKey:
       type: object
       additionalProperties: false
@@ -2208,6 +2210,26 @@ components:
         members: { type: array, items: { $ref: "#/components/schemas/NamedMember" }, description: "The first eight, owners first." }
         history: { $ref: "#/components/schemas/HistoryOverview" }
         queue: { type: boolean, x-api-level: 3, description: Whether the room is a queue. }
+        upkeep: { $ref: "#/components/schemas/RoomUpkeep", x-api-level: 4 }
+    RoomUpkeep:
+      type: object
+      additionalProperties: false
+      required: [needs, active_owners]
+      properties:
+        needs:
+          type: string
+          description: |
+            `nothing`; `rekey` if a member who has left or is revoked still has the key; `removal` if that member is an owner; `owner` if all
+            owners are revoked.
+        active_owners: { type: array, items: { $ref: "#/components/schemas/Endpoint" } }
+    StatusRooms:
+      type: object
+      description: Missing until the rooms are counted, and while the store cannot be read.
+      additionalProperties: false
+      required: [rekey_due, without_owner]
+      properties:
+        rekey_due: { type: integer, minimum: 0, description: The rooms that need a rekey or the removal of a revoked owner. }
+        without_owner: { type: integer, minimum: 0, description: The rooms whose owners are all revoked. }
     NamedMember:
       type: object
       additionalProperties: false
@@ -2381,6 +2403,7 @@ components:
         tls: { $ref: "#/components/schemas/StatusTls" }
         backup: { $ref: "#/components/schemas/StatusBackup", x-api-level: 2 }
         damage: { $ref: "#/components/schemas/StatusDamage", x-api-level: 4 }
+        rooms: { $ref: "#/components/schemas/StatusRooms", x-api-level: 4 }
         denials:
           type: array
           description: |

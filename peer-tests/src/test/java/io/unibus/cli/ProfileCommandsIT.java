@@ -94,8 +94,8 @@ final class ProfileCommandsIT {
                 .contains(bob.identity().endpoint().nkey());
         assertThat(run(admin, "user show bob").err()).contains("no user has the handle bob");
         CommandRun revoked = succeed(admin, "user revoke robert");
-        assertThat(revoked.out()).contains("revoked").containsPattern("bob.room +owner +unknown");
-        assertThat(revoked.err()).contains("on the host of a node");
+        assertThat(revoked.out()).contains("revoked").containsPattern("bob.room +owner +none");
+        assertThat(revoked.err()).contains("1 room is left without an owner");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomUpkeep;
 import io.unibus.store.RoomState;
 import io.unibus.store.Store;
 import io.unibus.store.errors.StoreUnusableException;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Adds to lists of members and of rooms who is revoked, which a store keeps only with the users. A damaged record adds
  * nothing, so that it does not spoil the lists of others. Used for one request.
  */
-final class RevocationLookup {
+public final class RevocationLookup {
     private static final Logger log = LoggerFactory.getLogger(RevocationLookup.class);
 
     /**
@@ -30,8 +31,18 @@ final class RevocationLookup {
     private final Store store;
     private final Map<Endpoint, Boolean> known = new HashMap<>();
 
-    RevocationLookup(Store store) {
+    public RevocationLookup(Store store) {
         this.store = store;
+    }
+
+    /** Returns the upkeep of a room; empty if it is gone or damaged. */
+    public Optional<RoomUpkeep> upkeepOf(RoomId room) {
+        return find(room).map(this::upkeepOf);
+    }
+
+    public RoomUpkeep upkeepOf(RoomState room) {
+        return RoomUpkeep.of(
+                room.room(), room.members().values().stream().map(this::mark).toList());
     }
 
     /** Returns the member, marked if it is revoked. */

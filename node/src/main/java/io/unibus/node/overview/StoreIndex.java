@@ -9,13 +9,13 @@ import io.unibus.store.ChangePosition;
 import io.unibus.store.PageRequest;
 import io.unibus.store.Store;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.inject.Inject;
 import javax.inject.Singleton;
 
@@ -31,10 +31,12 @@ public final class StoreIndex {
     private final Store store;
     private final CachedReading<Rooms> rooms;
     private final CachedReading<Users> users;
+    private final CachedReading<UpkeepCounts> upkeep;
+    private final BackgroundReading<UpkeepCounts> recentUpkeep = new BackgroundReading<>("upkeep-count", this::upkeep);
     private boolean follows;
 
     /** @param bySubject all rooms, ordered by subject */
-    record Rooms(List<Search.Entry<RoomId>> bySubject, long waitingForRekey) {}
+    record Rooms(List<Search.Entry<RoomId>> bySubject) {}
 
     /** @param byHandle all users, ordered by handle */
     record Users(List<Search.Entry<User>> byHandle, Map<Endpoint, Handle> handles) {}
@@ -44,6 +46,17 @@ public final class StoreIndex {
         this.store = store;
         this.rooms = new CachedReading<>(this::readRooms, MAX_AGE, nanoTime);
         this.users = new CachedReading<>(this::readUsers, MAX_AGE, nanoTime);
+        this.upkeep = new CachedReading<>(() -> UpkeepCounts.read(store, allRooms()), MAX_AGE, nanoTime);
+    }
+
+    /** Returns the counts without a long wait; empty while they are not known. */
+    public Optional<UpkeepCounts> recentUpkeep() {
+        return recentUpkeep.get();
+    }
+
+    UpkeepCounts upkeep() {
+        follow();
+        return upkeep.get();
     }
 
     Rooms rooms() {
@@ -59,26 +72,31 @@ public final class StoreIndex {
     private synchronized void follow() {
         if (!follows) {
             store.addChangeListener(
-                    change -> (change.room().isPresent() ? rooms : users).changed(), ChangePosition.NONE);
+                    change -> {
+                        (change.room().isPresent() ? rooms : users).changed();
+                        upkeep.changed();
+                    },
+                    ChangePosition.NONE);
             follows = true;
         }
     }
 
     private Rooms readRooms() {
-        List<Room> all = new ArrayList<>();
-        List<Room> batch = store.rooms(PageRequest.first(BATCH));
-        all.addAll(batch);
-        while (batch.size() == BATCH) {
-            batch = store.rooms(
-                    new PageRequest<>(Optional.of(batch.get(BATCH - 1).roomId()), BATCH));
-            all.addAll(batch);
-        }
-        all.sort(Comparator.comparing(room -> room.subject().value(), String.CASE_INSENSITIVE_ORDER));
-        return new Rooms(
-                all.stream()
-                        .map(room -> Search.Entry.of(room.roomId(), room.subject(), room.roomId()))
-                        .toList(),
-                all.stream().filter(Room::rekeyRequired).count());
+        return new Rooms(allRooms()
+                .sorted(Comparator.comparing(room -> room.subject().value(), String.CASE_INSENSITIVE_ORDER))
+                .map(room -> Search.Entry.of(room.roomId(), room.subject(), room.roomId()))
+                .toList());
+    }
+
+    private Stream<Room> allRooms() {
+        return Stream.iterate(store.rooms(PageRequest.first(BATCH)), batch -> !batch.isEmpty(), this::roomsAfter)
+                .flatMap(List::stream);
+    }
+
+    private List<Room> roomsAfter(List<Room> batch) {
+        return batch.size() < BATCH
+                ? List.of()
+                : store.rooms(new PageRequest<>(Optional.of(batch.get(BATCH - 1).roomId()), BATCH));
     }
 
     private Users readUsers() {

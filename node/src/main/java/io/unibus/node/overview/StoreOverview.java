@@ -1,5 +1,6 @@
 package io.unibus.node.overview;
 
+import io.unibus.node.control.RevocationLookup;
 import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
@@ -8,6 +9,7 @@ import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomUpkeep;
 import io.unibus.protocol.User;
 import io.unibus.store.RoomState;
 import io.unibus.store.Store;
@@ -51,11 +53,21 @@ public final class StoreOverview {
                 .flatMap(Optional::stream)
                 .toList();
         Map<Endpoint, Handle> handles = index.users().handles();
+        UpkeepCounts upkeep = index.upkeep();
+        RevocationLookup lookup = revocations();
         return json -> {
             page.writeCounts(json);
-            json.field("waiting_for_rekey", all.waitingForRekey());
-            json.array("rooms", rooms, (room, fields) -> writeRoom(room, handles, fields));
+            json.field("waiting_for_rekey", upkeep.rekeyDue());
+            json.array("rooms", rooms, (room, fields) -> {
+                writeRoom(room, handles, fields);
+                fields.since(ApiLevel.V4, later -> later.object(RoomUpkeep.FIELD, lookup.upkeepOf(room)::writeFields));
+            });
         };
+    }
+
+    /** Returns a lookup for one request. */
+    public RevocationLookup revocations() {
+        return new RevocationLookup(store);
     }
 
     private void writeRoom(RoomState state, Map<Endpoint, Handle> handles, JsonWriter json) {

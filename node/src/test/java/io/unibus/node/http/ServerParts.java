@@ -148,9 +148,19 @@ public final class ServerParts {
         HistoryCensus census = new HistoryCensus(
                 config, bus, new FileIndex(System::nanoTime), shared, Optional.empty(), damage, clock);
         ReadinessCheck readiness = new ReadinessCheck(store, bus, System::nanoTime, config);
-        this.metrics = new HttpMetrics(
-                info, bus, Optional.empty(), denials, readiness, census, keepers, store, damage, Optional.empty());
         StoreIndex index = new StoreIndex(store, System::nanoTime);
+        this.metrics = new HttpMetrics(
+                info,
+                bus,
+                Optional.empty(),
+                denials,
+                readiness,
+                census,
+                keepers,
+                store,
+                index,
+                damage,
+                Optional.empty());
         UsageReader usage = new UsageReader(census, bus, shared);
         this.routes = new ApiRoutes(
                 control,
@@ -180,6 +190,7 @@ public final class ServerParts {
                         metrics,
                         denials,
                         store,
+                        index,
                         Optional.empty()));
     }
 

@@ -19,6 +19,5 @@ interface Allowlist {
 
     User revoke(UserReference user);
 
-    /** Returns the rooms of a user who was revoked, ordered by room id. */
-    List<RevokedMembership> roomsOf(Endpoint revoked);
+    RevocationReport reportOn(Endpoint revoked);
 }

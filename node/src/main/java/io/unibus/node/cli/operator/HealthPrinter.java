@@ -22,6 +22,23 @@ final class HealthPrinter {
         }
     }
 
+    /** Prints how many rooms need work after a member has gone. That is up to their owners, so it changes no verdict. */
+    static void printUpkeep(JsonObject rooms, PrintWriter out) {
+        long due = rooms.requiredLong("rekey_due");
+        long orphans = rooms.requiredLong("without_owner");
+        if (due > 0) {
+            out.println("Rooms that need a rekey: " + due
+                    + ". Each of their owners must run `unibus room rekey --all --due`.");
+        }
+        if (orphans > 0) {
+            out.println("Rooms without an active owner: " + orphans
+                    + ". An admin can free each subject with `unibus room delete ROOM`.");
+        }
+        if (due + orphans > 0) {
+            out.println("`unibus room list --all` shows these rooms to an admin.");
+        }
+    }
+
     /** Prints the total usage, and the histories that are not whole. Prints nothing if no room has a history. */
     static void printHistories(JsonObject histories, PrintWriter out) {
         long count = histories.requiredLong("count");

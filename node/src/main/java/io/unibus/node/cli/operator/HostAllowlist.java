@@ -22,6 +22,7 @@ import io.unibus.store.StoreChange;
 import io.unibus.store.UserLookup;
 import io.unibus.store.UserStore;
 import io.unibus.store.errors.OutcomeUnknownException;
+import io.unibus.store.invitation.InvitationRegistry;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,8 +102,12 @@ final class HostAllowlist implements Allowlist {
     }
 
     @Override
-    public List<RevokedMembership> roomsOf(Endpoint revoked) {
-        return readingRooms(store -> RevokedMembership.allOf(revoked, store));
+    public RevocationReport reportOn(Endpoint revoked) {
+        return readingRooms(store -> new RevocationReport(
+                revoked,
+                RevokedMembership.allOf(revoked, store),
+                store.users(),
+                new InvitationRegistry(store, Clock.systemUTC()).all()));
     }
 
     /** Returns a hint for somebody who finds no store here, and may have meant a node elsewhere. */

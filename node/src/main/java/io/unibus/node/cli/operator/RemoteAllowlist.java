@@ -2,12 +2,18 @@ package io.unibus.node.cli.operator;
 
 import io.unibus.cli.options.UserReference;
 import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.ProblemException;
 import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
+import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomUpkeep;
 import io.unibus.protocol.User;
+import io.unibus.protocol.invitation.RegisteredInvitation;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Map;
+import java.util.Optional;
 
 /** The allowlist as an admin reaches it over HTTP. */
 record RemoteAllowlist(ControlPlaneClient client) implements Allowlist {
@@ -36,12 +42,25 @@ record RemoteAllowlist(ControlPlaneClient client) implements Allowlist {
         return client.revokeUser(endpointOf(user));
     }
 
-    /** Leaves the number of owners unknown: a node shows the members of a room to its members only. */
     @Override
-    public List<RevokedMembership> roomsOf(Endpoint revoked) {
-        return client.roomsOf(revoked).stream()
-                .map(room -> new RevokedMembership(room, OptionalLong.empty()))
+    public RevocationReport reportOn(Endpoint revoked) {
+        Map<RoomId, RoomUpkeep> upkeep = RoomUpkeep.byRoom(
+                JsonObject.parseArray(client.request("GET", "/members/" + revoked + "/rooms?usage=true", new byte[0])));
+        List<RevokedMembership> rooms = client.roomsOf(revoked).stream()
+                .map(room -> new RevokedMembership(room, Optional.ofNullable(upkeep.get(room.roomId()))))
                 .toList();
+        return new RevocationReport(revoked, rooms, client.users(), invitations());
+    }
+
+    private List<RegisteredInvitation> invitations() {
+        try {
+            return client.invitations();
+        } catch (ProblemException e) {
+            if (e.hasCode("no-such-route")) { // a node of 0.1
+                return List.of();
+            }
+            throw e;
+        }
     }
 
     private Endpoint endpointOf(UserReference user) {

@@ -1,58 +1,57 @@
 package io.unibus.node.cli.operator;
 
+import io.unibus.node.control.RevocationLookup;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.JsonWriter;
-import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.MemberRoom;
-import io.unibus.protocol.User;
-import io.unibus.store.RoomState;
+import io.unibus.protocol.RoomUpkeep;
 import io.unibus.store.Store;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 
 /**
  * A room of a revoked user, as {@code unibus user revoke} lists it.
  *
- * @param ownersLeft the number of its owners that are not revoked; empty when it is not known
+ * @param upkeep empty when it is not known, as from a node before 0.4.0
  */
-record RevokedMembership(MemberRoom room, OptionalLong ownersLeft) {
+record RevokedMembership(MemberRoom room, Optional<RoomUpkeep> upkeep) {
     /** Reads the rooms of a user who was revoked, ordered by room id. */
     static List<RevokedMembership> allOf(Endpoint user, Store store) {
+        RevocationLookup lookup = new RevocationLookup(store);
         return store.roomsOf(user).stream()
-                .flatMap(room -> store.findRoom(room.roomId()).stream()
-                        .map(state -> new RevokedMembership(room, OptionalLong.of(ownersLeft(state, store)))))
+                .map(room -> new RevokedMembership(room, lookup.upkeepOf(room.roomId())))
                 .toList();
     }
 
-    private static long ownersLeft(RoomState room, Store store) {
-        return room.members().values().stream()
-                .filter(Member::isOwner)
-                .filter(owner ->
-                        store.findUser(owner.endpoint()).map(User::isActive).orElse(true))
-                .count();
+    /** Returns the owners who can remove the user, as far as they are known. */
+    List<Endpoint> activeOwners() {
+        return upkeep.map(RoomUpkeep::activeOwners).orElse(List.of());
     }
 
     boolean isOwnerless() {
-        return ownersLeft.equals(OptionalLong.of(0));
+        return upkeep.isPresent() && activeOwners().isEmpty();
     }
 
     /** Returns whether the user was an owner, and it is not known whether the room has another. */
     boolean mayBeOwnerless() {
-        return ownersLeft.isEmpty() && room.role() == MemberRole.OWNER;
+        return upkeep.isEmpty() && room.role() == MemberRole.OWNER;
     }
 
     String ownersLeftText() {
-        if (ownersLeft.isEmpty()) {
+        if (upkeep.isEmpty()) {
             return "unknown";
         }
-        return isOwnerless() ? "none" : String.valueOf(ownersLeft.getAsLong());
+        return isOwnerless() ? "none" : String.valueOf(activeOwners().size());
     }
 
     void writeFields(JsonWriter json) {
         json.field("room_id", room.roomId().value());
         json.field("subject", room.subject().value());
         json.field("role", room.role().toString());
-        ownersLeft.ifPresent(count -> json.field("owners_left", count));
+        upkeep.ifPresent(known -> {
+            json.field("owners_left", known.activeOwners().size());
+            json.object(RoomUpkeep.FIELD, known::writeFields);
+        });
     }
 }

@@ -76,6 +76,7 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
         } else {
             if (status.object("health").isPresent()) {
                 printSummary(status, out());
+                status.object("rooms").ifPresent(rooms -> HealthPrinter.printUpkeep(rooms, out()));
                 out().println();
             }
             printNode(asked, status);

@@ -15,7 +15,6 @@ import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.JsonWriter;
-import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.User;
 import io.unibus.protocol.UserRole;
 import io.unibus.store.errors.StoreException;
@@ -189,7 +188,7 @@ public final class UserCommand extends BaseCommand {
 
     @Command(
             name = "revoke",
-            description = "Revoke a user permanently, and list its rooms with the number of owners that each has"
+            description = "Revoke a user permanently, and list its rooms with the owners that each has"
                     + " left. Run it again to see the current list.",
             footer = {"", "Examples:", "  unibus user revoke alice", "  unibus user revoke U..."})
     static final class Revoke extends OnUser {
@@ -197,9 +196,9 @@ public final class UserCommand extends BaseCommand {
         public void run() {
             Allowlist allowlist = allowlist();
             User revoked = allowlist.revoke(user);
-            List<RevokedMembership> rooms;
+            RevocationReport report;
             try {
-                rooms = allowlist.roomsOf(revoked.endpoint());
+                report = allowlist.reportOn(revoked.endpoint());
             } catch (StoreException | FatalException | ClientException e) {
                 // The revocation holds, which the exit code must say.
                 print(revoked);
@@ -208,36 +207,13 @@ public final class UserCommand extends BaseCommand {
             }
             Consumer<JsonWriter> fields = object -> {
                 revoked.writeFields(object);
-                object.array("rooms", rooms, RevokedMembership::writeFields);
+                report.writeFields(object);
             };
             json.print(out(), fields, () -> {
                 printRow(revoked);
-                printRooms(rooms);
+                report.printRooms(out());
             });
-            long ownerless =
-                    rooms.stream().filter(RevokedMembership::isOwnerless).count();
-            if (ownerless > 0) {
-                tell((ownerless == 1 ? "1 room is" : ownerless + " rooms are")
-                        + " left without an owner, so nobody can remove members or replace the key there. To do:"
-                        + " let the members move to a new room, and run `unibus room delete ROOM` as an admin");
-            }
-            if (rooms.stream().anyMatch(RevokedMembership::mayBeOwnerless)) {
-                tell(
-                        "the user owned rooms: the same command on the host of a node shows whether they have other owners");
-            }
-        }
-
-        private void printRooms(List<RevokedMembership> rooms) {
-            if (rooms.isEmpty()) {
-                return;
-            }
-            TextTable table = new TextTable("ROOM", "SUBJECT", "ROLE", "OWNERS LEFT");
-            for (RevokedMembership listed : rooms) {
-                MemberRoom room = listed.room();
-                table.row(room.roomId(), room.subject(), room.role(), listed.ownersLeftText());
-            }
-            out().println();
-            table.print(out());
+            report.advise(this::tell);
         }
 
         private void tell(String message) {

@@ -21,6 +21,7 @@ import io.unibus.node.damage.KnownDamage;
 import io.unibus.node.health.HistoryCensus;
 import io.unibus.node.host.NodeInfo;
 import io.unibus.node.overview.DamageMetrics;
+import io.unibus.node.overview.StoreIndex;
 import io.unibus.node.overview.UsageMetrics;
 import io.unibus.store.RecordCounts;
 import io.unibus.store.Store;
@@ -65,6 +66,7 @@ public final class HttpMetrics {
             HistoryCensus census,
             KeeperServices keepers,
             Store store,
+            StoreIndex index,
             KnownDamage damage,
             Optional<BackupKeeper> backups) {
         this.bus = bus;
@@ -122,6 +124,15 @@ public final class HttpMetrics {
                 .help("Number of users and rooms in the store; missing while it does not answer.")
                 .labelNames("kind")
                 .callback(gauge -> callWithCounts(store, gauge))
+                .register(registry);
+        GaugeWithCallback.builder()
+                .name("unibus_rooms_needing")
+                .help("Rooms that need a rekey or an active owner; missing until they are counted.")
+                .labelNames("need")
+                .callback(gauge -> index.recentUpkeep().ifPresent(counts -> {
+                    gauge.call((double) counts.rekeyDue(), "rekey");
+                    gauge.call((double) counts.withoutOwner(), "owner");
+                }))
                 .register(registry);
         Info.builder()
                 .name("unibus_node_info")

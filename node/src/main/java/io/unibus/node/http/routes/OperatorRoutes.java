@@ -17,6 +17,8 @@ import io.unibus.node.host.NodeInfo;
 import io.unibus.node.http.exchange.HttpAnswer;
 import io.unibus.node.http.exchange.Problem;
 import io.unibus.node.http.exchange.RouteRequest;
+import io.unibus.node.overview.StoreIndex;
+import io.unibus.node.overview.UpkeepCounts;
 import io.unibus.node.tls.NodeTls;
 import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.BusNodes;
@@ -48,6 +50,7 @@ public final class OperatorRoutes {
     private final HttpMetrics metrics;
     private final DenialCounter denials;
     private final Store store;
+    private final StoreIndex index;
     private final Optional<BackupKeeper> backups;
 
     @Inject
@@ -63,7 +66,9 @@ public final class OperatorRoutes {
             HttpMetrics metrics,
             DenialCounter denials,
             Store store,
+            StoreIndex index,
             Optional<BackupKeeper> backups) {
+        this.index = index;
         this.backups = backups;
         this.store = store;
         this.config = config;
@@ -105,12 +110,14 @@ public final class OperatorRoutes {
     HttpAnswer status(BusNodes nodes) {
         ReadinessCheck.Report report = health.showsNoQuorum() ? readiness.reportUnlessFailing() : readiness.report();
         Optional<RecordCounts> counts = report.isReady() || cluster.isEmpty() ? counts() : Optional.empty();
+        Optional<UpkeepCounts> upkeep = counts.flatMap(answered -> index.recentUpkeep());
         HealthCheck.Report found = health.report(report.failures());
         return HttpAnswer.json(200, json -> {
             json.field("ready", report.isReady());
             writeChecks(json, report.details());
             json.since(ApiLevel.V2, later -> writeHealth(found, later));
             json.since(ApiLevel.V4, later -> later.object("damage", fields -> writeDamage(found.damage(), fields)));
+            json.since(ApiLevel.V4, later -> upkeep.ifPresent(rooms -> later.object("rooms", rooms::writeFields)));
             json.object("node", node -> {
                 node.field("name", info.name());
                 node.field("version", info.version());

@@ -1,5 +1,6 @@
 package io.unibus.node.http.routes;
 
+import io.unibus.node.control.RevocationLookup;
 import io.unibus.node.http.exchange.HttpAnswer;
 import io.unibus.node.http.exchange.RouteRequest;
 import io.unibus.node.overview.HistoryUsage;
@@ -11,6 +12,7 @@ import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomUpkeep;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -53,15 +55,20 @@ public final class OverviewRoutes {
         return new Search(request.query("q").orElse(""), request.offset(), limit);
     }
 
-    /** Returns the writer of a listed room's fields, with {@code history_usage} if the request has the parameter {@code usage}. */
+    /** Returns the writer of a listed room's fields, with its usage and upkeep if the request has the parameter {@code usage}. */
     <T> BiConsumer<T, JsonWriter> withUsage(
             RouteRequest request, Function<T, RoomId> id, BiConsumer<T, JsonWriter> fields) {
-        return request.query(USAGE).isEmpty()
-                ? fields
-                : fields.andThen((room, json) -> write(usage.recent(id.apply(room)), json));
+        if (request.query(USAGE).isEmpty()) {
+            return fields;
+        }
+        RevocationLookup lookup = records.revocations();
+        return fields.andThen((room, json) -> {
+            write(usage.recent(id.apply(room)), json);
+            writeUpkeep(lookup, id.apply(room), json);
+        });
     }
 
-    /** Answers with one room, and with the present usage of its history if the request has the parameter {@code usage}. */
+    /** Answers with one room, and with its present usage and upkeep if the request has the parameter {@code usage}. */
     HttpAnswer room(RouteRequest request, Room room) {
         boolean isWanted =
                 request.query(USAGE).isPresent() && room.policy().history().isPresent();
@@ -69,7 +76,15 @@ public final class OverviewRoutes {
         return HttpAnswer.json(200, json -> {
             room.writeFields(json);
             write(present, json);
+            request.query(USAGE).ifPresent(wanted -> writeUpkeep(records.revocations(), room.roomId(), json));
         });
+    }
+
+    private static void writeUpkeep(RevocationLookup lookup, RoomId room, JsonWriter json) {
+        json.since(
+                ApiLevel.V4,
+                later ->
+                        lookup.upkeepOf(room).ifPresent(upkeep -> later.object(RoomUpkeep.FIELD, upkeep::writeFields)));
     }
 
     private static void write(Optional<HistoryUsage> usage, JsonWriter json) {

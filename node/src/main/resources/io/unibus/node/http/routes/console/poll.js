@@ -17,7 +17,7 @@ export const NO_QUORUM = 'quorum-unconfirmed';
 async function get(path, cancelled) {
   try {
     const signal = AbortSignal.any([cancelled, AbortSignal.timeout(LIMIT_SECONDS * 1000)]);
-    const response = await fetch(path, { signal, headers: { 'Unibus-Api-Level': '3', ...(await credentials()) } });
+    const response = await fetch(path, { signal, headers: { 'Unibus-Api-Level': '4', ...(await credentials()) } });
     if (response.ok) {
       return { answer: await response.json() };
     }

@@ -54,7 +54,7 @@ const PEERS = {
 /** @typedef {{messages: number, bytes: number, replicas: number, current_replicas: number}} Usage */
 /**
  * @typedef {{room_id: string, subject: string, encrypted: boolean, epoch: number, rekey_required: boolean, member_count: number,
- *   members: {endpoint: string, handle?: string}[], queue?: boolean,
+ *   members: {endpoint: string, handle?: string}[], queue?: boolean, upkeep?: {needs: string},
  *   history?: {max_age: string, max_bytes: number, usage?: Usage}}} Room
  */
 
@@ -88,8 +88,11 @@ function members({ members: first, member_count: count }) {
 }
 
 /** @param {Room} room */
-function encryption({ rekey_required: waits, encrypted, epoch }) {
-  if (waits) {
+function encryption({ rekey_required: waits, encrypted, epoch, upkeep }) {
+  if (upkeep?.needs === 'owner') {
+    return state('warning', 'has no active owner');
+  }
+  if (waits || upkeep?.needs === 'rekey' || upkeep?.needs === 'removal') {
     return state('warning', 'waits for a rekey');
   }
   return encrypted ? ['end to end', html('small', {}, `epoch ${epoch}`)] : quiet('none');
