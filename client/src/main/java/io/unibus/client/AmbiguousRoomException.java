@@ -24,6 +24,6 @@ public final class AmbiguousRoomException extends ClientException {
                         .map(RoomId::value)
                         .collect(Collectors.joining(", "))
                 + " was verified here under that subject. Give the id of the room that you mean; `unibus room verify ID` shows"
-                + " who is in it.");
+                + " who is in it. With --use-subject, the subject means that room from then on.");
     }
 }

@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.client.call.RefusedCall;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
@@ -36,6 +37,11 @@ public interface ClientListener {
      */
     default void onLoss(MessageLoss loss) {
         ClientLog.warn("{0}", loss.detail());
+    }
+
+    /** Handles a call to a service of this client that it has refused. The room's calls wait meanwhile, so it must not use the client. */
+    default void onCallRefused(RefusedCall call) {
+        ClientLog.debug("refused a call of {1} in room {0} as {2}", call.room(), call.caller(), call.code());
     }
 
     /** Handles what a message handler has thrown. It continues with the next message. */

@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.chain.ChainPreview;
 import io.unibus.client.internal.chain.RoomChains;
 import io.unibus.client.internal.chain.RoomFinder;
 import io.unibus.client.internal.http.NotFoundAsEmpty;
@@ -12,6 +13,7 @@ import io.unibus.client.internal.state.ChainPins;
 import io.unibus.client.internal.state.ClientState;
 import io.unibus.client.internal.state.MemoryPins;
 import io.unibus.client.internal.state.PinnedChain;
+import io.unibus.client.internal.state.RoomMemory;
 import io.unibus.client.internal.state.TransientRoomMemory;
 import io.unibus.client.invitation.InvitationStrings;
 import io.unibus.protocol.CreateRoomRequest;
@@ -63,6 +65,7 @@ public final class Rooms {
     private final RoomChains chains;
     private final SignedChanges changes;
     private final InvitationStrings strings;
+    private final RoomMemory memory;
 
     /**
      * Creates an instance that remembers chains in memory only, so that each room is trusted on first use.
@@ -95,6 +98,7 @@ public final class Rooms {
         }
         this.client = client;
         this.identity = identity;
+        this.memory = state.memory();
         this.random = new SecureRandom();
         this.chains = new RoomChains(client.routes(), state);
         this.changes = new SignedChanges(client, identity, random, chains);
@@ -124,6 +128,36 @@ public final class Rooms {
      */
     public RoomId find(String name) {
         return new RoomFinder(client.routes(), client.caller(), chains).find(name);
+    }
+
+    /**
+     * Makes the subject of an encrypted room mean that room for {@link #find}, although other rooms were verified with it. Check its
+     * members with {@link #verify} first: anybody can take the subject of a deleted room.
+     */
+    public void useSubject(RoomId room) {
+        chains.subjects().bind(changes.chain(room).state().subject(), room);
+    }
+
+    /** Returns all chains as they were last verified here, without asking a node. Their rooms may have changed or ended since. */
+    public List<VerifiedChain> remembered() {
+        return chains.allKnown().stream()
+                .map(chain -> new VerifiedChain(chain.state()))
+                .toList();
+    }
+
+    /**
+     * Returns whether this identity has created or joined a room, or was added to it by one of some inviters. Anybody can add it to
+     * other rooms. Nothing is signed in a room without encryption, so the owner that the node names counts as its inviter.
+     */
+    public boolean isAccepted(RoomId room, Collection<Endpoint> inviters) {
+        if (memory.joined().contains(room)) {
+            return true;
+        }
+        Optional<Endpoint> inviter = isEncrypted(room)
+                ? chains.preview(room, identity.endpoint(), Optional.empty()).flatMap(ChainPreview::inviter)
+                : Optional.of(client.room(room).owner());
+        return inviter.filter(author -> author.equals(identity.endpoint()) || inviters.contains(author))
+                .isPresent();
     }
 
     /**

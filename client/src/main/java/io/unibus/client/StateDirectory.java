@@ -73,6 +73,7 @@ public final class StateDirectory implements AutoCloseable {
                     new FileFolder(path.resolve(FileFolder.ISSUED), locks),
                     new FileFolder(path.resolve(FileFolder.AWAITED), locks),
                     new FileFolder(path.resolve("deleted"), ".txt", locks),
+                    new FileFolder(path.resolve("replaced"), ".txt", locks),
                     locks::close));
         } catch (IOException e) {
             throw new StateDirectoryException("cannot use the state directory " + directory + ": " + e, e);

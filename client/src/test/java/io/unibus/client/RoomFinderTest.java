@@ -11,11 +11,14 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests that rooms are found by subject, and that a node cannot substitute another room for one that was verified
@@ -68,6 +71,28 @@ final class RoomFinderTest {
                         .withMessageContaining(trap.value());
                 assertThat(alice(evil).find(trap.value())).isEqualTo(trap);
             }
+        }
+    }
+
+    @Test
+    void subjectThatWasGivenToAnotherRoomNoLongerMeansTheFirst(@TempDir Path directory) {
+        try (StateDirectory state = StateDirectory.open(directory.resolve("state"), Duration.ofSeconds(5))) {
+            Rooms here = new Rooms(ControlPlaneClient.of(node.url(), alice), alice, state);
+            Rooms there = new Rooms(ControlPlaneClient.of(other.url(), alice), alice, state);
+            RoomId first = here.create(Optional.of(TEAM), RoomPolicy.DEFAULT).roomId();
+            RoomId second = make(mallory, other, RoomPolicy.DEFAULT);
+            rooms(mallory, other).invite(second, alice.endpoint(), MemberRole.MEMBER);
+
+            there.useSubject(second);
+            assertThat(there.find("team.chat")).isEqualTo(second);
+            assertThatExceptionOfType(AmbiguousRoomException.class).isThrownBy(() -> here.find("team.chat"));
+            assertThat(here.chains().subjects().olderRivals(TEAM, first))
+                    .as("rooms that an old invitation replaces")
+                    .isEmpty();
+
+            here.useSubject(first);
+            assertThat(here.find("team.chat")).isEqualTo(first);
+            assertThatExceptionOfType(AmbiguousRoomException.class).isThrownBy(() -> there.find("team.chat"));
         }
     }
 

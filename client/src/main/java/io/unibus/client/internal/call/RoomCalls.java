@@ -92,7 +92,7 @@ public final class RoomCalls {
                 this::link,
                 this::isVerifying,
                 parts.session()::hasJustReconnected);
-        this.services = new ServiceTable(clock, announcer, this::flush, parts.reports()::handlerFailed);
+        this.services = new ServiceTable(clock, announcer, this::flush, parts.reports());
         this.receiver = new CallReceiver(parts, clock, announcements, roster, announcer, instances, new Events());
     }
 

@@ -8,6 +8,7 @@ import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.presence.CallLock;
 import io.unibus.client.internal.presence.PresenceAnnouncer;
 import io.unibus.client.internal.presence.PresenceClock;
+import io.unibus.client.internal.receive.LaneReports;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.message.Announcement;
@@ -18,7 +19,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** The services of this client in a room: takes or refuses their calls, and runs the handlers. Thread-safe. */
 final class ServiceTable {
@@ -31,7 +31,7 @@ final class ServiceTable {
     private final PresenceClock clock;
     private final PresenceAnnouncer announcer;
     private final Runnable flush;
-    private final Consumer<Throwable> onHandlerFailed;
+    private final LaneReports reports;
 
     @GuardedBy("lock")
     private final Map<String, Service> services = new HashMap<>();
@@ -81,13 +81,12 @@ final class ServiceTable {
         }
     }
 
-    ServiceTable(
-            PresenceClock clock, PresenceAnnouncer announcer, Runnable flush, Consumer<Throwable> onHandlerFailed) {
+    ServiceTable(PresenceClock clock, PresenceAnnouncer announcer, Runnable flush, LaneReports reports) {
         this.clock = clock;
         this.lock = clock.lock();
         this.announcer = announcer;
         this.flush = flush;
-        this.onHandlerFailed = onHandlerFailed;
+        this.reports = reports;
     }
 
     ServiceHandle add(ServiceOffer offer, CallHandler handler) {
@@ -135,24 +134,32 @@ final class ServiceTable {
             Service service = services.get(name);
             if (heldBytes.getOrDefault(caller, 0L) > MAX_HELD_BYTES) {
                 String text = "the worker holds too many replies that this member has not fetched";
+                reports.callRefused(name, caller, CallException.BUSY);
                 call.detach(id -> Optional.of(new CallMessage.End(id, 1, CallException.BUSY, text)));
             } else if (service == null) {
-                finish(call, CallException.UNKNOWN_SERVICE, "the worker no longer offers " + name);
+                refuse(call, name, CallException.UNKNOWN_SERVICE, "the worker no longer offers " + name);
             } else if (!service.offer.allows(caller)) {
-                finish(call, CallException.NOT_ALLOWED, "the worker does not offer " + name + " to " + caller);
+                refuse(call, name, CallException.NOT_ALLOWED, "the worker does not offer " + name + " to " + caller);
             } else if (isCrowded) {
-                finish(
+                refuse(
                         call,
+                        name,
                         CallException.BUSY,
                         "too many instances of " + caller + " have called lately: try again later");
             } else if (isTicket ? !service.slots.await(call) : !service.slots.take(call.caller())) {
-                finish(call, CallException.BUSY, "all workers of " + name + " are busy: try again later");
+                refuse(call, name, CallException.BUSY, "all workers of " + name + " are busy: try again later");
             } else if (!isTicket) {
                 running++;
                 service.buffers.ifPresent(buffers -> buffers.add(call));
                 clock.runtime().executor(ClientRuntime.Work.CALLS).execute(() -> run(service, call));
             }
         }
+    }
+
+    @GuardedBy("lock")
+    private void refuse(WorkerSide call, String service, String code, String text) {
+        reports.callRefused(service, call.caller().endpoint(), code);
+        finish(call, code, text);
     }
 
     private void run(Service service, WorkerSide call) {
@@ -180,7 +187,7 @@ final class ServiceTable {
         flush.run();
         clock.runtime().signal();
         if (isWanted) {
-            thrown.filter(failure -> !HandlerErrors.isChosen(failure)).ifPresent(onHandlerFailed);
+            thrown.filter(failure -> !HandlerErrors.isChosen(failure)).ifPresent(reports::handlerFailed);
         }
     }
 

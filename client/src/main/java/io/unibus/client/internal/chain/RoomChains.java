@@ -5,19 +5,19 @@ import io.unibus.client.ProblemException;
 import io.unibus.client.RoomForgedException;
 import io.unibus.client.RoomForkedException;
 import io.unibus.client.RoomRolledBackException;
+import io.unibus.client.StateDirectoryException;
 import io.unibus.client.internal.http.ControlPlane;
 import io.unibus.client.internal.http.NotFoundAsEmpty;
+import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.state.ChainPins;
 import io.unibus.client.internal.state.ClientState;
 import io.unibus.client.internal.state.DeletedRooms;
 import io.unibus.client.internal.state.LostRemovals;
 import io.unibus.client.internal.state.PinnedChain;
-import io.unibus.client.internal.state.RoomOrigin;
 import io.unibus.client.internal.state.TransientRoomMemory;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.RoomId;
-import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.ChainHead;
 import io.unibus.protocol.chain.ChainRoomId;
 import io.unibus.protocol.chain.ChainState;
@@ -28,7 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 
 /**
  * The verified chains of one identity's rooms. Verifies the new links that a node shows, and stores them. Thread-safe
@@ -48,6 +47,7 @@ public final class RoomChains {
     private final ChainPins pins;
     private final AwaitedChains awaited;
     private final DeletedRooms deleted;
+    private final SubjectBindings subjects;
 
     public RoomChains(ControlPlane client, ChainPins pins) {
         this(client, new ClientState(pins, new TransientRoomMemory(), () -> {}));
@@ -58,6 +58,11 @@ public final class RoomChains {
         this.pins = state.pins();
         this.awaited = new AwaitedChains(state.awaited());
         this.deleted = new DeletedRooms(state);
+        this.subjects = new SubjectBindings(pins, deleted, state.replaced());
+    }
+
+    public SubjectBindings subjects() {
+        return subjects;
     }
 
     public DeletedRooms deleted() {
@@ -281,13 +286,17 @@ public final class RoomChains {
         pins.saveLostRemovals(room, lost);
     }
 
-    /** Returns the origins of all verified rooms with this subject, including deleted ones. */
-    List<RoomOrigin> origins(Subject subject) {
-        List<LinkContent> stored =
-                pins.firstLinks(subject); // first, since a tombstone is written before its chain is removed
-        return Stream.concat(stored.stream().map(RoomOrigin::of), deleted.origins(subject).stream())
-                .distinct()
-                .toList();
+    /** Returns all verified chains without asking the node. A damaged one is logged and left out. */
+    public List<PinnedChain> allKnown() {
+        List<PinnedChain> all = new ArrayList<>();
+        for (LinkContent first : pins.firstLinks()) {
+            try {
+                known(first.room()).ifPresent(all::add);
+            } catch (StateDirectoryException e) {
+                ClientLog.warn("{0}", e.getMessage());
+            }
+        }
+        return all;
     }
 
     /** Returns the stored links from a number on. */

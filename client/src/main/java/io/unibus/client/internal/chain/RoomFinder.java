@@ -12,7 +12,6 @@ import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.ChainRoomId;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -73,7 +72,7 @@ public final class RoomFinder {
                 .filter(room -> room.subject().value().equals(id.value()))
                 .map(MemberRoom::roomId);
         Stream<RoomId> verified =
-                chains.origins(new Subject(id.value())).stream().map(RoomOrigin::room);
+                chains.subjects().origins(new Subject(id.value())).stream().map(RoomOrigin::room);
         Stream<RoomId> awaited = chains.awaited().roomsOf(new Subject(id.value())).stream();
         Stream.concat(Stream.concat(named, verified), awaited)
                 .filter(room -> !room.equals(id))
@@ -110,22 +109,14 @@ public final class RoomFinder {
         if (chain.filter(signed -> !signed.state().subject().equals(subject)).isPresent()) {
             throw new RoomForgedException(room, "its subject is " + subject + ".");
         }
-        List<RoomOrigin> begun = chains.origins(subject);
-        if (!begun.isEmpty() && !isLatestOfOneCreator(room, begun)) {
+        if (!chains.subjects().mayMean(subject, room)) {
             throw new AmbiguousRoomException(
-                    subject, room, begun.stream().map(RoomOrigin::room).toList());
+                    subject,
+                    room,
+                    chains.subjects().origins(subject).stream()
+                            .map(RoomOrigin::room)
+                            .toList());
         }
         return listed;
-    }
-
-    /**
-     * Returns whether a room is the newest of those with its subject, and all of them have the same creator. A creator
-     * has several of them after setting up a new bus, for example.
-     */
-    private static boolean isLatestOfOneCreator(RoomId room, List<RoomOrigin> begun) {
-        RoomOrigin latest =
-                begun.stream().max(Comparator.comparing(RoomOrigin::time)).orElseThrow();
-        return latest.room().equals(room)
-                && begun.stream().map(RoomOrigin::author).distinct().count() == 1;
     }
 }

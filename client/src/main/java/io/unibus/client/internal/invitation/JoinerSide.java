@@ -2,13 +2,16 @@ package io.unibus.client.internal.invitation;
 
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.chain.AwaitedChain;
+import io.unibus.client.internal.chain.SubjectBindings;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.state.PinnedChain;
 import io.unibus.client.internal.token.InvitationToken;
 import io.unibus.protocol.Handle;
+import io.unibus.protocol.RoomId;
 import io.unibus.protocol.User;
 import io.unibus.protocol.invitation.RedeemAnswer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** Uses invitation strings, and waits for their inviters. Thread-safe. */
@@ -145,8 +148,35 @@ final class JoinerSide {
         }
         if (to.origin().isPresent()) {
             Optional<PinnedChain> unused = parts.chains().refresh(to.room());
+            inheritSubject(to);
         }
         return true;
+    }
+
+    /** Gives a string's room the subject of an older room that is gone. Using an old string again never takes it back. */
+    private void inheritSubject(InvitationToken.Destination to) {
+        SubjectBindings subjects = parts.chains().subjects();
+        List<RoomId> older = subjects.olderRivals(to.subject(), to.room());
+        if (!older.isEmpty() && older.stream().allMatch(this::isDeletedRoomOfOthers)) {
+            subjects.bind(to.subject(), to.room());
+            ClientLog.warn(
+                    "{0} now means room {1} of this invitation, and no longer the room of another creator that had this subject",
+                    to.subject(), to.room());
+        }
+    }
+
+    /** Returns whether the node calls a room deleted. That is not enough for a room to which this identity could invite by mistake. */
+    private boolean isDeletedRoomOfOthers(RoomId room) {
+        try {
+            parts.control().room(room);
+            return false;
+        } catch (ProblemException e) {
+            return e.hasCode("room-deleted")
+                    && parts.chains()
+                            .known(room)
+                            .filter(chain -> chain.state().isOwner(parts.self()))
+                            .isEmpty();
+        }
     }
 
     /** Returns why the inviter will never admit this identity by a string; empty if it still may. */

@@ -3,6 +3,7 @@ package io.unibus.client.internal.receive;
 import io.unibus.client.ClientListener;
 import io.unibus.client.MessageLoss;
 import io.unibus.client.RefusedFrame;
+import io.unibus.client.call.RefusedCall;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.frame.FrameRefusal;
@@ -26,6 +27,10 @@ public final class LaneReports {
     public void refused(FrameRefusal reason, byte[] frame, String detail) {
         refusals.merge(reason, 1L, Long::sum);
         listener.onRefused(new RefusedFrame(room, reason, claimedSender(frame), detail));
+    }
+
+    public void callRefused(String service, Endpoint caller, String code) {
+        listener.onCallRefused(new RefusedCall(room, service, caller, code));
     }
 
     public void lost(MessageLoss.Cause cause, long frames) {

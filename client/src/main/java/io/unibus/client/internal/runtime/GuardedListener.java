@@ -5,6 +5,7 @@ import io.unibus.client.ClientListener;
 import io.unibus.client.MessageLoss;
 import io.unibus.client.RefusedFrame;
 import io.unibus.client.RoomInvitation;
+import io.unibus.client.call.RefusedCall;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainMember;
@@ -40,6 +41,11 @@ public final class GuardedListener implements ClientListener {
     @Override
     public void onRefused(RefusedFrame frame) {
         tell(() -> listener.onRefused(frame));
+    }
+
+    @Override
+    public void onCallRefused(RefusedCall call) {
+        tell(() -> listener.onCallRefused(call));
     }
 
     @Override

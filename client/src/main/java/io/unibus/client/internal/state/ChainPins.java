@@ -2,7 +2,6 @@ package io.unibus.client.internal.state;
 
 import io.unibus.client.RoomForkedException;
 import io.unibus.protocol.RoomId;
-import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.LinkContent;
 import io.unibus.protocol.chain.RoomLink;
 import java.util.List;
@@ -34,8 +33,8 @@ public interface ChainPins {
     /** Replaces the lost removals of a room. */
     void saveLostRemovals(RoomId room, LostRemovals lost);
 
-    /** Returns the first links of all rooms with this subject. */
-    List<LinkContent> firstLinks(Subject subject);
+    /** Returns the first links of all rooms. */
+    List<LinkContent> firstLinks();
 
     /** Returns the stored links of a room from a number on. */
     List<RoomLink> links(RoomId room, long from);

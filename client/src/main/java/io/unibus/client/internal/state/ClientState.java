@@ -6,6 +6,7 @@ package io.unibus.client.internal.state;
  * @param issued the records of the invitation strings that it has made
  * @param awaited the requirements of the strings that it has used
  * @param deleted the documents of {@link DeletedRooms}
+ * @param replaced a document for each room whose subject now means another room
  * @param release frees it when the client has ended
  */
 public record ClientState(
@@ -14,9 +15,10 @@ public record ClientState(
         DocumentFolder issued,
         DocumentFolder awaited,
         DocumentFolder deleted,
+        DocumentFolder replaced,
         Runnable release) {
     /** Creates a state that keeps invitations and tombstones in memory only. */
     public ClientState(ChainPins pins, RoomMemory memory, Runnable release) {
-        this(pins, memory, new MemoryFolder(), new MemoryFolder(), new MemoryFolder(), release);
+        this(pins, memory, new MemoryFolder(), new MemoryFolder(), new MemoryFolder(), new MemoryFolder(), release);
     }
 }

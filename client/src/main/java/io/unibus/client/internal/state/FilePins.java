@@ -2,7 +2,6 @@ package io.unibus.client.internal.state;
 
 import io.unibus.client.StateDirectoryException;
 import io.unibus.protocol.RoomId;
-import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.LinkContent;
 import io.unibus.protocol.chain.RoomLink;
 import java.io.IOException;
@@ -69,11 +68,10 @@ public final class FilePins implements ChainPins {
     }
 
     @Override
-    public List<LinkContent> firstLinks(Subject subject) {
+    public List<LinkContent> firstLinks() {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(SUFFIX))
                     .flatMap(file -> firstLink(file).stream())
-                    .filter(first -> first.subject().equals(subject))
                     .toList();
         } catch (IOException e) {
             throw new StateDirectoryException("cannot read the chains of rooms in " + directory + ": " + e, e);

@@ -1,7 +1,6 @@
 package io.unibus.client.internal.state;
 
 import io.unibus.protocol.RoomId;
-import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.LinkContent;
 import io.unibus.protocol.chain.RoomLink;
 import java.util.ArrayList;
@@ -48,11 +47,8 @@ public final class MemoryPins implements ChainPins {
     }
 
     @Override
-    public synchronized List<LinkContent> firstLinks(Subject subject) {
-        return links.values().stream()
-                .map(chain -> chain.get(0).content())
-                .filter(first -> first.subject().equals(subject))
-                .toList();
+    public synchronized List<LinkContent> firstLinks() {
+        return links.values().stream().map(chain -> chain.get(0).content()).toList();
     }
 
     @Override

@@ -157,7 +157,7 @@ final class ScriptedClient {
         public void saveLostRemovals(RoomId room, LostRemovals lost) {}
 
         @Override
-        public List<LinkContent> firstLinks(Subject subject) {
+        public List<LinkContent> firstLinks() {
             return List.of();
         }
 
