@@ -195,6 +195,128 @@ final class DepartingMembersIT {
         assertThat(as("alice", "room invite --owner team @bob").out()).contains("owner");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"sqlite", "kv"})
+    void leaverIsShownInEachRoomUntilOneCommandShutsItOut(String store) throws Exception {
+        start("data", Map.of(NodeOption.STORE, store, NodeOption.BUS_AUTH, "enforce"));
+        addUsers("alice", "bob");
+        List.of("team.a", "team.left", "--unencrypted team.plain", "shared", "private")
+                .forEach(room -> as("alice", "room create " + room));
+        as("bob", "room create orphan");
+        assertThat(as("alice", "room invite team.* @bob").err()).contains("3 changed");
+        as("alice", "room invite --owner shared @bob");
+        as("bob", "room remove team.left @bob");
+
+        CommandRun revoked = as("alice", "user revoke bob");
+
+        assertThat(revoked.out()).containsPattern("shared +owner +1 +alice");
+        assertThat(revoked.err()).contains("room remove --all " + nkey("bob"), "1 room is left without an owner");
+        assertThat(as("alice", "room list --all").out())
+                .containsPattern("team.a .* due .* rekey")
+                .containsPattern("team.left .* due .* rekey")
+                .containsPattern("shared .* due .* removal")
+                .containsPattern("orphan .* owner")
+                .containsPattern("private .* no .* nothing");
+        WatchedPeer.await(() -> onHost("status").out().contains("need a rekey: 3."), "no rekeys are due");
+        assertThat(onHost("status").out()).contains("without an active owner: 1.");
+        assertThat(as("alice", "request GET /metrics").out()).contains("unibus_rooms_needing{need=\"rekey\"} 3");
+        CommandRun rekeys = run("alice", "room rekey --all --due --dry-run");
+        assertThat(rekeys.exitCode()).isOne();
+        assertThat(rekeys.err()).contains("2 planned, 2 unchanged, 1 failed");
+
+        assertThat(as("alice", "room remove @bob --all").err()).contains("4 changed, 1 unchanged");
+        assertThat(as("alice", "room remove --all @bob").err()).contains("5 unchanged");
+        assertThat(node.client(identity("alice")).rooms())
+                .filteredOn(room -> room.epoch().number() == 2)
+                .map(room -> room.subject().value())
+                .containsExactlyInAnyOrder("team.a", "team.left", "shared");
+        WatchedPeer.await(() -> !onHost("status").out().contains("need a rekey"), "rekeys are still due");
+    }
+
+    @Test
+    void newKeyGetsTheRoomsAndRolesOfTheOldOneButNoRoomOfAStranger() {
+        start("data", ENFORCE);
+        Identity fresh = addUsers("alice", "bob", "mallory", "fresh");
+        List.of("member", "owner", "private").forEach(room -> as("alice", "room create " + room));
+        as("alice", "room invite member @bob");
+        as("alice", "room invite --owner owner @bob");
+        as("mallory", "room create trap");
+        as("mallory", "room invite --owner trap @alice");
+        as("mallory", "room invite trap @bob");
+
+        assertThat(as("alice", "room invite --all @fresh --like @bob").err()).contains("2 changed, 2 skipped");
+
+        assertThat(node.client(fresh).roomsOf(fresh.endpoint()))
+                .map(room -> room.subject() + " " + room.role())
+                .containsExactlyInAnyOrder("member member", "owner owner");
+        assertThat(run("alice", "room invite t* @fresh").exitCode()).isOne();
+        assertThat(as("alice", "room invite t* @fresh --from @mallory").err()).contains("1 changed");
+        assertThat(run("alice", "room invite typo* @fresh").err()).contains("you own no room that typo* matches");
+    }
+
+    @Test
+    void roomThatTheNodeNoLongerShowsIsReported() {
+        start("data", ENFORCE);
+        addUsers("alice", "bob");
+        as("alice", "room create taken");
+        as("alice", "room invite --owner taken @bob");
+        as("bob", "room remove taken @alice");
+
+        assertThat(run("alice", "room remove --all @bob").exitCode()).isOne();
+        assertThat(as("alice", "room remove --all --ignore-missing @bob").out()).containsPattern("missing +taken");
+    }
+
+    @Test
+    void invitationOfARevokedMachineAdmitsNobodyElse() {
+        start("data", ENFORCE);
+        addUsers("alice");
+        as("alice", "room create team");
+        String string = as("alice", "invite team --name runner --uses 9 --no-wait")
+                .out()
+                .strip();
+        join("stolen", string);
+        join("honest", string);
+        as("alice", "room list");
+        join("waiting", string);
+
+        assertThat(onHost("user revoke runner").err()).contains("runner-2, runner-3");
+
+        assertThat(as("alice", "room list").err()).doesNotContain("admitted");
+        assertThat(join("thief", string).err()).contains("a user who joined by it was revoked");
+        assertThat(join("waiting", string).err()).contains("a user who joined by it was revoked");
+        assertThat(succeeded(join("honest", string)).out()).contains("member of team");
+    }
+
+    @Test
+    void subjectOfARoomWithoutAnOwnerPassesToItsSuccessor() {
+        start("data", ENFORCE);
+        addUsers("alice", "bob", "carol");
+        succeeded(join("bot", as("alice", "invite --name bot").out().strip()));
+        createTeamWithBotAndCarol("bob");
+        as("carol", "room verify team");
+        onHost("user revoke bob");
+        as("alice", "room delete team --yes");
+
+        createTeamWithBotAndCarol("alice");
+
+        succeeded(run("room verify team --profile " + directory.resolve("bot")));
+        assertThat(run("carol", "room verify team").err()).contains("--use-subject");
+        as("carol", "room verify --use-subject " + roomsOf(identity("alice")).find("team"));
+        as("carol", "room verify team");
+    }
+
+    private void createTeamWithBotAndCarol(String owner) {
+        as(owner, "room create team");
+        String string = as(owner, "invite team --name bot --no-wait").out().strip();
+        join("bot", string);
+        as(owner, "room invite team @carol"); // also admits the bot
+        succeeded(join("bot", string));
+    }
+
+    private CommandRun join(String profile, String string) {
+        return run("join --wait 1s --profile " + directory.resolve(profile) + " " + string);
+    }
+
     private void start(String name, Map<NodeOption, String> options) {
         data = directory.resolve(name);
         node = TestNode.start(data, options);
@@ -240,8 +362,8 @@ final class DepartingMembersIT {
         return succeeded(run(name, words));
     }
 
-    private void onHost(String words) {
-        succeeded(run(words + " --data-dir " + data));
+    private CommandRun onHost(String words) {
+        return succeeded(run(words + " --data-dir " + data));
     }
 
     private static CommandRun succeeded(CommandRun run) {

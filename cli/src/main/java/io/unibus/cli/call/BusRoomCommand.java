@@ -7,6 +7,7 @@ import io.unibus.cli.peer.StderrNotices;
 import io.unibus.client.BusRoom;
 import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
+import io.unibus.client.UnibusClientBuilder;
 import io.unibus.protocol.Endpoint;
 import java.io.PrintWriter;
 import java.util.List;
@@ -33,7 +34,11 @@ public abstract class BusRoomCommand extends PeerCommand {
 
     /** Returns a new client, which the caller closes. */
     protected final UnibusClient connect(Identity identity, StderrNotices notices) {
-        return rekeys.applyTo(bus(identity, notices)).firstRoom(roomName).connect();
+        return builder(identity, notices).connect();
+    }
+
+    final UnibusClientBuilder builder(Identity identity, StderrNotices notices) {
+        return rekeys.applyTo(bus(identity, notices)).firstRoom(roomName);
     }
 
     /** Returns the room as it was typed. */

@@ -7,6 +7,7 @@ import io.unibus.cli.terminal.ExitHook;
 import io.unibus.cli.terminal.PipeWatcher;
 import io.unibus.cli.terminal.StandardOutput;
 import io.unibus.cli.terminal.TerminalProbe;
+import io.unibus.cli.terminal.TransferProgress;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;

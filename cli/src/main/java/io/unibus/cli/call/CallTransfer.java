@@ -2,6 +2,7 @@ package io.unibus.cli.call;
 
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.TransferProgress;
 import io.unibus.client.CallException;
 import io.unibus.client.call.OutgoingCall;
 import io.unibus.gateway.thread.DaemonThreads;

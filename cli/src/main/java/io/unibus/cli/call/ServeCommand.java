@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
             "  unibus serve queue ocr --jobs -- tesseract - -",
             "  unibus serve team ask --http http://127.0.0.1:8000/ask"
         })
-public final class ServeCommand extends BusRoomCommand {
+public final class ServeCommand extends ServingCommand {
     /** The time after which a wait for running calls looks for a second signal. */
     private static final Duration SIGNAL_CHECK = Duration.ofMillis(100);
     /** Longer than it takes to end the processes of a command. */
@@ -137,7 +137,7 @@ public final class ServeCommand extends BusRoomCommand {
         StderrNotices notices = notices();
         try (ServiceBackend backend = backend()) {
             BackendHandler handler = new BackendHandler(backend, notices::tell);
-            inRoom(identity, notices, (bus, room) -> {
+            serveInRoom(identity, notices, (bus, room) -> {
                 ServiceOffer limited = allowed.isEmpty() ? offer : offer.allow(members(room, allowed));
                 AtomicReference<@Nullable RuntimeException> loss = new AtomicReference<>();
                 notices.onEnd((lost, reason) -> {

@@ -1,8 +1,8 @@
 package io.unibus.cli.file;
 
 import io.unibus.cli.call.ReplyPrinter;
-import io.unibus.cli.call.TransferProgress;
 import io.unibus.cli.terminal.PrintableText;
+import io.unibus.cli.terminal.TransferProgress;
 import io.unibus.client.file.RoomFiles;
 import io.unibus.client.file.StoredFile;
 import io.unibus.protocol.Endpoint;

@@ -1,10 +1,10 @@
 package io.unibus.cli.file;
 
 import io.unibus.cli.call.StandardInput;
-import io.unibus.cli.call.TransferProgress;
 import io.unibus.cli.options.JsonOption;
 import io.unibus.cli.options.TimeConverters;
 import io.unibus.cli.terminal.PrintableText;
+import io.unibus.cli.terminal.TransferProgress;
 import io.unibus.client.file.ContentSpool;
 import io.unibus.client.file.FileUpload;
 import io.unibus.client.file.RoomFiles;

@@ -1,11 +1,11 @@
 package io.unibus.cli.file;
 
 import io.unibus.cli.call.BusRoomCommand;
-import io.unibus.cli.call.TransferProgress;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.cli.terminal.TerminalProbe;
+import io.unibus.cli.terminal.TransferProgress;
 import io.unibus.client.ClientException;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;

@@ -1,6 +1,6 @@
 package io.unibus.cli.mcp;
 
-import io.unibus.cli.call.BusRoomCommand;
+import io.unibus.cli.call.ServingCommand;
 import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.HttpTargetConverter;
 import io.unibus.cli.peer.ServingLoop;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
             "  unibus mcp expose team db --allow Alice --concurrency 2 -- ./db-server",
             "  unibus mcp expose team wiki --http http://127.0.0.1:8000/mcp"
         })
-final class McpExposeCommand extends BusRoomCommand {
+final class McpExposeCommand extends ServingCommand {
     @Parameters(index = "1", paramLabel = "NAME", description = "The name that clients use.")
     @SuppressWarnings("NullAway.Init") // set by picocli
     private String name;
@@ -123,7 +123,7 @@ final class McpExposeCommand extends BusRoomCommand {
 
     /** Serves until a signal comes or the room is lost, and closes the server. */
     private void expose(Identity identity, StderrNotices notices, List<ServiceOffer> offers, ExposedServer server) {
-        inRoom(identity, notices, (bus, room) -> {
+        serveInRoom(identity, notices, (bus, room) -> {
             List<ServiceHandle> offered = new ArrayList<>();
             try (server) {
                 try {

@@ -102,7 +102,7 @@ public final class ProfileCommand extends BaseCommand {
             TextTable table = new TextTable("PROFILE", "USED", "ENDPOINT", "URLS");
             profiles.forEach(profile -> table.row(
                     nameOf(profile),
-                    RoomSubcommand.yesNo(isUsed(profile)),
+                    isUsed(profile) ? "yes" : "no",
                     width.id(profile.identity().endpoint()),
                     String.join(",", urlsOf(profile))));
             width.print(table, out());

@@ -10,6 +10,7 @@ import io.unibus.client.MessageLoss;
 import io.unibus.client.ProblemException;
 import io.unibus.client.RefusedFrame;
 import io.unibus.client.RoomInvitation;
+import io.unibus.client.call.RefusedCall;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainMember;
@@ -17,6 +18,7 @@ import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Prints the events of a client other than messages, such as refused frames, on standard error. */
@@ -24,9 +26,24 @@ public final class StderrNotices implements ClientListener {
     private final PrintWriter err;
     private volatile BiConsumer<RoomId, RuntimeException> onEnd = this::tellEnd;
     private volatile Predicate<String> isNew = event -> true;
+    private volatile Consumer<RoomInvitation> invitations = invitation -> {};
+    private volatile Consumer<RefusedCall> refusedCalls = call -> {};
 
     public StderrNotices(PrintWriter err) {
         this.err = err;
+    }
+
+    public void handleInvitations(Consumer<RoomInvitation> handler) {
+        invitations = handler;
+    }
+
+    public void handleRefusedCalls(Consumer<RefusedCall> handler) {
+        refusedCalls = handler;
+    }
+
+    @Override
+    public void onCallRefused(RefusedCall call) {
+        refusedCalls.accept(call);
     }
 
     /** Calls a handler when a room is no longer used, instead of printing the reason. */
@@ -129,9 +146,11 @@ public final class StderrNotices implements ClientListener {
                         : "a message was not shown: " + failure);
     }
 
-    /** Prints nothing: an invitation also comes for the room that the command is joining. */
+    /** Prints nothing by itself: an invitation also comes for the room that the command is joining. */
     @Override
-    public void onInvitation(RoomInvitation invitation) {}
+    public void onInvitation(RoomInvitation invitation) {
+        invitations.accept(invitation);
+    }
 
     @Override
     public void onDisconnected(String reason) {

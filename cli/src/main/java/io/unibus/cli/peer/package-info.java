@@ -1,4 +1,4 @@
-/** The commands of a peer: its identity, its rooms and their messages. */
+/** The commands of a peer: its identity and its messages, and the parts that other commands on the bus share. */
 @NullMarked
 package io.unibus.cli.peer;
 

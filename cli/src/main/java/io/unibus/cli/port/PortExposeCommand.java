@@ -1,6 +1,6 @@
 package io.unibus.cli.port;
 
-import io.unibus.cli.call.BusRoomCommand;
+import io.unibus.cli.call.ServingCommand;
 import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.peer.ServingLoop;
 import io.unibus.cli.peer.StderrNotices;
@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
             "  unibus port expose team llm http://127.0.0.1:11434/v1",
             "  unibus port expose team planner http://127.0.0.1:41241 --a2a"
         })
-final class PortExposeCommand extends BusRoomCommand {
+final class PortExposeCommand extends ServingCommand {
     @Parameters(index = "1", paramLabel = "NAME", description = "The name that members connect to.")
     @SuppressWarnings("NullAway.Init") // set by picocli
     private String name;
@@ -146,7 +146,7 @@ final class PortExposeCommand extends BusRoomCommand {
      */
     private void expose(
             Identity identity, StderrNotices notices, ServiceOffer offer, CallHandler server, Runnable endConnections) {
-        inRoom(identity, notices, (bus, room) -> {
+        serveInRoom(identity, notices, (bus, room) -> {
             ServiceOffer limited = allowed.isEmpty() ? offer : offer.allow(members(room, allowed));
             ProcessTag.announce(room);
             ServiceHandle offered = room.serve(limited, server);

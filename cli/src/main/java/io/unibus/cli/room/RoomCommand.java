@@ -1,11 +1,10 @@
-package io.unibus.cli.peer;
+package io.unibus.cli.room;
 
 import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.BaseCommand;
 import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
-import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MemberRoom;
@@ -17,9 +16,7 @@ import io.unibus.protocol.chain.MemberName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -37,8 +34,9 @@ import picocli.CommandLine.Parameters;
             RoomCommand.Show.class,
             RoomInviteCommand.class,
             RoomCommand.Members.class,
-            RoomCommand.Remove.class,
-            RoomCommand.Rekey.class,
+            RoomRemoveCommand.class,
+            RoomRekeyCommand.class,
+            RoomKeepCommand.class,
             RoomDeleteCommand.class,
             RoomVerifyCommand.class,
             RoomAdoptCommand.class,
@@ -167,6 +165,7 @@ public final class RoomCommand extends BaseCommand {
                         room.role())));
                 width.print(table, out());
             });
+            usage.advise(notices());
         }
     }
 
@@ -190,57 +189,6 @@ public final class RoomCommand extends BaseCommand {
         @Override
         void run(Identity identity, ControlPlaneClient client, RoomId room) {
             print(client.members(room));
-        }
-    }
-
-    @Command(
-            name = "remove",
-            description = "Remove a member, or leave a room. An encrypted room is rekeyed in the same step.",
-            footer = {"", "Example:", "  unibus room remove team.chat Bob"})
-    static final class Remove extends OneRoomCommand {
-        @Parameters(
-                index = "1",
-                paramLabel = "MEMBER",
-                description = "Public key, U..., or in an encrypted room the name that `unibus room verify` shows.")
-        @SuppressWarnings("NullAway.Init") // set by picocli
-        private String member;
-
-        @Override
-        void run(Identity identity, ControlPlaneClient client, RoomId room) {
-            Endpoint endpoint = withRooms(identity, client, rooms -> {
-                Endpoint found = new MemberReference(member)
-                        .in(() -> rooms.verify(room)
-                                .map(chain -> chain.state().members().values())
-                                .orElse(List.of()));
-                Supplier<Endpoint> removal = () -> {
-                    rooms.remove(room, found);
-                    return found;
-                };
-                return found.equals(identity.endpoint())
-                        ? removal.get()
-                        : rekeying(rooms, room, Set.of(found), removal);
-            });
-            json.print(
-                    out(),
-                    fields -> {
-                        fields.field("room_id", room.value());
-                        fields.field("removed", endpoint.nkey());
-                    },
-                    () -> out().println("removed " + endpoint + " from room " + room));
-        }
-    }
-
-    @Command(
-            name = "rekey",
-            description =
-                    "Give a room a new key, sealed to each member. Revoked members are removed, unless they are owners.",
-            footer = {"", "Example:", "  unibus room rekey team.chat"})
-    static final class Rekey extends OneRoomCommand {
-        @Override
-        void run(Identity identity, ControlPlaneClient client, RoomId room) {
-            Room rekeyed =
-                    withRooms(identity, client, rooms -> rekeying(rooms, room, Set.of(), () -> rooms.rekey(room)));
-            print(rekeyed);
         }
     }
 }

@@ -1,4 +1,4 @@
-package io.unibus.cli.peer;
+package io.unibus.cli.room;
 
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;

@@ -1,6 +1,5 @@
-package io.unibus.cli.call;
+package io.unibus.cli.terminal;
 
-import io.unibus.cli.terminal.ExitWaits;
 import io.unibus.client.file.FileProgress;
 import io.unibus.gateway.thread.DaemonThreads;
 import java.io.PrintWriter;
@@ -26,7 +25,7 @@ public final class TransferProgress implements FileProgress, AutoCloseable {
     private volatile boolean isHashing;
 
     /** @param total the length of the body; 0 if unknown */
-    void showOn(PrintWriter terminal, long total) {
+    public void showOn(PrintWriter terminal, long total) {
         start(terminal, took -> line(sent.get(), total, received.get(), took));
     }
 
@@ -59,11 +58,11 @@ public final class TransferProgress implements FileProgress, AutoCloseable {
         DaemonThreads.start("progress", () -> show(terminal, text));
     }
 
-    void sent(int bytes) {
+    public void sent(int bytes) {
         sent.addAndGet(bytes);
     }
 
-    void received(int bytes) {
+    public void received(int bytes) {
         received.addAndGet(bytes);
     }
 

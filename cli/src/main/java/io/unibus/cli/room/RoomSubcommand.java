@@ -1,18 +1,26 @@
-package io.unibus.cli.peer;
+package io.unibus.cli.room;
 
 import io.unibus.cli.options.JsonOption;
 import io.unibus.cli.options.Peer;
 import io.unibus.cli.options.PeerCommand;
+import io.unibus.cli.peer.StderrNotices;
 import io.unibus.cli.terminal.TableWidth;
 import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.ClientException;
+import io.unibus.client.Rooms;
+import io.unibus.client.VerifiedChain;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.Room;
+import io.unibus.protocol.RoomId;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import picocli.CommandLine.Mixin;
 
 /** A subcommand of {@code unibus room} that prints rooms or members. */
@@ -25,9 +33,9 @@ abstract class RoomSubcommand extends PeerCommand {
 
     /** Admits those who have used an invitation string. Not before the command, which may void it by a removal. */
     @Override
-    protected final void afterwards() {
+    protected void afterwards() {
         Peer peer = peer();
-        StderrNotices notices = new StderrNotices(spec.commandLine().getErr());
+        StderrNotices notices = notices();
         try {
             if (peer.hasInvited()) {
                 withRooms(
@@ -42,6 +50,32 @@ abstract class RoomSubcommand extends PeerCommand {
         }
     }
 
+    final StderrNotices notices() {
+        return new StderrNotices(spec.commandLine().getErr());
+    }
+
+    /**
+     * Runs a change that rekeys a room. Tells on standard error who else it has removed, and which revoked owners have got the
+     * new key.
+     *
+     * @param named the members whose removal is no news
+     */
+    final <T> T rekeying(Rooms rooms, RoomId room, Set<Endpoint> named, Supplier<T> change) {
+        Optional<VerifiedChain> before = rooms.verify(room);
+        T result = change.get();
+        StderrNotices notices = notices();
+        before.ifPresent(chain -> chain.state().members().values().stream()
+                .filter(member -> chain.revoked().contains(member.endpoint()) && !named.contains(member.endpoint()))
+                .forEach(member -> {
+                    if (member.isOwner()) {
+                        notices.onMemberRevoked(room, member);
+                    } else {
+                        notices.tell("removed " + member.endpoint() + ", who is revoked");
+                    }
+                }));
+        return result;
+    }
+
     final void print(Room room) {
         print(room, RoomUsage.none(room.policy()));
     }
@@ -51,6 +85,7 @@ abstract class RoomSubcommand extends PeerCommand {
                 out(),
                 fields -> write(room, usage, fields),
                 () -> width.printOne(table(List.of(room), usage, Object::toString), out()));
+        usage.advise(notices());
     }
 
     final void printAll(List<Room> rooms, RoomUsage usage) {
@@ -59,6 +94,7 @@ abstract class RoomSubcommand extends PeerCommand {
                 rooms,
                 (room, fields) -> write(room, usage, fields),
                 () -> width.print(table(rooms, usage, width::id), out()));
+        usage.advise(notices());
     }
 
     private static void write(Room room, RoomUsage usage, JsonWriter json) {
@@ -76,7 +112,7 @@ abstract class RoomSubcommand extends PeerCommand {
                 room.subject(),
                 room.epoch(),
                 yesNo(room.policy().encrypted()),
-                room.rekeyRequired() ? "due" : "no",
+                usage.isRekeyDue(room) ? "due" : "no",
                 id.apply(room.owner()))));
         return table;
     }

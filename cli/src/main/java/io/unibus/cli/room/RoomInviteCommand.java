@@ -1,11 +1,14 @@
-package io.unibus.cli.peer;
+package io.unibus.cli.room;
 
 import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.cli.room.RoomResult.Outcome;
 import io.unibus.client.ClientException;
 import io.unibus.client.ControlPlaneClient;
-import io.unibus.client.Identity;
 import io.unibus.client.ProblemException;
 import io.unibus.client.Profile;
+import io.unibus.client.Rooms;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
@@ -24,9 +27,16 @@ import picocli.CommandLine.Parameters;
 /** {@code unibus room invite}: adds a member by its key. */
 @Command(
         name = "invite",
+        preprocessor = ManyRoomsCommand.AllAsPattern.class,
         description = "Add an endpoint to a room. In an encrypted room it also gets the current key, sealed to it.",
-        footer = {"", "Example:", "  unibus room invite team.chat U..."})
-final class RoomInviteCommand extends OneRoomCommand {
+        footer = {
+            "",
+            "Examples:",
+            "  unibus room invite team.chat U...",
+            "  unibus room invite 'team.*' U... --name Carol",
+            "  unibus room invite --all UNEW... --like UOLD..."
+        })
+final class RoomInviteCommand extends ManyRoomsCommand {
     @Parameters(
             index = "1",
             paramLabel = "ENDPOINT",
@@ -47,18 +57,98 @@ final class RoomInviteCommand extends OneRoomCommand {
             description = "Name of the new member, at most 32 characters. Other members see it, signed by you.")
     private @Nullable String name;
 
+    @Option(
+            names = "--like",
+            paramLabel = "ENDPOINT",
+            converter = ArgumentConverters.ToEndpoint.class,
+            description = "Invite only to the rooms of this member, and in the role that it has there.")
+    private @Nullable Endpoint model;
+
+    @Option(
+            names = "--from",
+            paramLabel = "ENDPOINT",
+            converter = ArgumentConverters.ToEndpoint.class,
+            description =
+                    "With a pattern or --all: include the rooms to which this owner has added you. Can be repeated."
+                            + " Default: only rooms that you have created or joined.")
+    private List<Endpoint> inviters = List.of();
+
     @Override
-    void run(Identity identity, ControlPlaneClient client, RoomId room) {
-        MemberRole role = owner ? MemberRole.OWNER : MemberRole.MEMBER;
-        Optional<MemberName> memberName = Optional.ofNullable(name).map(MemberName::of);
-        Member invited = withRooms(identity, client, rooms -> rooms.invite(room, endpoint, role, memberName));
+    void checkUsage() {
+        if (owner && model != null) {
+            throw new CommandLine.ParameterException(
+                    spec.commandLine(), "--owner and --like both set the role: give one of them");
+        }
+    }
+
+    @Override
+    boolean isConditional() {
+        return model != null;
+    }
+
+    @Override
+    boolean mustReachAll() {
+        return false;
+    }
+
+    @Override
+    Optional<String> reasonToSkip(Rooms rooms, RoomId room) {
+        return rooms.isAccepted(room, inviters)
+                ? Optional.empty()
+                : Optional.of("you have neither created nor joined it: name the owner who added you with --from");
+    }
+
+    @Override
+    void runInOne(Rooms rooms, ControlPlaneClient client, RoomId room) {
+        Member invited = rooms.invite(room, endpoint, givenRole(), memberName());
         json.print(out(), invited::writeFields, () -> print(List.of(invited)));
+        warnIfUnlisted(client);
+    }
+
+    @Override
+    RoomResult visit(Rooms rooms, OwnedRoom room) {
+        Optional<MemberName> memberName = memberName();
+        Optional<MemberRole> role = model == null ? Optional.of(givenRole()) : room.roleOf(model);
+        if (role.isEmpty()) {
+            return RoomResult.of(room, Outcome.SKIPPED, "the endpoint of --like is not a member");
+        }
+        if (room.isOwner(endpoint) || room.roleOf(endpoint).equals(role)) {
+            return RoomResult.of(
+                    room, Outcome.UNCHANGED, "already " + (room.isOwner(endpoint) ? "an owner" : "a member"));
+        }
+        if (room.hasLeaver()) {
+            return RoomResult.of(
+                    room, Outcome.FAILED, "somebody has left it: run `unibus room rekey --all --due` first");
+        }
+        if (room.roleOf(endpoint).isPresent()) {
+            return RoomResult.of(room, Outcome.FAILED, "already a member, and a role never changes: remove it first");
+        }
+        return change(room, "new " + role.get(), () -> rooms.invite(room.id(), endpoint, role.get(), memberName));
+    }
+
+    @Override
+    void conclude(List<RoomResult> results, ControlPlaneClient client) {
+        if (results.stream().allMatch(result -> result.outcome() == Outcome.SKIPPED)) {
+            throw new FatalException(ExitCode.UNEXPECTED, "each room was skipped, for the reason beside it");
+        }
+        warnIfUnlisted(client);
+    }
+
+    private MemberRole givenRole() {
+        return owner ? MemberRole.OWNER : MemberRole.MEMBER;
+    }
+
+    private Optional<MemberName> memberName() {
+        return Optional.ofNullable(name).map(MemberName::of);
+    }
+
+    private void warnIfUnlisted(ControlPlaneClient client) {
         if (isKnownToBeUnlisted(client)) {
             String asAdmin = peer().profile()
                     .map(profile ->
                             profile.source().equals(Profile.SECRET_VARIABLE) ? "" : " --profile " + profile.file())
                     .orElse(" --identity FILE");
-            new StderrNotices(spec.commandLine().getErr())
+            notices()
                     .tell(endpoint + " is not on the allowlist, so a node with bus-auth enforce refuses it: add it"
                             + " with `unibus user add " + endpoint + " --handle NAME" + asAdmin + "`");
         }

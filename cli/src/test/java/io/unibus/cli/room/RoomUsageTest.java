@@ -1,4 +1,4 @@
-package io.unibus.cli.peer;
+package io.unibus.cli.room;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

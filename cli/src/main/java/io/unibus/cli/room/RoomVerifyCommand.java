@@ -1,10 +1,12 @@
-package io.unibus.cli.peer;
+package io.unibus.cli.room;
 
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
+import io.unibus.client.Rooms;
+import io.unibus.client.StateDirectory;
 import io.unibus.client.VerifiedChain;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.Room;
@@ -13,6 +15,7 @@ import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.chain.MemberName;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code unibus room verify}: prints the members of a room from its chain, which its owners have signed. */
 @Command(
@@ -25,11 +28,23 @@ import picocli.CommandLine.Command;
         },
         footer = {"", "Example:", "  unibus room verify --identity alice.seed team.chat"})
 final class RoomVerifyCommand extends OneRoomCommand {
+    @Option(
+            names = "--use-subject",
+            description =
+                    "From now on, let the room's subject mean this room, and not an earlier one. Give the room's id.")
+    private boolean usesSubject;
+
     @Override
     void run(Identity identity, ControlPlaneClient client, RoomId room) {
         VerifiedChain chain = withRooms(identity, client, rooms -> rooms.verify(room))
                 .orElseThrow(() -> withoutChain(client.room(room)));
         json.print(out(), fields -> write(chain, fields), () -> print(chain));
+        if (usesSubject) {
+            try (StateDirectory state = peer().openState()) {
+                new Rooms(client, identity, state).useSubject(room);
+            }
+            notices().tell(chain.state().subject() + " now means room " + room);
+        }
     }
 
     private static FatalException withoutChain(Room room) {

@@ -1,0 +1,108 @@
+package io.unibus.cli.room;
+
+import io.unibus.cli.options.UserReference;
+import io.unibus.cli.peer.MemberReference;
+import io.unibus.cli.room.RoomResult.Outcome;
+import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.ProblemException;
+import io.unibus.client.Rooms;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.RoomId;
+import java.util.List;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code unibus room remove}: removes a member from one room or from many. */
+@Command(
+        name = "remove",
+        preprocessor = ManyRoomsCommand.AllAsPattern.class,
+        description = "Remove a member, or leave a room. An encrypted room is rekeyed in the same step.",
+        footer = {"", "Examples:", "  unibus room remove team.chat Bob", "  unibus room remove --all U..."})
+final class RoomRemoveCommand extends ManyRoomsCommand {
+    @Parameters(
+            index = "1",
+            paramLabel = "MEMBER",
+            description = "Public key, U..., or in one encrypted room the name that `unibus room verify` shows.")
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private String member;
+
+    @Override
+    void checkUsage() {
+        if (isPattern() && !UserReference.isKey(member)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "a name can mean another member in each room: give the public key, U..., which `unibus room verify ROOM` shows");
+        }
+        if (isPattern() && Endpoint.parse(member).equals(peer().identity().endpoint())) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "you cannot rekey the rooms that you leave: let another owner run this command, or leave each room by its name");
+        }
+    }
+
+    @Override
+    void runInOne(Rooms rooms, ControlPlaneClient client, RoomId room) {
+        Endpoint endpoint = memberIn(rooms, room);
+        remove(rooms, room, endpoint);
+        json.print(
+                out(),
+                fields -> {
+                    fields.field("room_id", room.value());
+                    fields.field("removed", endpoint.nkey());
+                },
+                () -> out().println("removed " + endpoint + " from room " + room));
+    }
+
+    @Override
+    RoomResult visit(Rooms rooms, OwnedRoom room) {
+        Endpoint endpoint = memberIn(rooms, room.id());
+        if (room.roleOf(endpoint).isPresent()) {
+            return change(
+                    room,
+                    room.isEncrypted() ? "removal and new key" : "removal",
+                    () -> removeUnlessGone(rooms, room.id(), endpoint));
+        }
+        return room.hasLeaver() && isPattern()
+                ? change(
+                        room,
+                        "new key, since somebody has left",
+                        () -> rekeying(rooms, room.id(), Set.of(), () -> rooms.rekey(room.id())))
+                : RoomResult.of(room, Outcome.UNCHANGED, "not a member");
+    }
+
+    private Endpoint memberIn(Rooms rooms, RoomId room) {
+        return new MemberReference(member)
+                .in(() -> rooms.verify(room)
+                        .map(chain -> chain.state().members().values())
+                        .orElse(List.of()));
+    }
+
+    /** Accepts that an owner's running client has just removed the member. */
+    private void removeUnlessGone(Rooms rooms, RoomId room, Endpoint endpoint) {
+        try {
+            remove(rooms, room, endpoint);
+        } catch (ProblemException e) {
+            if (!e.hasCode("member-not-found")
+                    || rooms.verify(room)
+                            .map(OwnedRoom::of)
+                            .filter(now ->
+                                    now.hasLeaver() || now.roleOf(endpoint).isPresent())
+                            .isPresent()) {
+                throw e;
+            }
+        }
+    }
+
+    private void remove(Rooms rooms, RoomId room, Endpoint endpoint) {
+        if (endpoint.equals(peer().identity().endpoint())) {
+            rooms.remove(room, endpoint);
+            return;
+        }
+        rekeying(rooms, room, Set.of(endpoint), () -> {
+            rooms.remove(room, endpoint);
+            return endpoint;
+        });
+    }
+}

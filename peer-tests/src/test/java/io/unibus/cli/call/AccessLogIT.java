@@ -1,0 +1,60 @@
+package io.unibus.cli.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.chain.ChainMember;
+import io.unibus.protocol.chain.ChainState;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Reads the access log of a real {@code serve}. */
+@Timeout(90)
+@Tag("long")
+final class AccessLogIT {
+    @Test
+    void logHasEachCallAndRefusalAndSurvivesItsRotation(@TempDir Path directory) throws Exception {
+        Path log = directory.resolve("access.log");
+        try (ServiceScene scene = new ServiceScene()) {
+            scene.serve("check", "--allow Alice --access-log " + log, "grep -q secret");
+
+            assertThat(scene.run("alice", "call team check secret").exitCode()).isZero();
+            Path rotated = Files.move(log, directory.resolve("access.log.1"));
+            assertThat(scene.run("alice", "call team check other").exitCode()).isNotZero();
+            assertThat(scene.run("bob", "call team check secret").exitCode()).isNotZero();
+
+            assertThat(linesOf(rotated, scene)).containsExactly("team check Alice started", "team check Alice ok");
+            assertThat(linesOf(log, scene))
+                    .containsExactly(
+                            "team check Alice started", "team check Alice failed", "team check Bob not-allowed");
+            assertThat(Files.readString(rotated)).doesNotContain("secret");
+            assertThat(scene.run("bob", "port expose team db 127.0.0.1:1 --access-log " + directory)
+                            .err())
+                    .contains("cannot write the access log");
+        }
+    }
+
+    private static List<String> linesOf(Path log, ServiceScene scene) throws IOException {
+        ChainState room = scene.alice.verify().orElseThrow().state();
+        return Files.readAllLines(log).stream()
+                .map(line -> JsonObject.parse(line.getBytes(StandardCharsets.UTF_8)))
+                .map(line -> String.join(
+                        " ",
+                        line.requiredString("room"),
+                        line.requiredString("service"),
+                        room.member(Endpoint.parse(line.requiredString("caller")))
+                                .flatMap(ChainMember::name)
+                                .orElseThrow()
+                                .value(),
+                        line.requiredString("outcome")))
+                .toList();
+    }
+}
