@@ -74,6 +74,13 @@ final class ReadinessProbe {
         }
     }
 
+    /** Classifies an error of any step, since a reload can also refuse a login that has just succeeded. */
+    private static Outcome outcomeOfError(String answer) {
+        return answer.contains("Authorization") || answer.contains("Authentication")
+                ? Outcome.LOGIN_REFUSED
+                : Outcome.NOT_YET;
+    }
+
     private int millisUntil(long deadline) throws SocketTimeoutException {
         long left = (deadline - nanoTime.getAsLong()) / 1_000_000;
         if (left < 1) {
@@ -107,9 +114,7 @@ final class ReadinessProbe {
                     + connectMessage(ConfigQuoting.jsonString(info, "nonce").orElse("")) + "\r\nPING\r\n");
             String answer = awaitLine("PONG");
             if (answer.startsWith("-ERR")) {
-                boolean refused = answer.contains("Authorization") || answer.contains("Authentication");
-                return new Result(
-                        refused ? Outcome.LOGIN_REFUSED : Outcome.NOT_YET, "the readiness check got " + answer);
+                return new Result(outcomeOfError(answer), "the readiness check got " + answer);
             }
             return queryJetStream ? jetStream() : new Result(Outcome.READY, "");
         }
@@ -145,7 +150,7 @@ final class ReadinessProbe {
             send("SUB " + INBOX + " 1\r\nPUB $JS.API.INFO " + INBOX + " 0\r\n\r\n");
             String answer = awaitLine("MSG ", "HMSG ");
             if (!answer.startsWith("MSG ")) {
-                return new Result(Outcome.NOT_YET, "JetStream does not answer: " + answer);
+                return new Result(outcomeOfError(answer), "JetStream does not answer: " + answer);
             }
             int size = Integer.parseInt(answer.substring(answer.lastIndexOf(' ') + 1));
             socket.setSoTimeout(millisUntil(deadline));

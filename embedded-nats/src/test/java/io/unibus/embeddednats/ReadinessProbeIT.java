@@ -50,6 +50,7 @@ class ReadinessProbeIT {
     @Test
     void aRefusedLoginIsToldApart() throws Exception {
         assertThat(ask(INFO + "-ERR 'Authorization Violation'\r\n")).isEqualTo(Outcome.LOGIN_REFUSED);
+        assertThat(ask(INFO + "PONG\r\n-ERR 'Authorization Violation'\r\n")).isEqualTo(Outcome.LOGIN_REFUSED);
     }
 
     @Test
