@@ -105,7 +105,7 @@ public final class ServeCommand extends ServingCommand {
     @Option(
             names = "--inline-limit",
             paramLabel = "SIZE",
-            converter = ArgumentConverters.ToByteSize.class,
+            converter = ArgumentConverters.ToByteLimit.class,
             description =
                     "With --jobs in a queue: store a larger result as a file, which only its readers download. Default: 896KiB.")
     private @Nullable Long inlineLimit;

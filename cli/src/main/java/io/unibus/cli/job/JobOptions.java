@@ -68,7 +68,7 @@ final class JobOptions {
     @Option(
             names = "--inline-limit",
             paramLabel = "SIZE",
-            converter = ArgumentConverters.ToByteSize.class,
+            converter = ArgumentConverters.ToByteLimit.class,
             description =
                     "In a queue, store a larger content as a file, which only its worker downloads. Default: 896KiB.")
     private @Nullable Long inlineLimit;

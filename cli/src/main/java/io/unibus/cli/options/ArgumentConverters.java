@@ -109,6 +109,14 @@ public final class ArgumentConverters {
         }
     }
 
+    /** Takes a size, or 0. */
+    public static final class ToByteLimit implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            return text.strip().equals("0") ? Long.valueOf(0) : new ToByteSize().convert(text);
+        }
+    }
+
     /** Reads a path as a node reads its own, so that both mean the same file. */
     public static final class ToAnyPath implements ITypeConverter<Path> {
         @Override

@@ -27,8 +27,9 @@ final class HealthPrinter {
         long due = rooms.requiredLong("rekey_due");
         long orphans = rooms.requiredLong("without_owner");
         if (due > 0) {
-            out.println("Rooms that need a rekey: " + due
-                    + ". Each of their owners must run `unibus room rekey --all --due`.");
+            out.println(
+                    "Rooms that need a rekey: " + due + ". An owner of each must run `unibus room rekey --all --due`,"
+                            + " or for a revoked owner `unibus room remove --all ENDPOINT`.");
         }
         if (orphans > 0) {
             out.println("Rooms without an active owner: " + orphans
