@@ -84,7 +84,9 @@ public final class DamageKeeper implements AutoCloseable {
         this.check = new DiskCheck(
                 guard,
                 servers,
-                config.cluster().map(it -> new ReplicaComparison(ownName, servers::all, known::imperfectNodes, clock)),
+                config.cluster()
+                        .map(it -> new ReplicaComparison(
+                                ownName, servers::all, known::imperfectNodes, this::isWholeOn, clock)),
                 truncations,
                 Optional.of(config.dataDir().resolve(DamageEntry.DATABASE))
                         .filter(file -> config.store() != StoreKind.KV));
@@ -182,7 +184,18 @@ public final class DamageKeeper implements AutoCloseable {
                 guard.found(stream, List.of(FileFault.withoutRecords("nats-server has stopped storing new records")));
             }
         }
-        check.compare(stream -> true, reports);
+        check.compare(stream -> true, reports, doubt -> log.info("{}", doubt));
+    }
+
+    private boolean isWholeOn(String node, String stream) throws IOException, InterruptedException {
+        try {
+            return DiskRequest.check(List.of(stream))
+                    .ask(child.controlConnection(), node, CheckProgress.NONE)
+                    .filter(report -> report.vouchesFor(stream))
+                    .isPresent();
+        } catch (StoreException notConnected) {
+            throw new IOException(notConnected.getMessage(), notConnected);
+        }
     }
 
     /** Asks for the state of a stream, in which its leader marks the replicas that it is sending records to. */

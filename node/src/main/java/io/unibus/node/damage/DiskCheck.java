@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Checks the disk of this node while its server runs, and records what it finds. Thread-safe. */
@@ -60,7 +61,7 @@ final class DiskCheck {
                 truncations.look(streams);
                 if (comparison.isPresent()) {
                     List<ServerReport> reports = servers.all();
-                    compare(streams, reports);
+                    compare(streams, reports, unchecked::add);
                     truncations.doubted(reports).stream()
                             .filter(streams)
                             .forEach(stream ->
@@ -127,8 +128,9 @@ final class DiskCheck {
                 .ifPresent(guard.damage()::remove);
     }
 
-    /** Compares the counts of this node's replicas with those of the others, and reads no file. */
-    void compare(Predicate<String> streams, List<ServerReport> reports) throws InterruptedException {
+    /** Compares the counts of this node's replicas with those of the others, and reads no file here. */
+    void compare(Predicate<String> streams, List<ServerReport> reports, Consumer<String> unchecked)
+            throws InterruptedException {
         if (comparison.isPresent() && guard.untestedVersion().isEmpty()) {
             Predicate<String> isOpen = stream -> guard.damage()
                     .find(stream)
@@ -136,7 +138,7 @@ final class DiskCheck {
                     .isEmpty();
             comparison
                     .get()
-                    .faultsOf(streams.and(isOpen), reports)
+                    .faultsOf(streams.and(isOpen), reports, unchecked)
                     .forEach((stream, fault) -> guard.found(stream, List.of(fault)));
         }
     }

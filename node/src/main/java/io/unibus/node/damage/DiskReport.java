@@ -34,6 +34,11 @@ public record DiskReport(
                 .collect(Collectors.toSet());
     }
 
+    /** Returns whether the node has checked its own replica of a stream, as it was asked to, and found it whole. */
+    boolean vouchesFor(String stream) {
+        return unchecked.isEmpty() && !damagedNodes(stream).contains(node);
+    }
+
     /** Returns this report with the damage that a later one tells of. */
     public DiskReport knowing(DiskReport later) {
         return new DiskReport(node, later.replicas, unchecked, bytes, later.isRepairing);

@@ -7,6 +7,7 @@ import io.unibus.bootstrap.health.ClusterState.ReplicaState;
 import io.unibus.bootstrap.health.ReplicaGroup;
 import io.unibus.embeddednats.internal.FileFault;
 import io.unibus.node.disk.StreamKinds;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -21,7 +23,8 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the replicas of this node that lack records which another replica has. That shows a hole which was copied, or which the server
- * has tidied up. The replica with more records is right, even against a majority. Thread-safe.
+ * has tidied up. The replica with more records is right, even against a majority, once its node has read it and found it
+ * whole. A damaged replica can have more records too, since the server cannot delete one that it cannot read. Thread-safe.
  */
 final class ReplicaComparison {
     /** A difference must last this many looks, since replicas apply a purge at different moments. */
@@ -36,23 +39,61 @@ final class ReplicaComparison {
     private final String ownName;
     private final Supplier<List<ServerReport>> servers;
     private final Function<String, Set<String>> imperfectNodes;
+    private final RemoteCheck remote;
     private final InstantSource clock;
+
+    @FunctionalInterface
+    interface RemoteCheck {
+        /** Has another node read its replica of a stream, and returns whether that is whole. */
+        boolean isWhole(String node, String stream) throws IOException, InterruptedException;
+    }
+
+    /** @param witness the node whose replica has more records */
+    record Difference(String witness, FileFault fault) {}
 
     /** @param imperfectNodes returns the nodes whose replica of a stream is no measure */
     ReplicaComparison(
             String ownName,
             Supplier<List<ServerReport>> servers,
             Function<String, Set<String>> imperfectNodes,
+            RemoteCheck remote,
             InstantSource clock) {
+        this.remote = remote;
         this.ownName = ownName;
         this.servers = servers;
         this.imperfectNodes = imperfectNodes;
         this.clock = clock;
     }
 
-    /** Returns the faults by stream. Returns at once if the first reports agree, and otherwise looks again for some seconds. */
-    Map<String, FileFault> faultsOf(Predicate<String> streams, List<ServerReport> first) throws InterruptedException {
+    /**
+     * Returns the faults by stream. Returns at once if the first reports agree, and otherwise looks again for some seconds.
+     *
+     * @param unchecked receives a clause for each difference that cannot be judged
+     */
+    Map<String, FileFault> faultsOf(Predicate<String> streams, List<ServerReport> first, Consumer<String> unchecked)
+            throws InterruptedException {
         Map<String, FileFault> faults = new HashMap<>();
+        for (Map.Entry<String, Difference> lasting :
+                lastingDifferences(streams, first).entrySet()) {
+            String stream = lasting.getKey();
+            String witness = lasting.getValue().witness();
+            String doubt = stream + " has more records on " + witness + ", whose replica is not verified";
+            try {
+                if (remote.isWhole(witness, stream)) {
+                    faults.put(stream, lasting.getValue().fault());
+                } else {
+                    unchecked.accept(doubt);
+                }
+            } catch (IOException e) {
+                unchecked.accept(doubt + ": " + e.getMessage());
+            }
+        }
+        return faults;
+    }
+
+    private Map<String, Difference> lastingDifferences(Predicate<String> streams, List<ServerReport> first)
+            throws InterruptedException {
+        Map<String, Difference> faults = new HashMap<>();
         Map<String, Integer> differing = new HashMap<>();
         for (int look = 0; look == 0 || (look < LOOKS && !faults.isEmpty()); look++) {
             Thread.sleep(look == 0 ? 0 : MILLIS_BETWEEN_LOOKS);
@@ -68,8 +109,8 @@ final class ReplicaComparison {
     }
 
     /** Returns a verdict for each stream whose replica can be compared with another one at this moment. */
-    Map<String, Optional<FileFault>> look(List<ServerReport> reports, Predicate<String> streams) {
-        Map<String, Optional<FileFault>> verdicts = new HashMap<>();
+    Map<String, Optional<Difference>> look(List<ServerReport> reports, Predicate<String> streams) {
+        Map<String, Optional<Difference>> verdicts = new HashMap<>();
         reports.stream()
                 .filter(report -> report.name().equals(ownName))
                 .flatMap(report -> report.streams().entrySet().stream())
@@ -79,7 +120,7 @@ final class ReplicaComparison {
     }
 
     private void compare(
-            String stream, Digest own, List<ServerReport> reports, Map<String, Optional<FileFault>> verdicts) {
+            String stream, Digest own, List<ServerReport> reports, Map<String, Optional<Difference>> verdicts) {
         Map<String, StreamReport> held = new HashMap<>();
         reports.forEach(report ->
                 Optional.ofNullable(report.streams().get(stream)).ifPresent(one -> held.put(report.name(), one)));
@@ -97,10 +138,12 @@ final class ReplicaComparison {
             if (lacks(stream, own, other)) {
                 verdicts.put(
                         stream,
-                        Optional.of(new FileFault(
-                                "it lacks records that the replica on " + node + " has",
-                                other.digest().firstSequence(),
-                                own.lastSequence())));
+                        Optional.of(new Difference(
+                                node,
+                                new FileFault(
+                                        "it lacks records that the replica on " + node + " has",
+                                        other.digest().firstSequence(),
+                                        own.lastSequence()))));
             }
         });
         // Agreement with one replica says little while another cannot be compared.

@@ -204,9 +204,7 @@ final class ReplicaRepair {
             Optional<DiskReport> report =
                     DiskRequest.check(streams).ask(child.controlConnection(), leader, CheckProgress.NONE);
             for (String stream : streams) {
-                if (report.filter(it -> it.unchecked().isEmpty()
-                                && !it.damagedNodes(stream).contains(leader))
-                        .isEmpty()) {
+                if (report.filter(it -> it.vouchesFor(stream)).isEmpty()) {
                     sources.remove(stream);
                     obstacles.put(stream, "its leader " + leader + " is not verified: upgrade or check that node");
                 }

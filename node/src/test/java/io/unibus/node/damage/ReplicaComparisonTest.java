@@ -3,15 +3,20 @@ package io.unibus.node.damage;
 import static io.unibus.node.damage.Replicas.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.bootstrap.ServerReport;
 import io.unibus.bootstrap.StreamReport.Digest;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ReplicaComparisonTest {
     private static final String LOG = "ROOM_a";
@@ -62,10 +67,32 @@ final class ReplicaComparisonTest {
         assertThat(lacking(SHARD, range(1, 100, 5), range(1, 100, 5), WHOLE)).isEmpty();
     }
 
+    /** The server of n3 has failed to delete a record with a flipped bit, and n3 does not know that yet. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("thorough")
+    void replicaWithMoreRecordsCountsOnlyIfItsNodeFindsItWhole(boolean isWhole) throws InterruptedException {
+        List<ServerReport> reports = Replicas.of(SHARD, firstExpiry, range(1, 100, 1), range(1, 100, 1), WHOLE);
+        ReplicaComparison comparison = new ReplicaComparison(
+                "n1",
+                () -> reports,
+                any -> imperfect,
+                (node, stream) -> isWhole && node.equals("n3"),
+                InstantSource.fixed(Instant.EPOCH));
+        List<String> unchecked = new ArrayList<>();
+
+        assertThat(comparison.faultsOf(any -> true, reports, unchecked::add)).hasSize(isWhole ? 1 : 0);
+        assertThat(unchecked).hasSize(isWhole ? 0 : 1);
+    }
+
     private List<String> lacking(String stream, Digest... replicas) {
         return List.of("n1", "n2", "n3").stream()
                 .filter(node -> new ReplicaComparison(
-                                node, List::of, any -> imperfect, InstantSource.fixed(Instant.EPOCH))
+                                node,
+                                List::of,
+                                any -> imperfect,
+                                (other, name) -> true,
+                                InstantSource.fixed(Instant.EPOCH))
                         .look(Replicas.of(stream, firstExpiry, replicas), any -> true)
                         .getOrDefault(stream, Optional.empty())
                         .isPresent())
