@@ -27,6 +27,7 @@ class ParentDeathGuardIT {
     void endsItsChildThatIgnoresBeingAsked() throws Exception {
         Process child = scenario.killLater(
                 new ProcessBuilder("/bin/sh", "-c", "trap '' TERM; while :; do sleep 0.05; done").start());
+        Scenario.await("its trap", SOON, () -> ignores(child.pid()));
         guard.start();
         guard.watch(ProcessIdentity.of(child.pid()).orElseThrow());
         guard.close();
