@@ -27,10 +27,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A running server reads a flipped sequence before the node's check does, and cuts the block off there without a word. */
 @Tag("long")
@@ -42,6 +42,11 @@ final class CutBlockIT {
 
     private static final List<String> TEXTS = List.of("1", "2", "3", "4", "5", "6");
     private static final String FINDING = "is damaged on this node's disk";
+
+    private static final int LOW_BYTE = 1;
+
+    /** A flip in this byte of a sequence makes the server hang, and take 16 GiB if nobody ends it. */
+    private static final int HIGH_BYTE = 4;
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -63,7 +68,7 @@ final class CutBlockIT {
                 scenario.aNode().in(data).with("--history-streams", ownStreams).start();
         try (UnibusClient client = connect(node.awaitReady().http())) {
             BusRoom room = restedRoom(client);
-            flipSequence(data, stream, fourth);
+            flipSequence(data, stream, fourth, LOW_BYTE);
 
             List<String> texts = new CopyOnWriteArrayList<>();
             var unused = room.subscribe(From.beginning(), message -> texts.add(message.text()));
@@ -81,8 +86,8 @@ final class CutBlockIT {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void clusterGivesAllMessagesAndHealsTheReplica(boolean isLeader) throws Exception {
+    @CsvSource({"true, " + LOW_BYTE, "false, " + LOW_BYTE, "true, " + HIGH_BYTE})
+    void clusterGivesAllMessagesAndHealsTheReplica(boolean isLeader, int flipped) throws Exception {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         cluster.awaitReplicas(3);
         ClusterNode victim;
@@ -93,7 +98,8 @@ final class CutBlockIT {
                     .filter(node -> node.name().equals(leader) == isLeader)
                     .findFirst()
                     .orElseThrow();
-            File block = flipSequence(victim.dataDirectory(), "ROOM_", 4).toFile();
+            File block =
+                    flipSequence(victim.dataDirectory(), "ROOM_", 4, flipped).toFile();
             long size = block.length();
 
             Await.until("a read to meet the damaged replica", LIMIT, () -> {
@@ -108,6 +114,23 @@ final class CutBlockIT {
         assertThat(victim.log()).contains(FINDING);
         assertThat(cluster.others(victim)).noneMatch(node -> node.log().contains("is set aside"));
         assertThat(losses).isEmpty();
+    }
+
+    @Test
+    void singleNodeEndsItsHangingServerAndLosesOneMessage() throws IOException {
+        Path data = scenario.directory("single");
+        NodeProcess node = scenario.aNode().in(data).start();
+        try (UnibusClient client = connect(node.awaitReady().http())) {
+            BusRoom room = restedRoom(client);
+            flipSequence(data, "ROOM_", 4, HIGH_BYTE);
+            List<String> texts = new CopyOnWriteArrayList<>();
+            var unused = room.subscribe(From.beginning(), message -> texts.add(message.text()));
+
+            Await.until("the reader to go on", LIMIT, () -> texts.contains("6"));
+            assertThat(texts).containsExactly("1", "2", "3", "5", "6");
+            assertThat(losses).map(MessageLoss::cause).contains(MessageLoss.Cause.DAMAGED);
+        }
+        assertThat(node.log()).contains("hangs in a damaged block");
     }
 
     private static String leaderOf(BusRoom room, Cluster cluster) throws Exception {
@@ -154,14 +177,14 @@ final class CutBlockIT {
     }
 
     /** Damages a record of the one stream whose name has this beginning, and returns its block. */
-    private static Path flipSequence(Path data, String stream, long sequence) throws IOException {
+    private static Path flipSequence(Path data, String stream, long sequence, int flipped) throws IOException {
         try (Stream<Path> streams = Files.list(data.resolve("jetstream/jetstream/HISTORY/streams"))) {
             Path folder = streams.filter(it -> it.toFile().getName().startsWith(stream))
                     .findAny()
                     .orElseThrow();
             StoredRecord record = StoredRecord.nearest(folder, sequence).orElseThrow();
             byte[] bytes = Files.readAllBytes(record.file());
-            bytes[record.offset() + Integer.BYTES + 1] ^= 1;
+            bytes[record.offset() + Integer.BYTES + flipped] ^= 1;
             return Files.write(record.file(), bytes, StandardOpenOption.WRITE);
         }
     }

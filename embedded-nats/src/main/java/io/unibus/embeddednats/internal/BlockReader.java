@@ -37,6 +37,7 @@ final class BlockReader implements AutoCloseable {
     private static final int MIN_BYTES = HEAD_BYTES + Long.BYTES;
     private static final int MAX_BYTES = 32 << 20;
     private static final int BUFFER_BYTES = 64 << 10;
+    private static final long MAX_HARMLESS_GAP = 1 << 20;
     private static final long SKIP_BIT = 1L << 63;
     private static final long TOMBSTONE_BIT = 1L << 62;
     private static final int END_OF_HEADERS = 0x0a0d0a0d;
@@ -101,6 +102,21 @@ final class BlockReader implements AutoCloseable {
             Kind kind = next(sequence > 0);
             if (kind != Kind.MESSAGE && kind != Kind.SKIP && kind != Kind.TOMBSTONE) {
                 return kind == Kind.END;
+            }
+        }
+    }
+
+    /** Returns whether a bad record claims a sequence far beyond the one before it. */
+    boolean hasRunawaySequence() throws IOException {
+        long previous = 0;
+        while (true) {
+            Kind kind = next(sequence > 0);
+            if (kind == Kind.MESSAGE || kind == Kind.SKIP) {
+                previous = sequence;
+            } else if (kind == Kind.BAD && previous > 0 && sequence - previous > MAX_HARMLESS_GAP) {
+                return true;
+            } else if (kind != Kind.BAD && kind != Kind.TOMBSTONE) {
+                return false;
             }
         }
     }

@@ -2,6 +2,7 @@ package io.unibus.embeddednats.internal;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -138,6 +139,23 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
         try (BlockReader reader = BlockReader.open(last.getValue(), owner(), last.getKey(), hasKeys())) {
             return reader.hasSoundHeads();
         }
+    }
+
+    /**
+     * Returns whether a high bit of a sequence has flipped. A server that reads such a block makes an entry for each sequence in the gap,
+     * and so hangs until the host's memory is used up.
+     */
+    public boolean hasRunawaySequence() throws IOException {
+        for (Map.Entry<Long, Path> block : blocks().descendingMap().entrySet()) {
+            try (BlockReader reader = BlockReader.open(block.getValue(), owner(), block.getKey(), hasKeys())) {
+                if (reader.hasRunawaySequence()) {
+                    return true;
+                }
+            } catch (NoSuchFileException trimmed) {
+                // The server has deleted the block since it was listed.
+            }
+        }
+        return false;
     }
 
     /** Checks the small files: the description of a stream, or the snapshots of a Raft group. */

@@ -59,6 +59,7 @@ public final class DamageKeeper implements AutoCloseable {
     private final Optional<ReplicaRepair> repair;
     private final SuspicionCheck suspicions;
     private final StallWatch stalls;
+    private final RunawayWatch runaways;
     private final BackgroundCheck background;
     private final DamageExchange exchange;
     private final List<PeriodicTask> tasks;
@@ -92,12 +93,13 @@ public final class DamageKeeper implements AutoCloseable {
                         .filter(file -> config.store() != StoreKind.KV));
         this.repair = config.cluster()
                 .map(it -> new ReplicaRepair(ownName, config.repairsDisk(), child, servers, known, check));
-        CleaningRestart cleaning = new CleaningRestart(child, () -> lookForTruncations(stream -> true));
+        CleaningRestart cleaning = new CleaningRestart(child, this::lookForAllTruncations);
         this.suspicions = new SuspicionCheck(guard, check, cleaning::hurry);
         this.stalls = new StallWatch(ownName, System::nanoTime);
         this.background = new BackgroundCheck(check, period);
         this.exchange = new DamageExchange(ownName, child::controlConnection, known, this::ownReplicas, this::answer);
-        PeriodicTask ends = task("disk-ends", () -> lookForTruncations(stream -> false), ENDS_MILLIS);
+        this.runaways = new RunawayWatch(child);
+        PeriodicTask ends = task("disk-ends", this::checkEnds, ENDS_MILLIS);
         this.tasks = repair.map(it -> List.of(
                         ends,
                         task("disk-leads", it::yieldLeads, LEAD_MILLIS),
@@ -165,9 +167,18 @@ public final class DamageKeeper implements AutoCloseable {
         background.start();
     }
 
-    private void lookForTruncations(Predicate<String> further) {
+    private void checkEnds() throws InterruptedException {
         try {
-            truncations.look(further);
+            truncations.look(stream -> false);
+        } catch (IOException | StoreException | IllegalStateException unanswered) {
+            log.debug("the ends of the streams cannot be checked: {}", unanswered.getMessage());
+            runaways.explainSilence();
+        }
+    }
+
+    private void lookForAllTruncations() {
+        try {
+            truncations.look(stream -> true);
         } catch (IOException e) {
             log.debug("the ends of the streams cannot be checked: {}", e.getMessage());
         }

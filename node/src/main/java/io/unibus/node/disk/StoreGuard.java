@@ -6,6 +6,7 @@ import io.unibus.embeddednats.NatsBinary;
 import io.unibus.embeddednats.ServerTrouble;
 import io.unibus.embeddednats.StoreListener;
 import io.unibus.embeddednats.internal.BlockCleaner;
+import io.unibus.embeddednats.internal.BlockScan;
 import io.unibus.embeddednats.internal.FileFault;
 import io.unibus.embeddednats.internal.ReadListener;
 import io.unibus.embeddednats.internal.ReplicaFolder;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -100,6 +102,20 @@ public final class StoreGuard implements StoreListener, LogListener {
                     faults.get(0).text());
             damage.save();
         }
+    }
+
+    /** Records the damage of the first folder with a {@linkplain ReplicaFolder#hasRunawaySequence runaway sequence}, and returns whether one has. */
+    public boolean findRunawaySequence() throws IOException, InterruptedException {
+        for (ReplicaFolder folder : ReplicaFolder.in(store)) {
+            if (folder.hasRunawaySequence()) {
+                BlockScan scan = folder.scan(Map.of(), ReadListener.NONE);
+                found(
+                        folder.stream(),
+                        StreamKinds.ofStream(folder, StreamKinds.faultsOf(folder, scan, 1, scan.highest() + 1)));
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Records what the present child has cut off a block. Until its restart, it may use those sequences again. */
@@ -209,17 +225,23 @@ public final class StoreGuard implements StoreListener, LogListener {
         }
     }
 
-    /** Lets a stream go on that has no whole replica to be copied from. */
+    /** Returns whether a stream has no whole replica to be copied from, or would make the server hang before its repair. */
+    private static boolean needsCleaning(ReplicaFolder folder, DamageEntry entry) throws IOException {
+        return (!folder.isRaft() && (entry.phase() == Phase.ACCEPTED || folder.isWrittenThrough()))
+                || folder.hasRunawaySequence();
+    }
+
     private void dropBadRecords(DamageEntry entry) {
         try {
             for (ReplicaFolder folder : ReplicaFolder.in(store)) {
                 Path originals = setAside.directoryOf(entry.stream());
-                if (folder.owner().equals(entry.stream())
-                        && !folder.isRaft()
-                        && (entry.phase() == Phase.ACCEPTED || folder.isWrittenThrough())
+                if (folder.stream().equals(entry.stream())
+                        && needsCleaning(folder, entry)
                         && BlockCleaner.clean(
                                 folder,
-                                folder.isWrittenThrough() ? entry.summary().last() : 0,
+                                !folder.isRaft() && folder.isWrittenThrough()
+                                        ? entry.summary().last()
+                                        : 0,
                                 originals)) {
                     log.warn("the bad records of {} are taken out; {} keeps their blocks", entry.stream(), originals);
                 }
