@@ -19,13 +19,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("alone")
 final class JammedLinkIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final String JAMMED = "jammed link";
+    private static final String JAMMED = "congested link";
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
     @Test
-    void leaderRestartsItsServerAndTheOthersGoOn() {
+    void leaderWithdrawsAndTheOthersGoOn() {
         Cluster cluster = scenario.aCluster().withPartitions().start().awaitReady();
         cluster.awaitReplicas(cluster.size());
         ClusterNode leader = cluster.awaitLeader(Bucket.ROOMS);

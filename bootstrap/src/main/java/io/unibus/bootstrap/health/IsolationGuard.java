@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -64,6 +65,7 @@ public final class IsolationGuard implements AutoCloseable {
     private volatile long lastConfirmed;
     private volatile long lastStoreWrite;
     private volatile boolean opening;
+    private final AtomicBoolean shouldWithdraw = new AtomicBoolean();
 
     private final SelfFencingPolicy policy = new SelfFencingPolicy();
     private boolean begun;
@@ -172,6 +174,11 @@ public final class IsolationGuard implements AutoCloseable {
         lastStoreWrite = begunNanos;
     }
 
+    /** Stops the server for a while, so that the other nodes do not wait for its congested link. */
+    void withdraw() {
+        shouldWithdraw.set(true);
+    }
+
     /** Returns the reason why the server is stopped at the moment, as a sentence; empty if it is not stopped. */
     public Optional<String> suspended() {
         return suspended;
@@ -232,6 +239,13 @@ public final class IsolationGuard implements AutoCloseable {
         if (open && policy.isOpening()) {
             policy.confirmed(lastConfirmed);
         }
+        if (shouldWithdraw.getAndSet(false) && !policy.isSuspended()) {
+            policy.withdraw(now);
+            suspend("its link to the other nodes is congested: check its network");
+            log.warn(
+                    "ended nats-server for up to {} s, so that the other nodes do not wait for its congested link",
+                    SelfFencingPolicy.WITHDRAWAL.toSeconds());
+        }
         if (open && !policy.isSuspended()) {
             confirmIfDue(now);
         }
@@ -279,9 +293,7 @@ public final class IsolationGuard implements AutoCloseable {
                 String reason =
                         (policy.isOpening() ? "the store has not opened for " : "no quorum has confirmed a write for ")
                                 + sinceConfirmed().toMillis() + " ms, and a majority may be running elsewhere: " + seen;
-                suspensions.incrementAndGet();
-                suspended = Optional.of(reason);
-                child.suspend(reason);
+                suspend(reason);
                 log.warn("ended nats-server until the other nodes can be reached: {}", reason);
             }
             case RESUME -> {
@@ -291,6 +303,12 @@ public final class IsolationGuard implements AutoCloseable {
             }
             case STAY -> log.debug("nats-server stays as it is: {}", seen);
         }
+    }
+
+    private void suspend(String reason) {
+        suspensions.incrementAndGet();
+        suspended = Optional.of(reason);
+        child.suspend(reason);
     }
 
     private SelfFencingPolicy.Observation observation(List<KnownPeers.Server> others) {

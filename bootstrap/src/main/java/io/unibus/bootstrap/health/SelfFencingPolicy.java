@@ -4,6 +4,7 @@ import io.unibus.bootstrap.ProbeResult;
 import io.unibus.bootstrap.Quorum;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * Decides when an isolated node must stop its own server (self-fencing). An isolated server starts elections, and when
@@ -43,7 +44,12 @@ final class SelfFencingPolicy {
      */
     private static final int REQUIRED_PROBES = 2;
 
+    /** The time for which a node with a congested link leaves the work to the others. */
+    static final Duration WITHDRAWAL = Duration.ofSeconds(30);
+
     private boolean suspended;
+    private OptionalLong withdrawnAt = OptionalLong.empty();
+    private int neededProbes;
     private boolean everConfirmed;
     private boolean opening;
     private long quietSince;
@@ -74,6 +80,11 @@ final class SelfFencingPolicy {
     record Observation(List<ProbeResult.Status> peers, int clusterSize, int connected, boolean ofBucketMajority) {
         Observation {
             peers = List.copyOf(peers);
+        }
+
+        boolean othersRunAsMajority() {
+            return count(ProbeResult.Status.REACHABLE)
+                    >= Quorum.majority(clusterSize > 0 ? clusterSize : peers.size() + 1);
         }
 
         private int count(ProbeResult.Status status) {
@@ -118,6 +129,26 @@ final class SelfFencingPolicy {
         quietSince = now;
     }
 
+    /** Records that the server is stopped, and stays so for {@link #WITHDRAWAL} unless the others need it for a majority. */
+    void withdraw(long now) {
+        suspend();
+        withdrawnAt = OptionalLong.of(now);
+        neededProbes = 0;
+    }
+
+    private void suspend() {
+        suspended = true;
+        reachable = false;
+        blind = false;
+    }
+
+    private boolean staysWithdrawn(long now, Observation observation) {
+        neededProbes = observation.othersRunAsMajority() ? 0 : neededProbes + 1;
+        return withdrawnAt.isPresent()
+                && now - withdrawnAt.getAsLong() < WITHDRAWAL.toNanos()
+                && neededProbes <= REQUIRED_PROBES;
+    }
+
     boolean isOpening() {
         return opening;
     }
@@ -151,14 +182,13 @@ final class SelfFencingPolicy {
             if (isolatedProbes < REQUIRED_PROBES) {
                 return Decision.STAY;
             }
-            suspended = true;
-            reachable = false;
-            blind = false;
+            suspend();
             return Decision.SUSPEND;
         }
-        if (!canResume(now, observation)) {
+        if (staysWithdrawn(now, observation) || !canResume(now, observation)) {
             return Decision.STAY;
         }
+        withdrawnAt = OptionalLong.empty();
         suspended = false;
         isolatedProbes = 0;
         quietSince = now + GRACE_NANOS;

@@ -2,9 +2,10 @@ package io.unibus.bootstrap.health;
 
 import io.unibus.bootstrap.RouteLatencies;
 import io.unibus.bootstrap.SystemAccountMonitor;
+import io.unibus.store.kv.Deadline;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,8 +14,8 @@ import org.slf4j.LoggerFactory;
  * Makes this node's server give up its leaderships while its link is congested and the other servers reach each other quickly. Raft
  * keeps a leader as long as some heartbeats arrive, so the writes of all nodes would otherwise wait for that one link.
  *
- * <p>On a jammed link that is not enough: the hand-over waits behind old entries, whose late arrival puts off the others' elections.
- * The guard then restarts the server, which drops them. Thread-safe; started once, closed by whoever started it.
+ * <p>That is not always enough: a hand-over waits behind old entries, and a slow follower still gets reads and starts elections. If the
+ * congestion lasts, the node therefore withdraws for a while. Thread-safe; started once, closed by whoever started it.
  */
 public final class SlowLeaderGuard implements AutoCloseable {
 
@@ -28,25 +29,29 @@ public final class SlowLeaderGuard implements AutoCloseable {
     /** Limits the elections where it is leading that fills a link, so that each new leader becomes slow in turn. */
     private static final int REST_CHECKS = 10;
 
-    /** The findings of a jam in a row before a restart. Each has waited 3 s for an answer. */
-    private static final int JAMS_UNTIL_RESTART = 3;
+    /** A congestion must last this long before the node withdraws. */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /** The checks for which the entries of a former leader may still be on their way. Also the least between two restarts. */
-    private static final int BACKLOG_CHECKS = 60;
+    /** A node that has not led for this long stays, since its link may be full because it catches up. */
+    private static final Duration FORMER_LEADER = Duration.ofMinutes(3);
+
+    /** The least time between the beginnings of two withdrawals. */
+    private static final Duration WITHDRAWAL_INTERVAL = Duration.ofSeconds(45);
 
     private final Supplier<Duration> sinceConfirmed;
     private final Supplier<Link> link;
     private final BooleanSupplier leads;
-    private final Consumer<String> restart;
+    private final Runnable withdrawal;
+    private final LongSupplier nanoTime;
     private final StepDown stepDown;
     private final PeriodicTask task =
             new PeriodicTask("slow-leader-guard", log, "the latency of the routes", this::check, () -> PERIOD_MILLIS);
     private long checks;
     private long suspectUntil;
     private long restUntil;
-    private long formerLeaderUntil;
-    private long noRestartUntil;
-    private int jams;
+    private long congestedSince;
+    private Deadline formerLeader;
+    private Deadline nextWithdrawal;
 
     enum Link {
         USUAL,
@@ -70,15 +75,15 @@ public final class SlowLeaderGuard implements AutoCloseable {
             SystemAccountMonitor servers,
             ReplicaKeeper replicas,
             IsolationGuard writes,
-            Leaderships leaderships,
-            ChildControl child) {
+            Leaderships leaderships) {
         this(
                 writes::sinceConfirmed,
                 () -> linkOf(
                         servers.latencies(), nodeName, replicas.membership().size()),
                 leaderships::hasAny,
                 leaderships::giveUp,
-                child::restart);
+                writes::withdraw,
+                System::nanoTime);
     }
 
     SlowLeaderGuard(
@@ -86,11 +91,15 @@ public final class SlowLeaderGuard implements AutoCloseable {
             Supplier<Link> link,
             BooleanSupplier leads,
             StepDown stepDown,
-            Consumer<String> restart) {
+            Runnable withdrawal,
+            LongSupplier nanoTime) {
         this.sinceConfirmed = sinceConfirmed;
         this.link = link;
         this.leads = leads;
-        this.restart = restart;
+        this.withdrawal = withdrawal;
+        this.nanoTime = nanoTime;
+        this.formerLeader = Deadline.in(Duration.ZERO, nanoTime);
+        this.nextWithdrawal = formerLeader;
         this.stepDown = stepDown;
     }
 
@@ -107,34 +116,38 @@ public final class SlowLeaderGuard implements AutoCloseable {
 
     void check() throws InterruptedException {
         checks++;
-        Link found = sinceConfirmed.get().compareTo(MAX_UNCONFIRMED) < 0 ? Link.USUAL : link.get();
-        jams = found == Link.JAMMED ? jams + 1 : 0;
-        if (found == Link.JAMMED) {
-            restartIfDue();
-        } else if (found == Link.SLOW && checks > restUntil) {
-            stepDownIfConfirmed();
+        if (sinceConfirmed.get().compareTo(MAX_UNCONFIRMED) < 0) {
+            return;
         }
-    }
-
-    /** Spares a mere follower, whose link may be full because it catches up. */
-    private void restartIfDue() {
         if (leads.getAsBoolean()) {
-            formerLeaderUntil = checks + BACKLOG_CHECKS;
+            formerLeader = Deadline.in(FORMER_LEADER, nanoTime);
         }
-        if (jams >= JAMS_UNTIL_RESTART && checks <= formerLeaderUntil && checks > noRestartUntil) {
-            noRestartUntil = checks + BACKLOG_CHECKS;
-            log.warn(
-                    "restarting nats-server, so that the other nodes do not wait for this node's jammed link: check its network");
-            restart.accept("its link to the other nodes is jammed");
+        Link found = link.get();
+        if (found == Link.USUAL) {
+            return;
+        }
+        boolean isConfirmed = checks <= suspectUntil;
+        suspectUntil = checks + CONFIRM_WITHIN;
+        if (!isConfirmed) {
+            congestedSince = nanoTime.getAsLong();
+        } else if (isWithdrawalDue()) {
+            nextWithdrawal = Deadline.in(WITHDRAWAL_INTERVAL, nanoTime);
+            withdrawal.run();
+        } else if (found == Link.SLOW && checks > restUntil) {
+            giveUpLeads();
         }
     }
 
-    private void stepDownIfConfirmed() throws InterruptedException {
-        int groups = checks <= suspectUntil ? stepDown.run() : 0;
-        suspectUntil = checks + CONFIRM_WITHIN;
+    private boolean isWithdrawalDue() {
+        return nanoTime.getAsLong() - congestedSince >= PATIENCE.toNanos()
+                && !formerLeader.hasPassed()
+                && nextWithdrawal.hasPassed();
+    }
+
+    private void giveUpLeads() throws InterruptedException {
+        int groups = stepDown.run();
         if (groups > 0) {
             restUntil = checks + REST_CHECKS;
-            formerLeaderUntil = checks + BACKLOG_CHECKS;
             log.warn(
                     "gave up the leadership of {} Raft groups, since this node's link to the others is slow: check its network",
                     groups);

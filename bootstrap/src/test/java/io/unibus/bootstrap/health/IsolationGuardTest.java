@@ -97,6 +97,26 @@ class IsolationGuardTest {
         tick(Duration.ofSeconds(2));
     }
 
+    @Test
+    void withdrawnServerReturnsAfterHalfAMinute() throws InterruptedException {
+        guard.withdraw();
+        tick(Duration.ofSeconds(29));
+        assertThat(child).singleElement().asString().contains("suspend", "congested");
+
+        tick(Duration.ofSeconds(2));
+        assertThat(child).hasSize(2).endsWith("resume");
+    }
+
+    @Test
+    void withdrawnServerReturnsAtOnceWhenAnotherEnds() throws InterruptedException {
+        guard.withdraw();
+        tick(Duration.ofSeconds(5));
+        statuses.put(2, ProbeResult.Status.REFUSED);
+        tick(Duration.ofSeconds(1));
+
+        assertThat(child).hasSize(2).endsWith("resume");
+    }
+
     private void loseTwoAndThree() {
         statuses.put(2, ProbeResult.Status.UNREACHABLE);
         statuses.put(3, ProbeResult.Status.UNREACHABLE);

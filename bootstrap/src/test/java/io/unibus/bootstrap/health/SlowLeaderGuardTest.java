@@ -13,16 +13,17 @@ final class SlowLeaderGuardTest {
     private Duration unconfirmed = Duration.ofSeconds(2);
     private Link link = Link.USUAL;
     private boolean leads;
-    private int restarts;
+    private int withdrawals;
+    private long nanos;
     private int stepDowns;
-    private final SlowLeaderGuard guard =
-            new SlowLeaderGuard(() -> unconfirmed, () -> link, () -> leads, () -> ++stepDowns, reason -> restarts++);
+    private final SlowLeaderGuard guard = new SlowLeaderGuard(
+            () -> unconfirmed, () -> link, () -> leads, () -> ++stepDowns, () -> withdrawals++, () -> nanos);
 
     @Test
     void slowLeaderStepsDownAtTheSecondFindingAndThenRests() throws InterruptedException {
         assertThat(stepDownsAfter(1, Link.SLOW)).isZero();
         assertThat(stepDownsAfter(1, Link.SLOW)).isEqualTo(1);
-        assertThat(stepDownsAfter(11, Link.SLOW)).isEqualTo(1);
+        assertThat(stepDownsAfter(10, Link.SLOW)).isEqualTo(1);
         assertThat(stepDownsAfter(1, Link.SLOW)).isEqualTo(2);
     }
 
@@ -40,19 +41,19 @@ final class SlowLeaderGuardTest {
     }
 
     @Test
-    void jammedLeaderRestartsOnce() throws InterruptedException {
+    void formerLeaderWithdrawsOnlyForThreeMinutes() throws InterruptedException {
         leads = true;
-        assertThat(restartsAfterJams(2)).isZero();
+        assertThat(withdrawalsAfter(5, Link.JAMMED)).isZero();
         leads = false;
-        assertThat(restartsAfterJams(1)).isEqualTo(1);
-        assertThat(restartsAfterJams(200)).isEqualTo(1);
+        assertThat(withdrawalsAfter(2, Link.USUAL)).isZero();
+        assertThat(withdrawalsAfter(3, Link.SLOW)).isZero();
+        assertThat(withdrawalsAfter(1, Link.JAMMED)).isEqualTo(1);
+        assertThat(withdrawalsAfter(600, Link.JAMMED)).isEqualTo(4);
     }
 
     @Test
-    void jammedFollowerRestartsOnlyIfItHasJustSteppedDown() throws InterruptedException {
-        assertThat(restartsAfterJams(20)).isZero();
-        assertThat(stepDownsAfter(2, Link.SLOW)).isEqualTo(1);
-        assertThat(restartsAfterJams(3)).isEqualTo(1);
+    void followerThatMayBeCatchingUpStays() throws InterruptedException {
+        assertThat(withdrawalsAfter(60, Link.JAMMED)).isZero();
     }
 
     @Test
@@ -64,14 +65,15 @@ final class SlowLeaderGuardTest {
         assertThat(SlowLeaderGuard.linkOf(unanswered, "b", 3)).isEqualTo(Link.USUAL);
     }
 
-    private int restartsAfterJams(int checks) throws InterruptedException {
-        int unused = stepDownsAfter(checks, Link.JAMMED);
-        return restarts;
+    private int withdrawalsAfter(int checks, Link finding) throws InterruptedException {
+        int unused = stepDownsAfter(checks, finding);
+        return withdrawals;
     }
 
     private int stepDownsAfter(int checks, Link finding) throws InterruptedException {
         link = finding;
         for (int i = 0; i < checks; i++) {
+            nanos += Duration.ofSeconds(1).toNanos();
             guard.check();
         }
         return stepDowns;

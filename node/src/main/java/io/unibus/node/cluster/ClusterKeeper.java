@@ -125,12 +125,7 @@ public final class ClusterKeeper implements AutoCloseable {
                 new Leaderships.Account(NodeBus.CONTROL, bus.child()::controlConnection),
                 new Leaderships.Account(NodeBus.HISTORY, bus.child()::historyConnection));
         this.slowLeader = new SlowLeaderGuard(
-                config.name(),
-                servers,
-                replicas,
-                guard,
-                new Leaderships(bus.child()::systemConnection, accounts),
-                child);
+                config.name(), servers, replicas, guard, new Leaderships(bus.child()::systemConnection, accounts));
         this.responder = new JoinResponder(
                 config.name(),
                 listen,
