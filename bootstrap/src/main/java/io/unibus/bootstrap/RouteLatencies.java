@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  */
 public record RouteLatencies(Map<String, Map<String, Duration>> byServer) {
 
-    private static final Duration MIN_SLOW = Duration.ofMillis(100);
+    static final Duration MIN_SLOW = Duration.ofMillis(100);
     private static final int SLOWER_BY = 4;
     private static final Pattern GO_DURATION = Pattern.compile("(\\d+(?:\\.\\d+)?)(s|ms)");
 

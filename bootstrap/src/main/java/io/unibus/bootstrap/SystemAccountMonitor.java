@@ -85,15 +85,26 @@ public final class SystemAccountMonitor implements ServerMonitor {
         int expected = 1 + connectedPeers().map(Set::size).orElse(0);
         Map<String, Map<String, Duration>> byServer = new HashMap<>();
         for (JsonValue answer : all("ROUTEZ", NOTHING, CONGESTED_LIMIT, answers -> answers.size() >= expected)) {
-            Map<String, Duration> times = new HashMap<>();
-            for (JsonValue route : JsonValueUtils.readArray(data(answer), "routes")) {
-                times.put(
-                        JsonValueUtils.readString(route, "remote_name", ""),
-                        RouteLatencies.parse(JsonValueUtils.readString(route, "rtt", "")));
-            }
-            byServer.put(sender(answer), times);
+            byServer.put(sender(answer), timesOf(data(answer)));
         }
         return new RouteLatencies(byServer);
+    }
+
+    /** Returns whether a route of this node's server is slow, without asking any other. */
+    public boolean hasSlowRoute() {
+        return own("ROUTEZ").stream()
+                .flatMap(routes -> timesOf(routes).values().stream())
+                .anyMatch(time -> time.compareTo(RouteLatencies.MIN_SLOW) >= 0);
+    }
+
+    private static Map<String, Duration> timesOf(JsonValue routes) {
+        Map<String, Duration> times = new HashMap<>();
+        for (JsonValue route : JsonValueUtils.readArray(routes, "routes")) {
+            times.put(
+                    JsonValueUtils.readString(route, "remote_name", ""),
+                    RouteLatencies.parse(JsonValueUtils.readString(route, "rtt", "")));
+        }
+        return times;
     }
 
     /** Returns the report of this node's own server, without asking any other. */

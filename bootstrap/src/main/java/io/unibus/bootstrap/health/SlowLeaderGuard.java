@@ -23,6 +23,9 @@ public final class SlowLeaderGuard implements AutoCloseable {
     private static final long PERIOD_MILLIS = 1_000;
     private static final Duration MAX_UNCONFIRMED = Duration.ofSeconds(1);
 
+    /** More than a round trip on any sound link. */
+    private static final Duration MAX_SURVEY = Duration.ofMillis(500);
+
     /** One finding can come from a pause of the host, so a second must follow within this many checks. */
     private static final int CONFIRM_WITHIN = 5;
 
@@ -30,7 +33,7 @@ public final class SlowLeaderGuard implements AutoCloseable {
     private static final int REST_CHECKS = 10;
 
     /** A congestion must last this long before the node withdraws. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration PATIENCE = Duration.ofSeconds(6);
 
     /** A node that has not led for this long stays, since its link may be full because it catches up. */
     private static final Duration FORMER_LEADER = Duration.ofMinutes(3);
@@ -39,6 +42,7 @@ public final class SlowLeaderGuard implements AutoCloseable {
     private static final Duration WITHDRAWAL_INTERVAL = Duration.ofSeconds(45);
 
     private final Supplier<Duration> sinceConfirmed;
+    private final BooleanSupplier hasSlowRoute;
     private final Supplier<Link> link;
     private final BooleanSupplier leads;
     private final Runnable withdrawal;
@@ -78,6 +82,7 @@ public final class SlowLeaderGuard implements AutoCloseable {
             Leaderships leaderships) {
         this(
                 writes::sinceConfirmed,
+                servers::hasSlowRoute,
                 () -> linkOf(
                         servers.latencies(), nodeName, replicas.membership().size()),
                 leaderships::hasAny,
@@ -88,6 +93,7 @@ public final class SlowLeaderGuard implements AutoCloseable {
 
     SlowLeaderGuard(
             Supplier<Duration> sinceConfirmed,
+            BooleanSupplier hasSlowRoute,
             Supplier<Link> link,
             BooleanSupplier leads,
             StepDown stepDown,
@@ -95,6 +101,7 @@ public final class SlowLeaderGuard implements AutoCloseable {
             LongSupplier nanoTime) {
         this.sinceConfirmed = sinceConfirmed;
         this.link = link;
+        this.hasSlowRoute = hasSlowRoute;
         this.leads = leads;
         this.withdrawal = withdrawal;
         this.nanoTime = nanoTime;
@@ -116,13 +123,11 @@ public final class SlowLeaderGuard implements AutoCloseable {
 
     void check() throws InterruptedException {
         checks++;
-        if (sinceConfirmed.get().compareTo(MAX_UNCONFIRMED) < 0) {
-            return;
-        }
-        if (leads.getAsBoolean()) {
+        boolean isUnconfirmed = sinceConfirmed.get().compareTo(MAX_UNCONFIRMED) >= 0;
+        Link found = isUnconfirmed ? link.get() : linkOfOthersWrites();
+        if ((isUnconfirmed || found != Link.USUAL) && leads.getAsBoolean()) {
             formerLeader = Deadline.in(FORMER_LEADER, nanoTime);
         }
-        Link found = link.get();
         if (found == Link.USUAL) {
             return;
         }
@@ -136,6 +141,16 @@ public final class SlowLeaderGuard implements AutoCloseable {
         } else if (found == Link.SLOW && checks > restUntil) {
             giveUpLeads();
         }
+    }
+
+    /** Looks at the link although own writes succeed: a leader needs one trip on its best route, and the others two on theirs. */
+    private Link linkOfOthersWrites() {
+        if (!hasSlowRoute.getAsBoolean()) {
+            return Link.USUAL;
+        }
+        Deadline limit = Deadline.in(MAX_SURVEY, nanoTime);
+        Link found = link.get();
+        return limit.hasPassed() ? found : Link.USUAL;
     }
 
     private boolean isWithdrawalDue() {

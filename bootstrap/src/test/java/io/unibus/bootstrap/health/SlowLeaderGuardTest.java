@@ -15,9 +15,16 @@ final class SlowLeaderGuardTest {
     private boolean leads;
     private int withdrawals;
     private long nanos;
+    private Duration surveyTime = Duration.ZERO;
     private int stepDowns;
     private final SlowLeaderGuard guard = new SlowLeaderGuard(
-            () -> unconfirmed, () -> link, () -> leads, () -> ++stepDowns, () -> withdrawals++, () -> nanos);
+            () -> unconfirmed,
+            () -> true,
+            this::survey,
+            () -> leads,
+            () -> ++stepDowns,
+            () -> withdrawals++,
+            () -> nanos);
 
     @Test
     void slowLeaderStepsDownAtTheSecondFindingAndThenRests() throws InterruptedException {
@@ -43,10 +50,10 @@ final class SlowLeaderGuardTest {
     @Test
     void formerLeaderWithdrawsOnlyForThreeMinutes() throws InterruptedException {
         leads = true;
-        assertThat(withdrawalsAfter(5, Link.JAMMED)).isZero();
+        assertThat(withdrawalsAfter(2, Link.JAMMED)).isZero();
         leads = false;
         assertThat(withdrawalsAfter(2, Link.USUAL)).isZero();
-        assertThat(withdrawalsAfter(3, Link.SLOW)).isZero();
+        assertThat(withdrawalsAfter(2, Link.SLOW)).isZero();
         assertThat(withdrawalsAfter(1, Link.JAMMED)).isEqualTo(1);
         assertThat(withdrawalsAfter(600, Link.JAMMED)).isEqualTo(4);
     }
@@ -63,6 +70,20 @@ final class SlowLeaderGuardTest {
         assertThat(SlowLeaderGuard.linkOf(unanswered, "a", 3)).isEqualTo(Link.JAMMED);
         assertThat(SlowLeaderGuard.linkOf(unanswered, "a", 5)).isEqualTo(Link.USUAL);
         assertThat(SlowLeaderGuard.linkOf(unanswered, "b", 3)).isEqualTo(Link.USUAL);
+    }
+
+    @Test
+    void leaderWhoseOwnWritesSucceedWithdrawsIfAnotherAnswersLate() throws InterruptedException {
+        unconfirmed = Duration.ofMillis(700);
+        surveyTime = Duration.ofSeconds(1);
+        leads = true;
+
+        assertThat(withdrawalsAfter(4, Link.SLOW)).isEqualTo(1);
+    }
+
+    private Link survey() {
+        nanos += surveyTime.toNanos();
+        return link;
     }
 
     private int withdrawalsAfter(int checks, Link finding) throws InterruptedException {
