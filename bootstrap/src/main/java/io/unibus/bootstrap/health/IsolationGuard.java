@@ -243,7 +243,7 @@ public final class IsolationGuard implements AutoCloseable {
             policy.withdraw(now);
             suspend("its link to the other nodes is congested: check its network");
             log.warn(
-                    "ended nats-server for up to {} s, so that the other nodes do not wait for its congested link",
+                    "ended nats-server for about {} s, so that the other nodes do not wait for its congested link",
                     SelfFencingPolicy.WITHDRAWAL.toSeconds());
         }
         if (open && !policy.isSuspended()) {

@@ -82,9 +82,9 @@ final class SelfFencingPolicy {
             peers = List.copyOf(peers);
         }
 
-        boolean othersRunAsMajority() {
-            return count(ProbeResult.Status.REACHABLE)
-                    >= Quorum.majority(clusterSize > 0 ? clusterSize : peers.size() + 1);
+        /** Asks for more than a majority, since a stream can have its replicas on only three of five. */
+        boolean allOthersRun() {
+            return count(ProbeResult.Status.REACHABLE) >= Math.max(2, clusterSize > 0 ? clusterSize - 1 : peers.size());
         }
 
         private int count(ProbeResult.Status status) {
@@ -129,7 +129,7 @@ final class SelfFencingPolicy {
         quietSince = now;
     }
 
-    /** Records that the server is stopped, and stays so for {@link #WITHDRAWAL} unless the others need it for a majority. */
+    /** Records that the server is stopped, and stays so for {@link #WITHDRAWAL} unless another one is missing. */
     void withdraw(long now) {
         suspend();
         withdrawnAt = OptionalLong.of(now);
@@ -143,7 +143,7 @@ final class SelfFencingPolicy {
     }
 
     private boolean staysWithdrawn(long now, Observation observation) {
-        neededProbes = observation.othersRunAsMajority() ? 0 : neededProbes + 1;
+        neededProbes = observation.allOthersRun() ? 0 : neededProbes + 1;
         return withdrawnAt.isPresent()
                 && now - withdrawnAt.getAsLong() < WITHDRAWAL.toNanos()
                 && neededProbes <= REQUIRED_PROBES;
