@@ -55,7 +55,7 @@ public final class BlockCleaner {
         if (last > highest) {
             rewritten.put(blocks.lastKey(), blocks.lastEntry().getValue());
         }
-        Path copies = Files.createTempDirectory(Files.createDirectories(originals), "");
+        Path copies = Files.createTempDirectory(Files.createDirectories(originals), "blocks-");
         for (Map.Entry<Long, Path> block : rewritten.entrySet()) {
             Path file = block.getValue();
             Path unfinished = copies.resolve("unfinished");

@@ -19,7 +19,7 @@ public final class SetAsideArea {
 
     /** Returns how often a stream was set aside since it was last whole. */
     public int copiesOf(String stream) {
-        String[] copies = directoryOf(stream).toFile().list();
+        String[] copies = directoryOf(stream).toFile().list((parent, name) -> !name.startsWith("blocks-"));
         return copies == null ? 0 : copies.length;
     }
 
