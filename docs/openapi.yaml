@@ -135,7 +135,7 @@ paths:
           description: |
             The room id or the subject is in use, or the id was that of a deleted room: `room-exists`, `subject-taken`. The
             histories of all rooms would exceed their limit: `history-full`. Those of the caller, or its rooms, would: `user-limit`.
-            The room is a queue, and a node of the cluster is not known to support queues: `nodes-outdated`.
+            The room is a queue or limits its members, and a node of the cluster is not known to support that: `nodes-outdated`.
           content:
             application/problem+json:
               schema:
@@ -269,7 +269,7 @@ paths:
                 title: InviteMemberConflictProblem
                 allOf:
                   - $ref: "#/components/schemas/Problem"
-                  - properties: { code: { enum: [epoch-conflict, chain-conflict, member-exists, rekey-required, room-full, user-revoked] } }
+                  - properties: { code: { enum: [epoch-conflict, chain-conflict, member-exists, rekey-required, room-full, user-revoked, nodes-outdated] } }
         "413": { $ref: "#/components/responses/BodyTooLarge" }
         "415": { $ref: "#/components/responses/ContentCoded" }
         "421": { $ref: "#/components/responses/HostNotAllowed" }
@@ -368,7 +368,7 @@ paths:
                 title: RekeyRoomConflictProblem
                 allOf:
                   - $ref: "#/components/schemas/Problem"
-                  - properties: { code: { enum: [epoch-conflict, chain-conflict, last-owner, room-not-encrypted, user-limit] } }
+                  - properties: { code: { enum: [epoch-conflict, chain-conflict, last-owner, room-not-encrypted, user-limit, nodes-outdated] } }
               examples:
                 conflict:
                   value:
@@ -577,7 +577,15 @@ paths:
           description: The part is stored.
         "400": { $ref: "#/components/responses/MalformedQueueRequest" }
         "401": { $ref: "#/components/responses/CallerUnknown" }
-        "403": { $ref: "#/components/responses/CallerRevoked" }
+        "403":
+          description: The caller is no active user, or may serve nothing in this queue (`right-missing`).
+          content:
+            application/problem+json:
+              schema:
+                title: UploadCheckpointForbiddenProblem
+                allOf:
+                  - $ref: "#/components/schemas/Problem"
+                  - properties: { code: { enum: [right-missing, user-unknown, user-revoked] } }
         "404": { $ref: "#/components/responses/QueuePartNotFound" }
         "408": { $ref: "#/components/responses/BodyTooSlow" }
         "409": { $ref: "#/components/responses/QueueConflict" }
@@ -1295,7 +1303,7 @@ paths:
                 title: RegisterInvitationConflictProblem
                 allOf:
                   - $ref: "#/components/schemas/Problem"
-                  - properties: { code: { enum: [handle-taken, invitation-exists, user-limit] } }
+                  - properties: { code: { enum: [handle-taken, invitation-exists, user-limit, nodes-outdated] } }
         "413": { $ref: "#/components/responses/BodyTooLarge" }
         "415": { $ref: "#/components/responses/ContentCoded" }
         "421": { $ref: "#/components/responses/HostNotAllowed" }
@@ -1397,14 +1405,14 @@ paths:
         "400": { $ref: "#/components/responses/MalformedBody" }
         "401": { $ref: "#/components/responses/CallerUnknown" }
         "403":
-          description: The caller was revoked (`user-revoked`), or is no user while the invitation adds none (`invitation-for-users`).
+          description: The caller was revoked (`user-revoked`), is no user while the invitation adds none (`invitation-for-users`), or is one already (`invitation-for-guests`).
           content:
             application/problem+json:
               schema:
                 title: RedeemInvitationForbiddenProblem
                 allOf:
                   - $ref: "#/components/schemas/Problem"
-                  - properties: { code: { enum: [user-revoked, invitation-for-users] } }
+                  - properties: { code: { enum: [user-revoked, invitation-for-users, invitation-for-guests] } }
         "404": { $ref: "#/components/responses/InvitationUnknown" }
         "408": { $ref: "#/components/responses/BodyTooSlow" }
         "409":
@@ -2282,6 +2290,9 @@ components:
           description: The role of new users, `member` by default; `admin` also promotes a user who exists.
         uses: { type: integer, minimum: 1, maximum: 100, default: 1 }
         expires_at: { $ref: "#/components/schemas/Time" }
+        for_guests:
+          type: boolean
+          description: It admits only new users, whom the nodes revoke at its expiry. It needs a handle, and not the role admin.
     Invitation:
       type: object
       additionalProperties: false
@@ -2301,6 +2312,9 @@ components:
         redemptions:
           type: array
           items: { $ref: "#/components/schemas/Redemption" }
+        for_guests:
+          type: boolean
+          description: It admits only new users, whom the nodes revoke at its expiry. It needs a handle, and not the role admin.
     Redemption:
       type: object
       additionalProperties: false
@@ -2890,14 +2904,14 @@ components:
               - properties: { code: { enum: [malformed-file, malformed-json, malformed-room-id, malformed-limit, malformed-endpoint, malformed-caller, http-400] } }
     FileForbidden:
       description: |
-        `file-sender-only`: the file has another sender. `user-unknown`, `user-revoked`: the caller is no active user.
+        `file-sender-only`: the file has another sender. `right-missing`: the caller may not upload. `user-unknown`, `user-revoked`: the caller is no active user.
       content:
         application/problem+json:
           schema:
             title: FileForbiddenProblem
             allOf:
               - $ref: "#/components/schemas/Problem"
-              - properties: { code: { enum: [file-sender-only, user-unknown, user-revoked] } }
+              - properties: { code: { enum: [file-sender-only, right-missing, user-unknown, user-revoked] } }
     FileNotFound:
       description: |
         `room-not-found`: there is no such room, or the caller is no member. `room-deleted`. `file-not-found`: the file was never

@@ -153,3 +153,18 @@ class MembersTest(BusTest):
         self.assertNotIn(made.string, repr(made))
         await self.alice.revoke_invitation_string(made.id)
         self.assertIn((made.id, "revoked", None), [(each.id, each.state, each.string) for each in await self.alice.invitation_strings()])
+
+
+class RightsTest(BusTest):
+    @asynchronous
+    async def test_rights_are_set_listed_and_enforced(self) -> None:
+        room = await self.alice.create_room(members_may="read")
+        self.assertEqual((await room.invite(self.bob.endpoint, may="send")).may, "send")
+        await room.allow(self.bob.endpoint, "call:b,call:a")
+        await room.allow_by_default("send")
+
+        bobs = await self.bob.room(room.id)
+        self.assertEqual({member.may for member in await bobs.members()}, {"call,send,serve", "call:a,call:b"})
+        with self.assertRaisesRegex(unibus.UnibusError, "the right send") as refusal:
+            await bobs.publish("hello")
+        self.assertEqual(refusal.exception.code, "right-missing")

@@ -111,6 +111,7 @@ export class Bus implements AsyncDisposable {
   /** Creates a room, and owns it. */
   async createRoom(subject?: string, options?: CreateRoomOptions): Promise<Room> {
     this.#gateway.checkQueueOptions(options?.queue);
+    this.#gateway.checkLimits(options?.membersMay);
     return new Room(this.#gateway, this.#services, this.#policy, await this.#gateway.request('rooms.create', { ...options, subject }));
   }
 
@@ -134,8 +135,9 @@ export class Bus implements AsyncDisposable {
   }
 
   /** Makes the secret `string` with which the newcomer of this name runs `unibus join`. */
-  createInvitationString(name: string, options?: InvitationStringOptions): Promise<InvitationString & { readonly string: string }> {
-    return this.#gateway.request('strings.create', { ...options, name });
+  async createInvitationString(name: string, options?: InvitationStringOptions): Promise<InvitationString & { readonly string: string }> {
+    this.#gateway.checkLimits(options?.may, options?.guests);
+    return await this.#gateway.request('strings.create', { ...options, name });
   }
 
   async invitationStrings(options?: Abortable): Promise<InvitationString[]> {

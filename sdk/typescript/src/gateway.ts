@@ -45,6 +45,7 @@ export interface Hello {
   queues?: boolean;
   waits?: boolean;
   ports?: boolean;
+  rights?: boolean;
   files?: boolean;
   limits: {
     lineBytes: number;
@@ -93,6 +94,7 @@ export class Gateway {
   #lineBytes = Number.POSITIVE_INFINITY;
   #hasQueues = false;
   #hasPorts = false;
+  #hasRights = false;
   hasFiles = false;
   #lastId = 0;
   #refusal: GatewayError | undefined;
@@ -143,6 +145,7 @@ export class Gateway {
     if (hello.waits) this.#shares = new WaitingShares(waitingCalls, waitingBytes / 2);
     this.#hasQueues = hello.queues ?? false;
     this.#hasPorts = hello.ports ?? false;
+    this.#hasRights = hello.rights ?? false;
     this.hasFiles = hello.files ?? false;
     if (waitingResults) this.#results = new ResultWaits(waitingResults, (params) => this.request('jobs.wait', params, 'result'));
   }
@@ -185,6 +188,12 @@ export class Gateway {
   checkQueueOptions(...options: unknown[]): void {
     if (this.#hasQueues || options.every((option) => option === undefined || option === false)) return;
     throw new GatewayError('gateway-incompatible', 'This command unibus has no queues: install version 0.3 or newer');
+  }
+
+  /** Refuses limits if the gateway would ignore them. */
+  checkLimits(...options: unknown[]): void {
+    if (this.#hasRights || options.every((option) => option === undefined || option === false)) return;
+    throw new GatewayError('gateway-incompatible', 'This command unibus has no rights: install version 0.4 or newer');
   }
 
   checkFiles(): void {

@@ -238,8 +238,26 @@ export class Room {
     return this.#request('members.list', { ...options });
   }
 
-  invite(endpoint: string, options?: Abortable & { name?: string | undefined; role?: Role | undefined }): Promise<Member> {
-    return this.#request('members.invite', { ...options, endpoint });
+  /** Adds a member, with the rights `may` or else the room's default. */
+  async invite(
+    endpoint: string,
+    options?: Abortable & { name?: string | undefined; role?: Role | undefined; may?: string | undefined },
+  ): Promise<Member> {
+    this.#gateway.checkLimits(options?.may);
+    return await this.#request('members.invite', { ...options, endpoint });
+  }
+
+  /**
+   * Replaces the rights of a member by a list such as `send,call:deploy,serve:tcp/db`, or by `read`. Every member still reads all
+   * messages and files. After its first limit, a room needs 0.4 on all members, and carries no jobs.
+   */
+  async allow(endpoint: string, may: string, options?: Abortable): Promise<void> {
+    await this.#request('members.allow', { ...options, endpoint, may });
+  }
+
+  /** Replaces the rights of all members who have none of their own, like `allow`. */
+  async allowByDefault(may: string, options?: Abortable): Promise<void> {
+    await this.#request('rooms.allow', { ...options, membersMay: may });
   }
 
   /** Removes a member, and replaces the room's key. */

@@ -82,6 +82,8 @@ export interface Member {
   /** The name that the member's inviter has signed. */
   readonly name?: string;
   readonly revoked?: boolean;
+  /** Its rights, which `Room.members` gives once anybody in the room is limited. */
+  readonly may?: string;
 }
 
 export interface Message extends Content {
@@ -360,6 +362,10 @@ export interface InvitationStringOptions extends Abortable {
   lifetimeMs?: number | undefined;
   admin?: boolean | undefined;
   urls?: readonly string[] | undefined;
+  /** The newcomer's rights; see `Room.allow`. */
+  may?: string | undefined;
+  /** Admits only new users, whom the nodes revoke when the string expires. */
+  guests?: boolean | undefined;
 }
 
 export interface CreateRoomOptions extends Abortable {
@@ -368,6 +374,8 @@ export interface CreateRoomOptions extends Abortable {
   history?: boolean | { maxAgeMs?: number; maxBytes?: number } | undefined;
   /** Makes a queue, which keeps each job until it has ended. `history` then gives its size, and how long it keeps ended jobs. */
   queue?: boolean | undefined;
+  /** The rights of members who get none of their own; see `Room.allow`. */
+  membersMay?: string | undefined;
   /** One's own name in the room. */
   name?: string | undefined;
 }

@@ -30,3 +30,14 @@ test('an invitation string is listed and revoked', async () => {
   assert.equal((await alice.invitationStrings()).find((string) => string.id === id)?.state, 'open');
   assert.equal((await alice.revokeInvitationString(id)).state, 'revoked');
 });
+
+test('rights are set, listed and enforced', async () => {
+  const room = await alice.createRoom(undefined, { membersMay: 'read' });
+  assert.equal((await room.invite(bob.endpoint, { may: 'send' })).may, 'send');
+  await room.allow(bob.endpoint, 'call:b,call:a');
+  await room.allowByDefault('send');
+
+  const theirs = await bob.room(room.roomId);
+  assert.equal((await theirs.members()).members.find(({ endpoint }) => endpoint === bob.endpoint)?.may, 'call:a,call:b');
+  await assert.rejects(theirs.publish('hello'), { code: 'right-missing' });
+});

@@ -105,17 +105,21 @@ class Bus:
         queue: bool = False,
         encrypted: bool = True,
         name: str | None = None,
+        members_may: str | None = None,
     ) -> Room:
         """Creates a room, in which this identity is an owner called `name`.
 
         A `queue` holds jobs, and keeps each until it has ended. `history` then gives its size, and how long it keeps ended jobs.
+        `members_may` limits the members who get no rights of their own; see `Room.allow`.
         """
         if queue:
             require(self._link, "queues", "queues")
+        if members_may is not None:
+            require(self._link, "rights", "rights", "0.4")
         kept: Json | bool | None = True if history else None
         if isinstance(history, Retention):
             kept = {"max_age_ms": _wire.millis(history.max_age), "max_bytes": history.max_bytes}
-        params = {"subject": subject, "history": kept, "queue": queue, "encrypted": encrypted, "name": name}
+        params = {"subject": subject, "history": kept, "queue": queue, "encrypted": encrypted, "name": name, "members_may": members_may}
         return self._room(await self._link.request("rooms.create", params))
 
     async def rooms(self) -> list[RoomInfo]:
@@ -143,9 +147,17 @@ class Bus:
         lifetime: float | None = None,
         admin: bool = False,
         urls: Iterable[str] | None = None,
+        may: str | None = None,
+        guests: bool = False,
     ) -> InvitationString:
-        """Makes a string with which somebody joins the bus, and `room`, by ``unibus join``."""
+        """Makes a string with which somebody joins the bus, and `room`, by ``unibus join``.
+
+        `may` gives joiners rights of their own; see `Room.allow`. With `guests`, the nodes revoke them when the string expires.
+        """
+        if may is not None or guests:
+            require(self._link, "rights", "rights", "0.4")
         params = {"name": name, "room": room, "uses": uses, "lifetime_ms": _wire.millis(lifetime), "admin": admin}
+        params |= {"may": may, "guests": guests or None}
         return _wire.invitation_string(await self._link.request("strings.create", params | {"urls": _wire.strings(urls)}))
 
     async def invitation_strings(self) -> list[InvitationString]:

@@ -48,10 +48,10 @@ class Link(Protocol):
     async def close(self, grace: float) -> None: ...
 
 
-def require(link: Link, feature: str, description: str) -> None:
+def require(link: Link, feature: str, description: str, since: str = "0.3") -> None:
     """Refuses a gateway that would ignore the options of a feature."""
     if not link.hello.get(feature):
-        raise GatewayError("gateway-version", f"this command `unibus` has no {description}: install version 0.3 or newer")
+        raise GatewayError("gateway-version", f"this command `unibus` has no {description}: install version {since} or newer")
 
 
 class Connection:

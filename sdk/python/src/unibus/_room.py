@@ -397,9 +397,22 @@ class Room:
         fingerprint: str | None = (await self._request("members.list", {})).get("fingerprint")
         return fingerprint
 
-    async def invite(self, endpoint: str, *, name: str | None = None, role: Role = "member") -> Member:
-        """Adds a member. For owners."""
-        return _wire.member(await self._request("members.invite", {"endpoint": endpoint, "name": name, "role": role}))
+    async def invite(self, endpoint: str, *, name: str | None = None, role: Role = "member", may: str | None = None) -> Member:
+        """Adds a member, with the rights `may` or else the room's default. For owners."""
+        if may is not None:
+            require(self._link, "rights", "rights", "0.4")
+        return _wire.member(await self._request("members.invite", {"endpoint": endpoint, "name": name, "role": role, "may": may}))
+
+    async def allow(self, endpoint: str, may: str) -> None:
+        """Replaces the rights of a member by a list such as ``"send,call:deploy,serve:tcp/*"``, or by ``"read"``. For owners.
+
+        Every member still reads all messages and files. After its first limit, a room needs 0.4 on all members, and carries no jobs.
+        """
+        await self._request("members.allow", {"endpoint": endpoint, "may": may})
+
+    async def allow_by_default(self, may: str) -> None:
+        """Replaces the rights of all members who have none of their own, like `allow`."""
+        await self._request("rooms.allow", {"members_may": may})
 
     async def remove(self, endpoint: str) -> list[str]:
         """Removes a member and replaces the key. For owners. Returns the recently active members that have not confirmed it."""

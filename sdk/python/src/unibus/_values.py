@@ -227,12 +227,13 @@ class RoomInfo:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Member:
-    """A member of a room, with the name that its inviter signed."""
+    """A member of a room, with the name that its inviter signed. `Room.members` gives its rights as `may` once anybody is limited."""
 
     endpoint: str
     role: Role
     name: str | None
     revoked: bool
+    may: str | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

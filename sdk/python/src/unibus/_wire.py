@@ -193,7 +193,8 @@ def room(wire: Json) -> values.RoomInfo:
 
 
 def member(wire: Json) -> values.Member:
-    return values.Member(endpoint=wire["endpoint"], role=wire["role"], name=wire.get("name"), revoked=bool(wire.get("revoked")))
+    revoked = bool(wire.get("revoked"))
+    return values.Member(endpoint=wire["endpoint"], role=wire["role"], name=wire.get("name"), revoked=revoked, may=wire.get("may"))
 
 
 def invitation(wire: Json) -> values.Invitation:

@@ -119,6 +119,8 @@ class Room(_Twinned[_room.Room]):
     invite = blocking(_room.Room.invite)
     remove = blocking(_room.Room.remove)
     rekey = blocking(_room.Room.rekey)
+    allow = blocking(_room.Room.allow)
+    allow_by_default = blocking(_room.Room.allow_by_default)
     leave = blocking(_room.Room.leave)
     delete = blocking(_room.Room.delete)
 

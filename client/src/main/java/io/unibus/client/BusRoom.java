@@ -20,6 +20,8 @@ import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.chain.MemberRights;
+import io.unibus.protocol.chain.RightsTable;
 import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.frame.FrameRefusal;
 import io.unibus.protocol.frame.MessageType;
@@ -272,6 +274,28 @@ public final class BusRoom {
         Member member = rooms.invite(id(), endpoint, role, name);
         room.refresh();
         return member;
+    }
+
+    /** Adds a member with rights of its own; see {@link Rooms#allow}. */
+    public Member invite(Endpoint endpoint, Optional<MemberName> name, MemberRights may) {
+        Member member = rooms.invite(id(), endpoint, name, may);
+        room.refresh();
+        return member;
+    }
+
+    /** Replaces the rights of a member; see {@link Rooms#allow}. */
+    public void allow(Endpoint member, MemberRights may) {
+        room.changeKey(() -> rooms.allow(id(), member, may));
+    }
+
+    /** Replaces the rights of the members who have none of their own; see {@link Rooms#allow}. */
+    public void allowByDefault(MemberRights may) {
+        room.changeKey(() -> rooms.allowByDefault(id(), may));
+    }
+
+    /** Returns the rights of the members as this client knows them now, without a request. */
+    public RightsTable rights() {
+        return room.rights().orElse(RightsTable.UNLIMITED);
     }
 
     /**

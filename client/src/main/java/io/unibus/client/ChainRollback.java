@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * A room's chain as a node shows it now, compared with the one that was verified before. Nothing is stored until
@@ -41,19 +42,33 @@ public final class ChainRollback {
                 .toList();
         LostRemovals earlier = chains.known(room).map(chains::lostRemovals).orElse(LostRemovals.NONE);
         LostRemovals lost = givenUp.isEmpty() ? earlier : withRemovalsOf(givenUp, earlier, self);
-        return new ChainRollback(chains, shown, chain, givenUp, lost);
+        return new ChainRollback(
+                chains,
+                shown,
+                chain,
+                givenUp,
+                chain.state().isOwner(self) ? lost : new LostRemovals(lost.members(), lost.lastCommonLink()));
     }
 
     private static LostRemovals withRemovalsOf(List<RoomLink> givenUp, LostRemovals earlier, Endpoint self) {
         Set<Endpoint> removed = new TreeSet<>(RollbackRules.removedBy(givenUp));
         removed.addAll(earlier.members());
         removed.remove(self);
-        return new LostRemovals(removed, givenUp.get(0).number() - 1);
+        return new LostRemovals(
+                removed,
+                givenUp.get(0).number() - 1,
+                Stream.concat(earlier.limits().stream(), givenUp.get(givenUp.size() - 1).content().rights().stream())
+                        .reduce(RollbackRules::narrowed));
     }
 
     /** Returns the chain as the node shows it. */
     public VerifiedChain chain() {
         return new VerifiedChain(chain.state());
+    }
+
+    /** Returns whether lost links had limited members, and this owner has not rekeyed since. */
+    public boolean hasLostLimits() {
+        return lost.limits().isPresent();
     }
 
     /** Returns the links that were verified before and would be lost; empty when there are none. */
@@ -74,7 +89,8 @@ public final class ChainRollback {
 
     /**
      * Stores the chain as the node shows it. While there are {@link #lostRemovals}, this identity sends nothing in the room:
-     * receipts fail with {@link SealingException}. An owner calls {@link Rooms#rekey} next, which repeats these removals.
+     * receipts fail with {@link SealingException}. An owner calls {@link Rooms#rekey} next, which repeats these removals,
+     * and takes away again the rights that the lost links had taken.
      */
     public void accept() {
         chains.saveLostRemovals(chain.room(), lost); // first, so that no crash leaves the chain without them
@@ -83,7 +99,7 @@ public final class ChainRollback {
 
     /** Stores the chain as the node shows it, and forgets the {@link #lostRemovals}: they can read what is sent from now on. */
     public void acceptKeepingMembers() {
-        chains.replace(shown, chain);
-        chains.saveLostRemovals(chain.room(), LostRemovals.NONE);
+        accept();
+        chains.saveLostRemovals(chain.room(), new LostRemovals(Set.of(), lost.lastCommonLink(), lost.limits()));
     }
 }

@@ -30,6 +30,7 @@ import io.unibus.protocol.Subject;
 import io.unibus.protocol.User;
 import io.unibus.protocol.chain.ChainRoomId;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.invitation.InvitationId;
 import io.unibus.protocol.invitation.InvitationProof;
 import io.unibus.protocol.invitation.InvitationStatus;
@@ -176,8 +177,17 @@ public final class Rooms {
      * @param ownName the own name that other members see; signed in an encrypted room, not stored in another
      */
     public Room create(Optional<Subject> subject, RoomPolicy policy, Optional<MemberName> ownName) {
+        return create(subject, policy, ownName, MemberRights.ALL);
+    }
+
+    /** Creates a room whose members have these rights unless they are given others; see {@link #allow}. */
+    public Room create(
+            Optional<Subject> subject, RoomPolicy policy, Optional<MemberName> ownName, MemberRights membersMay) {
         if (policy.encrypted()) {
-            return changes.create(subject, policy, ownName);
+            return changes.create(subject, policy, ownName, membersMay);
+        }
+        if (!membersMay.equals(MemberRights.ALL)) {
+            throw RoomChains.withoutRights();
         }
         RoomId room = RoomId.generate(client.routes().settledClock().instant(), random);
         CreateRoomRequest request = new CreateRoomRequest(Optional.of(room), subject, policy, Map.of());
@@ -209,6 +219,31 @@ public final class Rooms {
             }
             throw e;
         }
+    }
+
+    /** Adds a member with rights of its own; see {@link #allow}. For owners. */
+    public Member invite(RoomId room, Endpoint endpoint, Optional<MemberName> name, MemberRights may) {
+        return changes.invite(requireSigned(room), endpoint, MemberRole.MEMBER, name, Optional.of(may), chain -> {});
+    }
+
+    /**
+     * Replaces the rights of a member, in a {@link #rekey}. For owners. The first limit in a room cannot be undone: peers of 0.3.0 and
+     * earlier can no longer use that room, and it carries no jobs in its history.
+     */
+    public void allow(RoomId room, Endpoint member, MemberRights may) {
+        changes.allow(requireSigned(room), Optional.of(member), may);
+    }
+
+    /** Replaces the rights of all present and future members who have none of their own, like {@link #allow}. */
+    public void allowByDefault(RoomId room, MemberRights may) {
+        changes.allow(requireSigned(room), Optional.empty(), may);
+    }
+
+    private RoomId requireSigned(RoomId room) {
+        if (!isEncrypted(room)) {
+            throw RoomChains.withoutRights();
+        }
+        return room;
     }
 
     private Member add(RoomId room, Endpoint endpoint, MemberRole role) {
@@ -363,8 +398,13 @@ public final class Rooms {
         }
 
         @Override
-        public void addSigned(RoomId room, Endpoint endpoint, MemberName name, Consumer<PinnedChain> guard) {
-            Member unused = changes.invite(room, endpoint, MemberRole.MEMBER, Optional.of(name), guard);
+        public void addSigned(
+                RoomId room,
+                Endpoint endpoint,
+                MemberName name,
+                Optional<MemberRights> may,
+                Consumer<PinnedChain> guard) {
+            Member unused = changes.invite(room, endpoint, MemberRole.MEMBER, Optional.of(name), may, guard);
         }
 
         @Override

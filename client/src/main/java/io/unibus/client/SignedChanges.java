@@ -6,12 +6,14 @@ import io.unibus.client.internal.chain.RoomChains;
 import io.unibus.client.internal.chain.RoomRekeyer;
 import io.unibus.client.internal.chain.UnaskedRemovals;
 import io.unibus.client.internal.http.NotFoundAsEmpty;
+import io.unibus.client.internal.state.LostRemovals;
 import io.unibus.client.internal.state.PinnedChain;
 import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.EncodedLink;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.InviteRequest;
+import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RekeyRequest;
@@ -29,7 +31,9 @@ import io.unibus.protocol.chain.CreationNonce;
 import io.unibus.protocol.chain.LinkDraft;
 import io.unibus.protocol.chain.LinkOutcome;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.chain.PreviousRoomKey;
+import io.unibus.protocol.chain.RightsTable;
 import io.unibus.protocol.chain.RoomLink;
 import io.unibus.protocol.frame.EpochFrameKey;
 import java.security.SecureRandom;
@@ -57,6 +61,12 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
     /** The problem codes of changes that were based on an outdated state of the room. */
     private static final Set<String> RACES = Set.of("chain-conflict", "epoch-conflict", "keys-do-not-cover-members");
 
+    private static final RightsChange KEEP_RIGHTS = (state, table) -> table;
+
+    private interface RightsChange {
+        RightsTable apply(ChainState before, RightsTable table);
+    }
+
     private final ControlPlaneClient client;
     private final Identity identity;
     private final Endpoint self;
@@ -72,14 +82,15 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
         this.chains = chains;
     }
 
-    Room create(Optional<Subject> subject, RoomPolicy policy, Optional<MemberName> ownName) {
+    Room create(Optional<Subject> subject, RoomPolicy policy, Optional<MemberName> ownName, MemberRights membersMay) {
         CreationNonce nonce = CreationNonce.random(random);
         RoomId room = ChainRoomId.derive(self, nonce);
         Subject chosen = subject.orElseGet(() -> Subject.defaultFor(room));
         RoomSecret secret = RoomSecret.generate(random);
         Map<Endpoint, SealedKey> keys = sealed(secret, room, Epoch.FIRST, Set.of(self));
-        LinkDraft draft =
-                LinkDraft.create(self, nonce, policy, chosen, secret.bytes()).keys(keys);
+        LinkDraft draft = LinkDraft.create(self, nonce, policy, chosen, secret.bytes())
+                .keys(keys)
+                .rights(table -> new RightsTable(membersMay, Map.of()));
         ownName.ifPresentOrElse(
                 name -> draft.add(self, MemberRole.OWNER, name), () -> draft.add(self, MemberRole.OWNER));
         ChainState first = sign(draft);
@@ -105,12 +116,17 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
     }
 
     Member invite(RoomId room, Endpoint endpoint, MemberRole role, Optional<MemberName> name) {
-        return invite(room, endpoint, role, name, chain -> {});
+        return invite(room, endpoint, role, name, Optional.empty(), chain -> {});
     }
 
     /** @param guard sees the verified chain before each attempt, and throws to prevent it */
     Member invite(
-            RoomId room, Endpoint endpoint, MemberRole role, Optional<MemberName> name, Consumer<PinnedChain> guard) {
+            RoomId room,
+            Endpoint endpoint,
+            MemberRole role,
+            Optional<MemberName> name,
+            Optional<MemberRights> may,
+            Consumer<PinnedChain> guard) {
         Change change = new Change();
         return new OutcomeResolver<>(
                         RACES,
@@ -123,6 +139,7 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
                             }
                             guard.accept(chain); // after the last request, whose answer a node can delay
                             LinkDraft draft = LinkDraft.follow(state, self).keys(keys);
+                            may.ifPresent(rights -> addEntry(draft, endpoint, rights));
                             name.ifPresentOrElse(
                                     text -> draft.add(endpoint, role, text), () -> draft.add(endpoint, role));
                             ChainState next = sign(draft);
@@ -137,6 +154,14 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
                         () -> change.ifAccepted(after -> client.member(room, endpoint)
                                 .orElseGet(() -> new Member(endpoint, role, timeOf(after))))) // removed since then
                 .run();
+    }
+
+    private static void addEntry(LinkDraft draft, Endpoint member, MemberRights rights) {
+        try {
+            draft.rights(table -> table.with(member, rights));
+        } catch (MalformedException e) { // it must not end a client that admits joiners in the background
+            throw new ProblemException(409, "room-full", String.valueOf(e.getMessage()));
+        }
     }
 
     void leave(RoomId room) {
@@ -163,25 +188,45 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
      * @param leaving another member to remove in the same step
      */
     Room rekey(RoomId room, Optional<Endpoint> leaving) {
-        return rekey(room, leaving, leaving.isEmpty());
+        return rekey(room, leaving, leaving.isEmpty(), KEEP_RIGHTS);
+    }
+
+    /** Rekeys, and replaces the rights of a member, or else the default. */
+    void allow(RoomId room, Optional<Endpoint> member, MemberRights rights) {
+        Room unused = rekey(
+                room,
+                Optional.empty(),
+                true,
+                (state, table) -> member.map(one -> table.with(requireLimitable(one, state), rights))
+                        .orElseGet(() -> new RightsTable(rights, table.entries())));
+    }
+
+    private static Endpoint requireLimitable(Endpoint member, ChainState state) {
+        if (state.member(member).orElseThrow(() -> notAMember(member, state)).isOwner()) {
+            throw new MalformedException("rights", "an owner has all of them: remove it, and invite it as a member");
+        }
+        return member;
     }
 
     @Override
     public void rekeyIfDue(RoomId room) {
-        Room unused = rekey(room, Optional.empty(), false);
+        Room unused = rekey(room, Optional.empty(), false, KEEP_RIGHTS);
     }
 
     /** @param always whether to rekey even if only members who stay have the key */
-    private Room rekey(RoomId room, Optional<Endpoint> leaving, boolean always) {
+    private Room rekey(RoomId room, Optional<Endpoint> leaving, boolean always, RightsChange rights) {
         Change change = new Change();
-        return new OutcomeResolver<>(
+        Room rekeyed = new OutcomeResolver<>(
                         RACES,
-                        () -> rekeyOnce(room, leaving, always, change),
+                        () -> rekeyOnce(room, leaving, always, rights, change),
                         () -> change.ifAccepted(after -> client.room(room)))
                 .run();
+        chains.forgetLostLimits(room);
+        return rekeyed;
     }
 
-    private Room rekeyOnce(RoomId room, Optional<Endpoint> leaving, boolean always, Change change) {
+    private Room rekeyOnce(
+            RoomId room, Optional<Endpoint> leaving, boolean always, RightsChange rights, Change change) {
         ConfirmedChain confirmed = confirmed(room);
         ChainState state = confirmed.chain().state();
         leaving.filter(member -> change.isFirst() && state.member(member).isEmpty())
@@ -189,8 +234,8 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
                 .ifPresent(member -> {
                     throw notAMember(member, state);
                 });
-        Set<Endpoint> lost = chains.lostRemovals(confirmed.chain()).members();
-        Set<Endpoint> removed = new TreeSet<>(lost);
+        LostRemovals lost = chains.lostRemovals(confirmed.chain());
+        Set<Endpoint> removed = new TreeSet<>(lost.members());
         confirmed.revoked().stream().filter(member -> !state.isOwner(member)).forEach(removed::add);
         leaving.ifPresent(removed::add);
         removed.retainAll(state.members().keySet());
@@ -200,14 +245,15 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
         removed.stream()
                 .filter(member -> !leaving.equals(Optional.of(member)))
                 .forEach(member -> unasked.add(room, member));
-        return beginEpoch(confirmed.chain(), removed, change);
+        LinkDraft draft = LinkDraft.follow(state, self)
+                .rights(table -> rights.apply(state, chains.withLostLimits(room, table, lost)));
+        return beginEpoch(confirmed.chain(), draft, removed, change);
     }
 
-    private Room beginEpoch(PinnedChain chain, Set<Endpoint> removed, Change change) {
+    private Room beginEpoch(PinnedChain chain, LinkDraft draft, Set<Endpoint> removed, Change change) {
         ChainState state = chain.state();
         Set<Endpoint> remaining = new TreeSet<>(state.members().keySet());
         remaining.removeAll(removed);
-        LinkDraft draft = LinkDraft.follow(state, self);
         removed.forEach(draft::remove);
         // A new key for each attempt: that of a failed one may have been sealed to a member who was removed meanwhile.
         RoomSecret secret = RoomSecret.generate(random);

@@ -14,6 +14,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.chain.MemberRights;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -126,7 +127,13 @@ public final class UnibusClient implements AutoCloseable {
 
     /** Creates a room with this identity as its owner; see {@link Rooms#create(Optional, RoomPolicy, Optional)}. */
     public BusRoom createRoom(Optional<Subject> subject, RoomPolicy policy, Optional<MemberName> ownName) {
-        Room room = rooms.create(subject, policy, ownName);
+        return createRoom(subject, policy, ownName, MemberRights.ALL);
+    }
+
+    /** Creates a room whose members have these rights unless they are given others; see {@link Rooms#allow}. */
+    public BusRoom createRoom(
+            Optional<Subject> subject, RoomPolicy policy, Optional<MemberName> ownName, MemberRights membersMay) {
+        Room room = rooms.create(subject, policy, ownName, membersMay);
         return whenGranted(directory.joinListed(room.roomId()));
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.unibus.protocol.MemberRole;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.chain.RoomLink;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,6 +87,20 @@ final class ChainRollbackTest {
         assertThat(rooms.verify(fake.id).orElseThrow().head())
                 .isEqualTo(fake.head().orElseThrow());
         assertThat(rooms.rollback(fake.id).givenUp()).isEmpty();
+    }
+
+    @Test
+    void nextRekeyRepeatsALostLimitOnce() {
+        rooms.allow(fake.id, other.endpoint(), MemberRights.READ);
+        fake.rollBack(4);
+        rooms.rollback(fake.id).accept();
+        restart();
+        rooms.rekey(fake.id);
+        assertThat(fake.chain().orElseThrow().rightsOf(other.endpoint())).isEqualTo(MemberRights.READ);
+
+        rooms.allow(fake.id, other.endpoint(), MemberRights.ALL);
+        rooms.rekey(fake.id);
+        assertThat(fake.chain().orElseThrow().rightsOf(other.endpoint())).isEqualTo(MemberRights.ALL);
     }
 
     @Test

@@ -26,8 +26,11 @@ public final class RemoteServer {
     public RemoteServer(BusRoom room, McpService service, List<Endpoint> from, Path stateDirectory) {
         this.room = room;
         this.service = service;
-        this.members =
-                new TrustedMembers(from, FirstWorkers.of(stateDirectory.resolve("mcp"), room.id(), service.name()));
+        this.members = new TrustedMembers(
+                from,
+                FirstWorkers.of(stateDirectory.resolve("mcp"), room.id(), service.name()),
+                room::rights,
+                List.of(service.service()));
     }
 
     public BusRoom room() {

@@ -9,12 +9,15 @@ import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.DenialCounter;
+import io.unibus.node.control.GuestExpiry;
 import io.unibus.node.control.InvitationRedeemer;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.Store;
 import io.unibus.streams.history.RoomHistories;
+import io.unibus.streams.keeper.NodeClock;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
@@ -66,6 +69,13 @@ final class ControlModule {
             AuditLog auditLog,
             Consumer<Set<Endpoint>> hints) {
         return new InvitationRedeemer(store, clock, nanoTime, config.busAuth(), auditLog, hints);
+    }
+
+    @Provides
+    @Singleton
+    static GuestExpiry guestExpiry(Store store, NodeClock clock) {
+        // A revocation is final, so a clock in doubt must not cause one.
+        return new GuestExpiry(store, () -> clock.isChecked() ? clock.earliest() : Instant.EPOCH);
     }
 
     @Provides

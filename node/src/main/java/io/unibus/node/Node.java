@@ -9,6 +9,7 @@ import io.unibus.node.audit.AuditLog;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
+import io.unibus.node.control.GuestExpiry;
 import io.unibus.node.damage.DamageKeeper;
 import io.unibus.node.health.HistoryCensus;
 import io.unibus.node.host.DataDirectory;
@@ -167,6 +168,9 @@ public final class Node {
         ActivityRecorder activity = components.activity();
         shutdown.add("activity", STEP_LIMIT, activity::close);
         activity.start();
+        GuestExpiry guests = components.guestExpiry();
+        shutdown.add("guests", STEP_LIMIT, guests::close);
+        guests.start();
         components.backups().ifPresent(backups -> {
             shutdown.add("backups", STEP_LIMIT, backups::close);
             backups.start();

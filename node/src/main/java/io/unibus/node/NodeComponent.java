@@ -11,6 +11,7 @@ import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.cluster.NodeDirectory;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.control.ControlPlane;
+import io.unibus.node.control.GuestExpiry;
 import io.unibus.node.damage.AffectedRooms;
 import io.unibus.node.damage.DamageKeeper;
 import io.unibus.node.health.HistoryCensus;
@@ -62,6 +63,8 @@ interface NodeComponent {
     NodeFiles files();
 
     ClockKeeper clockKeeper();
+
+    GuestExpiry guestExpiry();
 
     HistoryCensus historyCensus();
 

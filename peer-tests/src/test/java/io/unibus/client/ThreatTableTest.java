@@ -31,6 +31,7 @@ final class ThreatTableTest {
         rows.addAll(rows(document, "| attack on invitations |"));
         rows.addAll(rows(document, "| attack on queues |"));
         rows.addAll(rows(document, "| attack on files |"));
+        rows.addAll(rows(document, "| attack on rights |"));
 
         Set<String> tested = Stream.of(
                         EvilNodeIT.class,
@@ -40,6 +41,7 @@ final class ThreatTableTest {
                         EvilCallsIT.class,
                         EvilInvitationsIT.class,
                         EvilFilesIT.class,
+                        EvilRightsIT.class,
                         EvilQueueTest.class)
                 .filter(ThreatTableTest::runsInCi)
                 .flatMap(tests -> Arrays.stream(tests.getDeclaredMethods()))

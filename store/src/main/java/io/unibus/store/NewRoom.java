@@ -9,6 +9,7 @@ import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.Subject;
+import io.unibus.protocol.chain.RightsTable;
 import io.unibus.protocol.chain.RoomLink;
 import java.time.Instant;
 import java.util.Collections;
@@ -59,6 +60,10 @@ public record NewRoom(
      */
     public NewRoom withLink(RoomLink link) {
         return new NewRoom(room, owner, keys, Optional.of(link), shard);
+    }
+
+    public Optional<RightsTable> rights() {
+        return link.flatMap(signed -> signed.content().rights());
     }
 
     public NewRoom inShard(int number) {

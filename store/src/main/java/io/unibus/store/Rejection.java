@@ -504,6 +504,19 @@ public sealed interface Rejection {
         }
     }
 
+    record RightMissing(RoomId room, String right) implements Rejection {
+        @Override
+        public RejectionCode type() {
+            return RejectionCode.RIGHT_MISSING;
+        }
+
+        @Override
+        public String detail() {
+            return "This needs the right " + right + " in room " + room
+                    + ". An owner grants it with `unibus room allow`.";
+        }
+    }
+
     record AdminOnly() implements Rejection {
         @Override
         public RejectionCode type() {

@@ -5,6 +5,7 @@ import io.unibus.protocol.Member;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.chain.ChainHead;
+import io.unibus.protocol.chain.RightsTable;
 import io.unibus.protocol.chain.RoomLink;
 import java.util.Collections;
 import java.util.Map;
@@ -58,11 +59,18 @@ public record RoomChange(
         return link.map(RoomLink::place).or(before::head);
     }
 
+    /** Returns the table of rights after this change. */
+    public Optional<RightsTable> rights() {
+        return link.map(signed -> signed.content().rights()).orElse(before.rights());
+    }
+
     /** Returns the room after this change was committed as {@code revision}. */
     public RoomState after(long revision) {
         Map<Endpoint, Member> members = new TreeMap<>(before.members());
         leaving.forEach(members::remove);
         joining.forEach(member -> members.put(member.endpoint(), member));
-        return RoomState.of(room, revision, members.values(), head()).withShard(before.shard());
+        return RoomState.of(room, revision, members.values(), head())
+                .withShard(before.shard())
+                .withRights(rights());
     }
 }

@@ -9,6 +9,8 @@ import io.unibus.protocol.Room;
 import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.chain.ChainHead;
 import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.chain.MemberRights;
+import io.unibus.protocol.chain.RightsTable;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
@@ -29,9 +31,15 @@ import java.util.TreeSet;
  * @param head the number and hash of the last link of the room's chain; empty in a room without a chain, which is one
  *     without encryption or created without a link
  * @param shard the number of the stream that the room's history shares, which never changes; empty if it has its own, or none
+ * @param rights those of the last link; empty in a room that was never limited
  */
 public record RoomState(
-        Room room, long revision, SortedMap<Endpoint, Member> members, Optional<ChainHead> head, OptionalInt shard) {
+        Room room,
+        long revision,
+        SortedMap<Endpoint, Member> members,
+        Optional<ChainHead> head,
+        OptionalInt shard,
+        Optional<RightsTable> rights) {
     /**
      * The largest number of members of a room. The sealed keys of this many members, as this project's client makes
      * them, fit into one rekey request of 1 MiB. The replicated store's record of a room could hold more.
@@ -49,11 +57,19 @@ public record RoomState(
 
     /** Returns the state of a room, with the head of its chain if it has one. */
     public static RoomState of(Room room, long revision, Collection<Member> members, Optional<ChainHead> head) {
-        return new RoomState(room, revision, byEndpoint(members), head, OptionalInt.empty());
+        return new RoomState(room, revision, byEndpoint(members), head, OptionalInt.empty(), Optional.empty());
     }
 
     public RoomState withShard(OptionalInt number) {
-        return new RoomState(room, revision, members, head, number);
+        return new RoomState(room, revision, members, head, number, rights);
+    }
+
+    public RoomState withRights(Optional<RightsTable> table) {
+        return new RoomState(room, revision, members, head, shard, table);
+    }
+
+    public MemberRights rightsOf(Endpoint member) {
+        return rights.orElse(RightsTable.UNLIMITED).of(member);
     }
 
     public Optional<Member> member(Endpoint endpoint) {

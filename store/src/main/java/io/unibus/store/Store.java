@@ -6,6 +6,7 @@ import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomKey;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.chain.RoomLink;
 import io.unibus.store.errors.OutcomeUnknownException;
 import io.unibus.store.errors.StoreException;
@@ -13,6 +14,7 @@ import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.errors.StoreUnusableException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -88,6 +90,9 @@ public interface Store extends UserStore {
 
     /** Returns the size of {@link #roomsOf(Endpoint)}, without reading a room. */
     long countRoomsOf(Endpoint endpoint);
+
+    /** Returns the rights of an endpoint in those of its rooms that have a table of rights. */
+    Map<RoomId, MemberRights> rightsOf(Endpoint endpoint);
 
     /** Returns a page of all rooms, ordered by room id. */
     List<Room> rooms(PageRequest<RoomId> page);

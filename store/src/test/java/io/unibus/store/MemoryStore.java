@@ -9,6 +9,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomKey;
 import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.User;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.chain.RoomLink;
 import io.unibus.protocol.invitation.InvitationId;
 import io.unibus.protocol.invitation.RegisteredInvitation;
@@ -24,6 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +61,12 @@ public final class MemoryStore implements Store {
         rooms.computeIfPresent(
                 room,
                 (id, state) -> new RoomState(
-                        state.room(), state.revision() + 1, state.members(), state.head(), state.shard()));
+                        state.room(),
+                        state.revision() + 1,
+                        state.members(),
+                        state.head(),
+                        state.shard(),
+                        state.rights()));
     }
 
     @Override
@@ -296,7 +303,8 @@ public final class MemoryStore implements Store {
             }
             RoomState created = RoomState.of(
                             room.room(), 1, List.of(room.owner()), room.link().map(RoomLink::place))
-                    .withShard(room.shard());
+                    .withShard(room.shard())
+                    .withRights(room.rights());
             rooms.put(id, created);
             keep(id, Epoch.FIRST, room.keys());
             keep(id, room.link());
@@ -381,6 +389,16 @@ public final class MemoryStore implements Store {
             }
         }
         return page;
+    }
+
+    @Override
+    public Map<RoomId, MemberRights> rightsOf(Endpoint endpoint) {
+        synchronized (this) {
+            return rooms.values().stream()
+                    .filter(state ->
+                            state.rights().isPresent() && state.member(endpoint).isPresent())
+                    .collect(Collectors.toMap(state -> state.room().roomId(), state -> state.rightsOf(endpoint)));
+        }
     }
 
     @Override

@@ -1492,7 +1492,8 @@ public abstract class StoreContract {
 
     /** Returns the same room with an earlier revision. */
     private static RoomState roomBefore(RoomState state) {
-        return new RoomState(state.room(), state.revision() - 1, state.members(), state.head(), state.shard());
+        return new RoomState(
+                state.room(), state.revision() - 1, state.members(), state.head(), state.shard(), state.rights());
     }
 
     private RoomState roomOf(Endpoint owner, Endpoint... members) {

@@ -13,7 +13,7 @@ import java.util.TreeSet;
  *
  * @param own the record level of this node
  * @param cluster the level that all nodes are known to read; the first level while it is unknown who they are
- * @param behind the names of the nodes that are not known to read the own level, sorted
+ * @param behind the names of the nodes that are not known to read the own level, sorted; empty while it is unknown who they are
  * @param waiting the names of the kinds that may not be written yet
  */
 public record RecordGate(int own, int cluster, List<String> behind, List<String> waiting) {
@@ -62,7 +62,7 @@ public record RecordGate(int own, int cluster, List<String> behind, List<String>
                 .filter(kind -> kind.level() > cluster)
                 .map(RecordKind::name)
                 .toList();
-        return new RecordGate(own, cluster, behind, waiting);
+        return new RecordGate(own, cluster, allNamed ? behind : List.of(), waiting);
     }
 
     /** Returns whether all nodes can read a kind of record. */

@@ -25,8 +25,11 @@ public record RecordKind(String name, int level) {
     /** The rooms whose history is in a shared stream. */
     public static final RecordKind SHARED_HISTORIES = new RecordKind("shared histories", 3);
 
+    /** The rooms with a table of rights, and the invitations for guests. */
+    public static final RecordKind LIMITS = new RecordKind("limited members", 4);
+
     /** All kinds above the first level that this release reads. */
-    public static final List<RecordKind> KNOWN = List.of(ONE_WAY_HISTORIES, QUEUES, FILES, SHARED_HISTORIES);
+    public static final List<RecordKind> KNOWN = List.of(ONE_WAY_HISTORIES, QUEUES, FILES, SHARED_HISTORIES, LIMITS);
 
     /** Returns the record level of a node that reads the given kinds. */
     public static int levelOf(List<RecordKind> kinds) {

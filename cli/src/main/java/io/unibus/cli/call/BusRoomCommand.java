@@ -6,6 +6,7 @@ import io.unibus.cli.peer.RekeyOption;
 import io.unibus.cli.peer.StderrNotices;
 import io.unibus.client.BusRoom;
 import io.unibus.client.Identity;
+import io.unibus.client.ProblemException;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnibusClientBuilder;
 import io.unibus.protocol.Endpoint;
@@ -76,5 +77,16 @@ public abstract class BusRoomCommand extends PeerCommand {
                                 .map(chain -> chain.state().members().values())
                                 .orElse(List.of())))
                 .toArray(Endpoint[]::new);
+    }
+
+    /** Fails before a listener starts whose calls would all be refused. */
+    protected static void requireCall(BusRoom room, Identity identity, String service) {
+        if (!room.rights().of(identity.endpoint()).mayCall(service)) {
+            throw new ProblemException(
+                    403,
+                    "right-missing",
+                    "You lack the right call:" + service + " in room " + room.subject()
+                            + ". An owner grants it with `unibus room allow`.");
+        }
     }
 }

@@ -4,20 +4,25 @@ import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.Peer;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
+import io.unibus.cli.room.FirstLimit;
 import io.unibus.client.internal.http.AuthorityFile;
 import io.unibus.client.internal.token.BusAddress;
 import io.unibus.client.invitation.InvitationInfo;
 import io.unibus.client.invitation.InvitationRequest;
 import io.unibus.client.invitation.InvitationStrings;
 import io.unibus.client.invitation.NewInvitation;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.invitation.InvitationTerms;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -39,6 +44,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  unibus invite --name alice --admin",
             "  unibus invite team.chat --name bob",
+            "  unibus invite prod --name guest --may call:search --for 1d",
             "  unibus invite builds --name runner --uses 20 --expires 7d --no-wait",
             "  unibus invite --name carol --public-url https://bus.example"
         })
@@ -51,6 +57,24 @@ public final class InviteCommand extends InviterCommand {
             paramLabel = "NAME",
             description = "Required: the new member's name in the room. A new user also gets it as their handle.")
     private @Nullable String name;
+
+    @Option(
+            names = "--may",
+            paramLabel = "RIGHTS",
+            converter = FirstLimit.ToRights.class,
+            description = "The new member's rights: " + FirstLimit.FORM + ". Default: those of the room.")
+    private @Nullable MemberRights may;
+
+    @Mixin
+    private final FirstLimit firstLimit = new FirstLimit();
+
+    @Option(
+            names = "--for",
+            paramLabel = "TIME",
+            converter = ArgumentConverters.ToTimeout.class,
+            description =
+                    "Invite guests: after this time from now, such as 1d, the nodes revoke them. Only new users can join. For admins.")
+    private @Nullable Duration stay;
 
     @Option(names = "--admin", description = "Make the new user an admin of the bus.")
     private boolean admin;
@@ -89,6 +113,9 @@ public final class InviteCommand extends InviterCommand {
     public void run() {
         InvitationRequest request = request();
         String named = room;
+        if (named == null && (may != null || stay != null)) {
+            throw new ParameterException(spec.commandLine(), "--may and --for need a ROOM");
+        }
         if (named == null && isHost()) {
             print(host().create(request));
             return;
@@ -99,7 +126,11 @@ public final class InviteCommand extends InviterCommand {
                 : request;
         boolean unused = withRooms(peer, rooms -> {
             InvitationStrings strings = rooms.invitationStrings();
-            NewInvitation made = strings.create(named == null ? trusting : trusting.toRoom(rooms.find(named)));
+            Optional<RoomId> id = Optional.ofNullable(named).map(rooms::find);
+            request.may()
+                    .ifPresent(rights -> firstLimit.confirm(
+                            rooms, id.orElseThrow(), rights, spec.commandLine().getErr()));
+            NewInvitation made = strings.create(id.map(trusting::toRoom).orElse(trusting));
             print(made);
             if (named != null && noWait) {
                 tell("joiners are admitted to " + named + " when you next run `unibus room list`, `send`, `listen` or"
@@ -120,6 +151,12 @@ public final class InviteCommand extends InviterCommand {
                 .lifetime(expires)
                 .urls(publicUrls)
                 .authorities(publicCa == null ? List.of() : AuthorityFile.certificates(publicCa));
+        if (stay != null && spec.commandLine().getParseResult().hasMatchedOption("--expires")) {
+            throw new ParameterException(
+                    spec.commandLine(), "with --for, the invitation ends with its guests: leave out --expires");
+        }
+        request = may == null ? request : request.may(may);
+        request = stay == null ? request : request.lifetime(stay).forGuests();
         return admin ? request.asAdmin() : request;
     }
 
@@ -133,6 +170,9 @@ public final class InviteCommand extends InviterCommand {
                 + (urls.stream().allMatch(BusAddress::isLoopback) ? " (this host only)" : "")
                 + ", and has " + terms.uses() + (terms.uses() == 1 ? " use" : " uses") + " until " + terms.expiresAt()
                 + "; its id is " + InviteListCommand.shortId(terms.id()));
+        if (terms.isForGuests()) {
+            tell("the nodes revoke all who have joined by it at " + terms.expiresAt());
+        }
         if (terms.handle().isEmpty()) {
             tell("it is only for those who are users of the bus already, since you are no admin or a user is called "
                     + name);

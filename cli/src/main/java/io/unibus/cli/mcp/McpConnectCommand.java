@@ -133,6 +133,7 @@ final class McpConnectCommand extends BusRoomCommand {
     }
 
     private RemoteServer serverIn(BusRoom room, McpService service) {
+        requireCall(room, peer().identity(), service.service());
         return new RemoteServer(
                 room, service, List.of(members(room, workers)), peer().state().get());
     }

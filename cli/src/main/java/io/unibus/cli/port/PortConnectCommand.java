@@ -98,6 +98,7 @@ final class PortConnectCommand extends BusRoomCommand {
         inRoom(identity, notices, (bus, room) -> {
             RemotePort port = awaitPort(room, notices);
             checkOptions(port.service().form());
+            requireCall(room, identity, port.service().service());
             try {
                 if (port.service().form() == PortService.Form.TCP) {
                     overTcp(bus, port, address, notices);

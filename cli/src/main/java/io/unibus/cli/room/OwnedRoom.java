@@ -11,6 +11,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.chain.RightsTable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,12 +29,20 @@ record OwnedRoom(
         boolean isEncrypted,
         Map<Endpoint, MemberRole> roles,
         Set<Endpoint> revoked,
-        boolean hasLeaver) {
+        boolean hasLeaver,
+        RightsTable rights) {
     static OwnedRoom of(VerifiedChain chain) {
         ChainState state = chain.state();
         Map<Endpoint, MemberRole> roles =
                 state.members().values().stream().collect(Collectors.toMap(ChainMember::endpoint, ChainMember::role));
-        return new OwnedRoom(chain.room(), state.subject(), true, roles, chain.revoked(), state.rekeyRequired());
+        return new OwnedRoom(
+                chain.room(),
+                state.subject(),
+                true,
+                roles,
+                chain.revoked(),
+                state.rekeyRequired(),
+                state.rights().orElse(RightsTable.UNLIMITED));
     }
 
     static OwnedRoom read(RoomId id, Rooms rooms, ControlPlaneClient client) {
@@ -46,7 +55,14 @@ record OwnedRoom(
                     .filter(Member::revoked)
                     .map(Member::endpoint)
                     .collect(Collectors.toSet());
-            return new OwnedRoom(id, room.subject(), room.policy().encrypted(), roles, revoked, room.rekeyRequired());
+            return new OwnedRoom(
+                    id,
+                    room.subject(),
+                    room.policy().encrypted(),
+                    roles,
+                    revoked,
+                    room.rekeyRequired(),
+                    RightsTable.UNLIMITED);
         });
     }
 

@@ -3,8 +3,10 @@ package io.unibus.cli.room;
 import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.BaseCommand;
 import io.unibus.cli.terminal.TextTable;
+import io.unibus.client.ClientException;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
+import io.unibus.client.Rooms;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MemberRoom;
@@ -13,6 +15,8 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.chain.MemberRights;
+import io.unibus.protocol.chain.RightsTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +38,7 @@ import picocli.CommandLine.Parameters;
             RoomCommand.Show.class,
             RoomInviteCommand.class,
             RoomCommand.Members.class,
+            RoomAllowCommand.class,
             RoomRemoveCommand.class,
             RoomRekeyCommand.class,
             RoomKeepCommand.class,
@@ -102,6 +107,13 @@ public final class RoomCommand extends BaseCommand {
                         "Your name, at most 32 characters. Other members see it beside your messages, signed by you.")
         private @Nullable String name;
 
+        @Option(
+                names = "--members-may",
+                paramLabel = "RIGHTS",
+                converter = FirstLimit.ToRights.class,
+                description = "The rights of members who get none of their own: " + FirstLimit.FORM + ". Default: all.")
+        private MemberRights membersMay = MemberRights.ALL;
+
         @Override
         protected void run(Identity identity, ControlPlaneClient client) {
             if (queue && unencrypted) {
@@ -115,7 +127,9 @@ public final class RoomCommand extends BaseCommand {
             }
             Optional<MemberName> memberName = Optional.ofNullable(name).map(MemberName::of);
             Room created = withRooms(
-                    identity, client, rooms -> rooms.create(Optional.ofNullable(subject), policy(), memberName));
+                    identity,
+                    client,
+                    rooms -> rooms.create(Optional.ofNullable(subject), policy(), memberName, membersMay));
             print(created);
         }
 
@@ -183,12 +197,22 @@ public final class RoomCommand extends BaseCommand {
 
     @Command(
             name = "members",
-            description = "List the members of a room, and show which of them are revoked.",
+            description = "List the members of a room with their rights, and show which of them are revoked.",
             footer = {"", "Example:", "  unibus room members team.chat"})
     static final class Members extends OneRoomCommand {
         @Override
         void run(Identity identity, ControlPlaneClient client, RoomId room) {
-            print(client.members(room));
+            printSigned(client.members(room), withRooms(identity, client, rooms -> rightsIn(rooms, room)));
+        }
+
+        /** Leaves the node's list to be seen when the chain does not verify, since it helps to find out why. */
+        private Optional<RightsTable> rightsIn(Rooms rooms, RoomId room) {
+            try {
+                return rooms.verify(room).flatMap(chain -> chain.state().rights());
+            } catch (ClientException e) {
+                notices().tell("the rights of the members are not shown: " + e.getMessage());
+                return Optional.empty();
+            }
         }
     }
 }

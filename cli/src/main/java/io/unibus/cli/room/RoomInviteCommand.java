@@ -15,12 +15,14 @@ import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.UserRole;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.chain.MemberRights;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -58,10 +60,20 @@ final class RoomInviteCommand extends ManyRoomsCommand {
     private @Nullable String name;
 
     @Option(
+            names = "--may",
+            paramLabel = "RIGHTS",
+            converter = FirstLimit.ToRights.class,
+            description = "The new member's rights: " + FirstLimit.FORM + ". Default: those of the room.")
+    private @Nullable MemberRights may;
+
+    @Mixin
+    private final FirstLimit firstLimit = new FirstLimit();
+
+    @Option(
             names = "--like",
             paramLabel = "ENDPOINT",
             converter = ArgumentConverters.ToEndpoint.class,
-            description = "Invite only to the rooms of this member, and in the role that it has there.")
+            description = "Invite only to the rooms of this member, with the role and the rights that it has there.")
     private @Nullable Endpoint model;
 
     @Option(
@@ -75,6 +87,10 @@ final class RoomInviteCommand extends ManyRoomsCommand {
 
     @Override
     void checkUsage() {
+        if (may != null && (owner || model != null)) {
+            throw new CommandLine.ParameterException(
+                    spec.commandLine(), "--owner and --like set the rights: leave out --may");
+        }
         if (owner && model != null) {
             throw new CommandLine.ParameterException(
                     spec.commandLine(), "--owner and --like both set the role: give one of them");
@@ -100,7 +116,7 @@ final class RoomInviteCommand extends ManyRoomsCommand {
 
     @Override
     void runInOne(Rooms rooms, ControlPlaneClient client, RoomId room) {
-        Member invited = rooms.invite(room, endpoint, givenRole(), memberName());
+        Member invited = invite(rooms, room, givenRole(), memberName(), Optional.ofNullable(may));
         json.print(out(), invited::writeFields, () -> print(List.of(invited)));
         warnIfUnlisted(client);
     }
@@ -111,6 +127,16 @@ final class RoomInviteCommand extends ManyRoomsCommand {
         Optional<MemberRole> role = model == null ? Optional.of(givenRole()) : room.roleOf(model);
         if (role.isEmpty()) {
             return RoomResult.of(room, Outcome.SKIPPED, "the endpoint of --like is not a member");
+        }
+        Optional<MemberRights> rights = Optional.ofNullable(
+                        model == null ? may : room.rights().entries().get(model))
+                .filter(own -> role.get() == MemberRole.MEMBER);
+        MemberRights present = room.rights().of(endpoint);
+        if (room.roleOf(endpoint).isPresent() && !rights.orElse(present).equals(present)) {
+            return RoomResult.of(
+                    room,
+                    Outcome.FAILED,
+                    "already a member who may " + present + ": change that with `unibus room allow`");
         }
         if (room.isOwner(endpoint) || room.roleOf(endpoint).equals(role)) {
             return RoomResult.of(
@@ -123,7 +149,16 @@ final class RoomInviteCommand extends ManyRoomsCommand {
         if (room.roleOf(endpoint).isPresent()) {
             return RoomResult.of(room, Outcome.FAILED, "already a member, and a role never changes: remove it first");
         }
-        return change(room, "new " + role.get(), () -> rooms.invite(room.id(), endpoint, role.get(), memberName));
+        return change(room, "new " + role.get(), () -> invite(rooms, room.id(), role.get(), memberName, rights));
+    }
+
+    private Member invite(
+            Rooms rooms, RoomId room, MemberRole role, Optional<MemberName> memberName, Optional<MemberRights> rights) {
+        if (rights.isEmpty()) {
+            return rooms.invite(room, endpoint, role, memberName);
+        }
+        firstLimit.confirm(rooms, room, rights.get(), spec.commandLine().getErr());
+        return rooms.invite(room, endpoint, memberName, rights.get());
     }
 
     @Override

@@ -1,14 +1,12 @@
 package io.unibus.cli.room;
 
 import io.unibus.cli.options.UserReference;
-import io.unibus.cli.peer.MemberReference;
 import io.unibus.cli.room.RoomResult.Outcome;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.ProblemException;
 import io.unibus.client.Rooms;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
-import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
@@ -44,7 +42,7 @@ final class RoomRemoveCommand extends ManyRoomsCommand {
 
     @Override
     void runInOne(Rooms rooms, ControlPlaneClient client, RoomId room) {
-        Endpoint endpoint = memberIn(rooms, room);
+        Endpoint endpoint = memberIn(rooms, room, member);
         remove(rooms, room, endpoint);
         json.print(
                 out(),
@@ -57,7 +55,7 @@ final class RoomRemoveCommand extends ManyRoomsCommand {
 
     @Override
     RoomResult visit(Rooms rooms, OwnedRoom room) {
-        Endpoint endpoint = memberIn(rooms, room.id());
+        Endpoint endpoint = memberIn(rooms, room.id(), member);
         if (room.roleOf(endpoint).isPresent()) {
             return change(
                     room,
@@ -70,13 +68,6 @@ final class RoomRemoveCommand extends ManyRoomsCommand {
                         "new key, since somebody has left",
                         () -> rekeying(rooms, room.id(), Set.of(), () -> rooms.rekey(room.id())))
                 : RoomResult.of(room, Outcome.UNCHANGED, "not a member");
-    }
-
-    private Endpoint memberIn(Rooms rooms, RoomId room) {
-        return new MemberReference(member)
-                .in(() -> rooms.verify(room)
-                        .map(chain -> chain.state().members().values())
-                        .orElse(List.of()));
     }
 
     /** Accepts that an owner's running client has just removed the member. */

@@ -43,8 +43,9 @@ final class RoomRollbackCommand extends OneRoomCommand {
         withRooms(identity, client, rooms -> {
             ChainRollback rollback = rooms.rollback(room);
             boolean isOwner = rollback.chain().state().isOwner(identity.endpoint());
-            boolean hasNews =
-                    !rollback.givenUp().isEmpty() || (!rollback.lostRemovals().isEmpty() && (isOwner || keepMembers));
+            boolean hasNews = !rollback.givenUp().isEmpty()
+                    || rollback.hasLostLimits()
+                    || (!rollback.lostRemovals().isEmpty() && (isOwner || keepMembers));
             if (hasNews) {
                 accept(rollback, isOwner);
             }
@@ -75,6 +76,12 @@ final class RoomRollbackCommand extends OneRoomCommand {
                         ? " will be removed again."
                         : " could read new messages, so you will send none until an owner rekeys without it.";
         rollback.lostRemovals().forEach(member -> terminal.println(member + consequence));
+        if (rollback.givenUp().stream().anyMatch(link -> link.content().rights().isPresent())) {
+            terminal.println(
+                    isOwner
+                            ? "Rights that the lost links took away are taken again. Those that they granted stay lost."
+                            : "Members have their earlier rights until an owner runs this command too.");
+        }
         confirmation.require(terminal, "Accept the loss of these links?");
         if (keepMembers) {
             rollback.acceptKeepingMembers();

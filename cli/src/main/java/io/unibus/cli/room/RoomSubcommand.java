@@ -3,6 +3,7 @@ package io.unibus.cli.room;
 import io.unibus.cli.options.JsonOption;
 import io.unibus.cli.options.Peer;
 import io.unibus.cli.options.PeerCommand;
+import io.unibus.cli.peer.MemberReference;
 import io.unibus.cli.peer.StderrNotices;
 import io.unibus.cli.terminal.TableWidth;
 import io.unibus.cli.terminal.TextTable;
@@ -15,6 +16,7 @@ import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.chain.RightsTable;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
@@ -126,6 +128,37 @@ abstract class RoomSubcommand extends PeerCommand {
         members.forEach(member -> table.row(
                 width.id(member.endpoint()), role(member.role(), member.revoked()), width.time(member.joinedAt())));
         width.print(table, to);
+    }
+
+    /** Prints members with their rights, if the room limits any. */
+    final void printSigned(List<Member> members, Optional<RightsTable> signed) {
+        if (signed.isEmpty()) {
+            print(members);
+            return;
+        }
+        RightsTable rights = signed.get();
+        TextTable table = new TextTable("ENDPOINT", "ROLE", "JOINED", "MAY");
+        members.forEach(member -> table.row(
+                width.id(member.endpoint()),
+                role(member.role(), member.revoked()),
+                width.time(member.joinedAt()),
+                rights.of(member.endpoint())));
+        json.print(
+                out(),
+                members,
+                (member, fields) -> {
+                    member.writeFields(fields);
+                    fields.field("may", rights.of(member.endpoint()).toString());
+                },
+                () -> width.print(table, out()));
+    }
+
+    /** Returns the member with a key or a signed name. */
+    static Endpoint memberIn(Rooms rooms, RoomId room, String text) {
+        return new MemberReference(text)
+                .in(() -> rooms.verify(room)
+                        .map(chain -> chain.state().members().values())
+                        .orElse(List.of()));
     }
 
     static String role(MemberRole role, boolean revoked) {

@@ -14,6 +14,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.chain.MemberName;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -64,6 +65,7 @@ final class RoomVerifyCommand extends OneRoomCommand {
         out().println("link         " + chain.head().number() + ", "
                 + chain.head().hash());
         out().println("fingerprint  " + chain.fingerprint());
+        chain.state().rights().ifPresent(table -> out().println("members may  " + table.byDefault()));
         if (chain.state().rekeyRequired()) {
             out().println("This room waits for a rekey: a member who has left still has its key.");
         }
@@ -78,14 +80,18 @@ final class RoomVerifyCommand extends OneRoomCommand {
     }
 
     static TextTable members(VerifiedChain chain) {
-        TextTable table = new TextTable("ENDPOINT", "ROLE", "NAME");
-        chain.state()
-                .members()
-                .values()
-                .forEach(member -> table.row(
-                        member.endpoint(),
-                        role(member.role(), chain.revoked().contains(member.endpoint())),
-                        member.name().map(MemberName::value).orElse("")));
+        int columns = chain.state().rights().isPresent() ? 4 : 3;
+        TextTable table = new TextTable(
+                Stream.of("ENDPOINT", "ROLE", "NAME", "MAY").limit(columns).toArray(String[]::new));
+        for (ChainMember member : chain.state().members().values()) {
+            table.row(Stream.of(
+                            member.endpoint(),
+                            role(member.role(), chain.revoked().contains(member.endpoint())),
+                            member.name().map(MemberName::value).orElse(""),
+                            chain.state().rightsOf(member.endpoint()))
+                    .limit(columns)
+                    .toArray());
+        }
         return table;
     }
 
@@ -97,17 +103,24 @@ final class RoomVerifyCommand extends OneRoomCommand {
         json.field("hash", chain.head().hash().hex());
         json.field("fingerprint", chain.fingerprint().digits());
         json.field("trusted_on_first_use", chain.isTrustedOnFirstUse());
+        chain.state()
+                .rights()
+                .ifPresent(table -> json.field("members_may", table.byDefault().toString()));
         json.array(
                 "members",
                 List.copyOf(chain.state().members().values()),
-                (member, fields) -> write(member, chain.revoked().contains(member.endpoint()), fields));
+                (member, fields) -> write(member, chain, fields));
     }
 
-    private static void write(ChainMember member, boolean revoked, JsonWriter json) {
+    private static void write(ChainMember member, VerifiedChain chain, JsonWriter json) {
         json.field("endpoint", member.endpoint().nkey());
         json.field("role", member.role().toString());
         member.name().ifPresent(name -> json.field("name", name.value()));
-        if (revoked) {
+        chain.state()
+                .rights()
+                .ifPresent(
+                        table -> json.field("may", table.of(member.endpoint()).toString()));
+        if (chain.revoked().contains(member.endpoint())) {
             json.field("revoked", true);
         }
     }

@@ -5,6 +5,7 @@ import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.UserRole;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.invitation.InvitationTerms;
 import java.net.URI;
 import java.security.cert.X509Certificate;
@@ -24,6 +25,8 @@ public final class InvitationRequest {
     private final Duration lifetime;
     private final List<URI> urls;
     private final List<X509Certificate> authorities;
+    private final Optional<MemberRights> may;
+    private final boolean isForGuests;
 
     private InvitationRequest(
             MemberName name,
@@ -32,7 +35,11 @@ public final class InvitationRequest {
             int uses,
             Duration lifetime,
             List<URI> urls,
-            List<X509Certificate> authorities) {
+            List<X509Certificate> authorities,
+            Optional<MemberRights> may,
+            boolean isForGuests) {
+        this.may = may;
+        this.isForGuests = isForGuests;
         this.name = name;
         this.room = room;
         this.role = role;
@@ -49,17 +56,45 @@ public final class InvitationRequest {
      */
     public static InvitationRequest named(String name) {
         return new InvitationRequest(
-                MemberName.of(name), Optional.empty(), UserRole.MEMBER, 1, Duration.ofDays(1), List.of(), List.of());
+                MemberName.of(name),
+                Optional.empty(),
+                UserRole.MEMBER,
+                1,
+                Duration.ofDays(1),
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                false);
     }
 
     /** Makes joiners members of a room. */
     public InvitationRequest toRoom(RoomId id) {
-        return new InvitationRequest(name, Optional.of(id), role, uses, lifetime, urls, authorities);
+        return new InvitationRequest(name, Optional.of(id), role, uses, lifetime, urls, authorities, may, isForGuests);
+    }
+
+    /** Gives joiners these rights in the room, in place of its default; see {@link io.unibus.client.Rooms#allow}. */
+    public InvitationRequest may(MemberRights rights) {
+        return new InvitationRequest(
+                name, room, role, uses, lifetime, urls, authorities, Optional.of(rights), isForGuests);
+    }
+
+    /** Returns the rights of joiners; empty for the room's default. */
+    public Optional<MemberRights> may() {
+        return may;
+    }
+
+    /** Admits only new users, whom the nodes revoke at the end of the {@link #lifetime()}. For admins. */
+    public InvitationRequest forGuests() {
+        return new InvitationRequest(name, room, role, uses, lifetime, urls, authorities, may, true);
+    }
+
+    public boolean isForGuests() {
+        return isForGuests;
     }
 
     /** Makes joiners admins of the bus. */
     public InvitationRequest asAdmin() {
-        return new InvitationRequest(name, room, UserRole.ADMIN, uses, lifetime, urls, authorities);
+        return new InvitationRequest(name, room, UserRole.ADMIN, uses, lifetime, urls, authorities, may, isForGuests);
     }
 
     /** Sets the number of endpoints that may join, from 1 to 100. */
@@ -68,7 +103,7 @@ public final class InvitationRequest {
             throw new MalformedException(
                     "invitation", "it has 1 to " + InvitationTerms.MOST_USES + " uses, not " + count);
         }
-        return new InvitationRequest(name, room, role, count, lifetime, urls, authorities);
+        return new InvitationRequest(name, room, role, count, lifetime, urls, authorities, may, isForGuests);
     }
 
     /** Returns the number of endpoints that may join. */
@@ -81,7 +116,7 @@ public final class InvitationRequest {
         if (time.compareTo(SHORTEST_LIFE) < 0 || time.compareTo(LONGEST_LIFE) > 0) {
             throw new MalformedException("invitation", "it expires after 2 seconds to 365 days");
         }
-        return new InvitationRequest(name, room, role, uses, time, urls, authorities);
+        return new InvitationRequest(name, room, role, uses, time, urls, authorities, may, isForGuests);
     }
 
     /** Returns the time within which joiners must have been admitted. */
@@ -91,7 +126,7 @@ public final class InvitationRequest {
 
     /** Names the URLs for joiners, such as a proxy's. By default they are the inviter's, and those of the other nodes. */
     public InvitationRequest urls(List<URI> forJoiners) {
-        return new InvitationRequest(name, room, role, uses, lifetime, forJoiners, authorities);
+        return new InvitationRequest(name, room, role, uses, lifetime, forJoiners, authorities, may, isForGuests);
     }
 
     /** Returns the URLs for joiners; empty for the default. */
@@ -104,7 +139,7 @@ public final class InvitationRequest {
      * inviter's; with {@link #urls(List)}, those of the joiner's platform, unless that server sends the inviter's.
      */
     public InvitationRequest authorities(List<X509Certificate> forJoiners) {
-        return new InvitationRequest(name, room, role, uses, lifetime, urls, forJoiners);
+        return new InvitationRequest(name, room, role, uses, lifetime, urls, forJoiners, may, isForGuests);
     }
 
     /** Returns the authorities for joiners; empty for the default. */

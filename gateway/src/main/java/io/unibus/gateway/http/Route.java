@@ -40,6 +40,8 @@ public record Route(String method, String path, String operation, Body body, Lis
             post(ROOM + "/rekey", "rooms.rekey", Body.NONE, ""),
             get(ROOM + "/members", "members.list", ""),
             post(ROOM + "/members", "members.invite", Body.FIELDS, ""),
+            post(ROOM + "/members/{endpoint}/allow", "members.allow", Body.FIELDS, ""),
+            post(ROOM + "/allow", "rooms.allow", Body.FIELDS, ""),
             delete(ROOM + "/members/{endpoint}", "members.remove"),
             get("/invitations", "invitations.list", ""),
             post("/invitations/accept", "invitations.accept", Body.FIELDS, ""),

@@ -36,6 +36,8 @@ final class InvitationOperations {
         wanted = params.text("room").isPresent()
                 ? wanted.toRoom(request.room(params).id())
                 : wanted;
+        wanted = Params.rights(params, "may").map(wanted::may).orElse(wanted);
+        wanted = params.bool("guests").orElse(false) ? wanted.forGuests() : wanted;
         NewInvitation made = request.client().invitationStrings().create(wanted);
         return JsonViews.string(made.info()).with("string", made.string().reveal());
     }

@@ -32,6 +32,8 @@ public final class Operations {
             plain("rooms.rekey", RoomOperations::rekey),
             plain("members.list", RoomOperations::members),
             plain("members.invite", RoomOperations::invite),
+            plain("members.allow", RoomOperations::allow),
+            plain("rooms.allow", RoomOperations::allowByDefault),
             plain("members.remove", RoomOperations::remove),
             plain("invitations.list", InvitationOperations::list),
             plain("invitations.accept", InvitationOperations::accept),
@@ -120,6 +122,7 @@ public final class Operations {
                 .with("version", request.gateway().version())
                 .with("endpoint", request.client().endpoint().nkey())
                 .with("queues", true)
+                .with("rights", true)
                 .with("waits", true)
                 .with("ports", true)
                 .with("files", true)

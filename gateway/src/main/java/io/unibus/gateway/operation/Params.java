@@ -8,6 +8,7 @@ import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.HistoryPlace;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.chain.MemberRights;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +47,10 @@ final class Params {
 
     static Endpoint endpoint(JsonMap params) {
         return Endpoint.parse(params.requiredText("endpoint"));
+    }
+
+    static Optional<MemberRights> rights(JsonMap params, String name) {
+        return params.text(name).map(MemberRights::parse);
     }
 
     static Optional<MemberName> name(JsonMap params) {

@@ -6,7 +6,9 @@ import io.unibus.client.VerifiedChain;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.session.OpenRequest;
+import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.JsonViews;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
@@ -14,6 +16,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.chain.MemberRights;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +40,11 @@ final class RoomOperations {
         }
         Optional<Subject> subject = params.text("subject").map(Subject::new);
         return JsonViews.room(request.client()
-                .createRoom(subject, policy, Params.name(params))
+                .createRoom(
+                        subject,
+                        policy,
+                        Params.name(params),
+                        Params.rights(params, "members_may").orElse(MemberRights.ALL))
                 .info());
     }
 
@@ -94,7 +101,14 @@ final class RoomOperations {
         Json members = JsonViews.list(
                 chain.state().members().values(),
                 member -> JsonViews.markRevoked(
-                        JsonViews.member(member), chain.revoked().contains(member.endpoint())));
+                        JsonViews.member(member)
+                                .withOptional(
+                                        "may",
+                                        chain.state()
+                                                .rights()
+                                                .map(table -> table.of(member.endpoint())
+                                                        .toString())),
+                        chain.revoked().contains(member.endpoint())));
         return Json.object()
                 .with("members", members)
                 .with("fingerprint", chain.fingerprint().toString());
@@ -104,11 +118,32 @@ final class RoomOperations {
         MemberRole role = params.text("role").map(MemberRole::parse).orElse(MemberRole.MEMBER);
         Optional<MemberName> name = Params.name(params);
         BusRoom room = request.room(params);
-        Member member = room.invite(Params.endpoint(params), role, name);
+        Optional<MemberRights> may = Params.rights(params, "may");
+        if (may.isPresent() && role == MemberRole.OWNER) {
+            throw GatewayException.invalidParams("an owner has all rights: leave out may");
+        }
+        Endpoint endpoint = Params.endpoint(params);
+        Member member = may.isPresent() ? room.invite(endpoint, name, may.get()) : room.invite(endpoint, role, name);
         return JsonViews.member(
-                member.endpoint(),
-                member.role(),
-                name.filter(signed -> room.info().policy().encrypted()));
+                        member.endpoint(),
+                        member.role(),
+                        name.filter(signed -> room.info().policy().encrypted()))
+                .withOptional(
+                        "may",
+                        may.or(() -> Optional.of(room.rights().byDefault())
+                                        .filter(rights ->
+                                                role == MemberRole.MEMBER && !rights.equals(MemberRights.ALL)))
+                                .map(MemberRights::toString));
+    }
+
+    static JsonMap allow(OpenRequest request, JsonMap params) {
+        request.room(params).allow(Params.endpoint(params), MemberRights.parse(params.requiredText("may")));
+        return Json.object();
+    }
+
+    static JsonMap allowByDefault(OpenRequest request, JsonMap params) {
+        request.room(params).allowByDefault(MemberRights.parse(params.requiredText("members_may")));
+        return Json.object();
     }
 
     static JsonMap remove(OpenRequest request, JsonMap params) {

@@ -60,12 +60,16 @@ public final class RemotePort {
                 .filter(instance -> forms.stream().anyMatch(form -> form.isOfferedBy(instance)))
                 .sorted(Comparator.comparing(ProcessTag::of)) // so that a restarted listener finds the same process
                 .toList();
-        TrustedMembers members =
-                new TrustedMembers(from, FirstWorkers.of(stateDirectory.resolve("ports"), room.id(), name));
+        TrustedMembers members = new TrustedMembers(
+                from,
+                FirstWorkers.of(stateDirectory.resolve("ports"), room.id(), name),
+                room::rights,
+                forms.stream().map(PortService::service).toList());
         var unused = members.choose(() -> offering);
         for (InstanceInfo instance : offering) {
             for (PortService form : forms) {
                 if (members.includes(instance) && form.isOfferedBy(instance)) {
+                    members.warnOfRivals(name).ifPresent(log);
                     return new RemotePort(room, form, members, instance, log);
                 }
             }

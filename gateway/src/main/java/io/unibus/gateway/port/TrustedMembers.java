@@ -3,15 +3,18 @@ package io.unibus.gateway.port;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.InstanceInfo;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.chain.RightsTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The members that may get the calls for a port or an MCP server. Any member may offer any name, so calls go only to those that the user
- * has named, or else to those that offered the name when this identity first used it. Thread-safe.
+ * has named, or else to those that offered the name when this identity first used it. Once the owners have taken the right to serve it
+ * from all of those, calls go to whoever has that right. Thread-safe.
  */
 public final class TrustedMembers {
     /** A member that changes its node is back within this time, since the pauses between its attempts last up to 3 s. */
@@ -19,10 +22,18 @@ public final class TrustedMembers {
 
     private final boolean areNamedByUser;
     private final FirstWorkers memory;
+    private final Supplier<RightsTable> rights;
+    private final List<String> services;
     private volatile List<Endpoint> members;
 
-    /** @param named the members that the user has named; empty to trust on first use */
-    public TrustedMembers(List<Endpoint> named, FirstWorkers memory) {
+    /**
+     * @param named the members that the user has named; empty to trust on first use
+     * @param services the forms of the name
+     */
+    public TrustedMembers(
+            List<Endpoint> named, FirstWorkers memory, Supplier<RightsTable> rights, List<String> services) {
+        this.rights = rights;
+        this.services = services;
         this.areNamedByUser = !named.isEmpty();
         this.memory = memory;
         this.members = List.copyOf(named);
@@ -47,8 +58,23 @@ public final class TrustedMembers {
         return true;
     }
 
+    private boolean areReplaced() {
+        RightsTable table = rights.get();
+        return !areNamedByUser
+                && Stream.concat(Stream.of(table.byDefault()), members.stream().map(table::of))
+                        .noneMatch(given -> services.stream().anyMatch(given::mayServe));
+    }
+
     public boolean includes(InstanceInfo instance) {
-        return members.contains(instance.endpoint());
+        return areReplaced() || members.contains(instance.endpoint());
+    }
+
+    /** Returns the warning that several members are trusted only because all of them offered a server at its first use. */
+    public Optional<String> warnOfRivals(String server) {
+        return Optional.of(server + " was first offered by "
+                        + members.stream().map(Endpoint::nkey).collect(Collectors.joining(" and "))
+                        + ". Each of them can get what you send: choose with --from")
+                .filter(text -> members.size() > 1 && !areNamedByUser && !areReplaced());
     }
 
     /** Returns a request that only these members can get. */
@@ -56,7 +82,8 @@ public final class TrustedMembers {
         if (members.isEmpty()) {
             throw new IllegalStateException("no member is trusted with " + service + " yet: choose them first");
         }
-        return CallRequest.to(service).from(members.toArray(Endpoint[]::new));
+        CallRequest request = CallRequest.to(service);
+        return areReplaced() ? request : request.from(members.toArray(Endpoint[]::new));
     }
 
     /** Returns the warning that other members offer a server; empty if none does. */

@@ -67,6 +67,7 @@ export function showDetails(room, me, choose) {
  */
 function memberRow(room, member, isMe, mayRemove) {
   const traits = [isMe ? 'you' : member.isPresent && 'present', member.role === 'owner' && 'owner', member.revoked && 'revoked'];
+  const rights = member.role !== 'owner' && member.may && el('span', 'hint rights', `may ${member.may.replaceAll(',', ', ')}`);
   const key = el('code', '', member.endpoint.slice(0, 8));
   key.title = member.endpoint;
   const about = el('span', 'hint', ...traits.filter(Boolean).map((trait) => `${trait} · `), key);
@@ -74,7 +75,7 @@ function memberRow(room, member, isMe, mayRemove) {
     'li',
     member.isPresent ? 'present' : '',
     avatar(member.name, member.endpoint),
-    el('div', '', el('bdi', 'name', member.name), about),
+    el('div', '', el('bdi', 'name', member.name), about, rights),
     mayRemove && !isMe && button('quiet', 'Remove', () => confirmRemoval(room, member.endpoint), `Remove ${member.name}`),
   );
 }

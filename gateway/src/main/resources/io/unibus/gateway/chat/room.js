@@ -262,6 +262,7 @@ export class Room {
   /** Lists the jobs of a room with history. A queue has its own view. */
   async refreshJobs() {
     if (!this.isUsable || !this.isLoaded || !this.info.history || !this.info.encrypted || this.info.queue) return;
+    if (this.members.some((member) => member.may)) return; // a room with limits carries no jobs
     try {
       this.jobs = (await this.ask('jobs.list')).jobs;
       this.jobsProblem = '';

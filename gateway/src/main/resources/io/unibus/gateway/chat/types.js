@@ -6,7 +6,7 @@
  * @typedef {Required<FileReference> & { sender: string }} StoredFile
  * @typedef {{ room_id: string, subject: string, role?: string, encrypted?: boolean, queue?: boolean,
  *   history?: { max_age_ms: number } }} RoomInfo
- * @typedef {{ endpoint: string, role: string, name?: string, revoked?: boolean }} Member
+ * @typedef {{ endpoint: string, role: string, name?: string, revoked?: boolean, may?: string }} Member
  * @typedef {Content & { id: string, sender?: string, sender_name?: string, mine: boolean, sent_at: string, cursor?: string }} Message
  * @typedef {{ name: string, description: string, takes_jobs: boolean }} Service
  * @typedef {{ id: string, endpoint: string, name?: string, services: Service[] }} Instance

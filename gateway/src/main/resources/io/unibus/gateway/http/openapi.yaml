@@ -139,6 +139,31 @@ paths:
           description: Done.
           content: {application/json: {schema: {$ref: "#/components/schemas/Removal"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/members/{endpoint}/allow:
+    post:
+      operationId: members.allow
+      summary: Replace the rights of a member
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/endpoint"
+      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Rights"}}}}
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/allow:
+    post:
+      operationId: rooms.allow
+      summary: Replace the rights of the members who have none of their own
+      parameters:
+        - $ref: "#/components/parameters/room"
+      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/DefaultRights"}}}}
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /invitations:
     get:
       operationId: invitations.list
@@ -818,6 +843,7 @@ components:
         waits: {type: boolean}
         ports: {type: boolean}
         files: {type: boolean}
+        rights: {type: boolean}
     Limits:
       type: object
       required: [line_bytes, requests, request_bytes, streams, window_items, window_bytes]
@@ -859,6 +885,7 @@ components:
         history: {oneOf: [{type: boolean}, {$ref: "#/components/schemas/History"}]}
         name: {type: string}
         queue: {type: boolean}
+        members_may: {type: string}
     Member:
       type: object
       required: [endpoint, role]
@@ -867,6 +894,7 @@ components:
         role: {type: string, enum: [owner, member]}
         name: {type: string}
         revoked: {type: boolean}
+        may: {type: string}
     Members:
       type: object
       required: [members]
@@ -880,6 +908,17 @@ components:
         endpoint: {type: string}
         name: {type: string}
         role: {type: string, enum: [owner, member]}
+        may: {type: string}
+    Rights:
+      type: object
+      required: [may]
+      properties:
+        may: {type: string}
+    DefaultRights:
+      type: object
+      required: [members_may]
+      properties:
+        members_may: {type: string}
     Removal:
       type: object
       required: [unconfirmed]
@@ -930,6 +969,8 @@ components:
         lifetime_ms: {type: integer, format: int64}
         admin: {type: boolean}
         urls: {type: array, items: {type: string}}
+        may: {type: string}
+        guests: {type: boolean}
     Receipt:
       type: object
       required: [stored]

@@ -4,9 +4,12 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.User;
+import io.unibus.protocol.chain.MemberRights;
+import io.unibus.store.RoomState;
 import io.unibus.store.Store;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -28,17 +31,14 @@ final class BusAccessPolicy {
 
     /** Returns the permissions of an endpoint whose identity is proven. */
     BusAccess of(Endpoint endpoint) {
-        return ifActive(endpoint, () -> new BusAccess.Granted(granted(store.roomsOf(endpoint))));
+        return ifActive(endpoint, () -> new BusAccess.Granted(all(endpoint)));
     }
 
     /** Returns the permissions in some rooms. The work is limited both by their number and by that of the endpoint's rooms. */
     BusAccess of(Endpoint endpoint, Set<RoomId> wanted, Set<GrantedRoom> held) {
         return ifActive(endpoint, () -> {
             boolean listsAll = store.countRoomsOf(endpoint) <= Math.max(SHORT_LIST, wanted.size() - held.size());
-            List<GrantedRoom> rooms = granted(
-                    listsAll
-                            ? store.roomsOf(endpoint)
-                            : NamedRooms.of(store, endpoint, wanted).toList());
+            List<GrantedRoom> rooms = listsAll ? all(endpoint) : named(endpoint, wanted);
             return new BusAccess.Granted(
                     rooms, listsAll ? Optional.empty() : Optional.of(wanted), obsolete(held, Set.copyOf(rooms)));
         });
@@ -61,9 +61,23 @@ final class BusAccessPolicy {
         return access.get();
     }
 
-    private static List<GrantedRoom> granted(List<MemberRoom> rooms) {
+    private List<GrantedRoom> all(Endpoint endpoint) {
+        return granted(store.roomsOf(endpoint), store.rightsOf(endpoint));
+    }
+
+    private List<GrantedRoom> named(Endpoint endpoint, Set<RoomId> wanted) {
+        List<RoomState> rooms = NamedRooms.find(store, wanted).toList();
+        return granted(
+                NamedRooms.entries(rooms.stream(), endpoint).toList(),
+                rooms.stream()
+                        .collect(Collectors.toMap(state -> state.room().roomId(), state -> state.rightsOf(endpoint))));
+    }
+
+    private static List<GrantedRoom> granted(List<MemberRoom> rooms, Map<RoomId, MemberRights> rights) {
         List<MemberRoom> ordered = rooms.size() <= FEW_ROOMS ? rooms : inOrderOfJoining(rooms);
-        return ordered.stream().map(GrantedRoom::of).toList();
+        return ordered.stream()
+                .map(room -> GrantedRoom.of(room, rights.getOrDefault(room.roomId(), MemberRights.ALL)))
+                .toList();
     }
 
     /**

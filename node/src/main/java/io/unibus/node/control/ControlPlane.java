@@ -21,6 +21,7 @@ import io.unibus.protocol.RoomKey;
 import io.unibus.protocol.RoomLinks;
 import io.unibus.protocol.User;
 import io.unibus.protocol.chain.ChainHead;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.chain.RoomLink;
 import io.unibus.store.NewRoom;
 import io.unibus.store.Outcome;
@@ -48,6 +49,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -76,7 +78,7 @@ public final class ControlPlane {
     private final BiConsumer<RoomId, Set<Endpoint>> hints;
     private final RoomHistories histories;
     private final RoomQuota roomQuota;
-    private final QueueGate queueGate;
+    final FeatureGate featureGate;
 
     /** The audit and the quota of callers, which cover their invitations too. */
     final ChangeAudit audit;
@@ -101,7 +103,7 @@ public final class ControlPlane {
             RoomHistories histories,
             UserLimits limits,
             Supplier<RecordGate> recordGate) {
-        this.queueGate = new QueueGate(store, recordGate);
+        this.featureGate = new FeatureGate(store, recordGate);
         this.roomQuota = new RoomQuota(limits, store, mode, histories);
         this.changeQuota = new ChangeQuota(limits.changes(), store, nanoTime);
         this.hints = hints;
@@ -171,7 +173,7 @@ public final class ControlPlane {
                                         caller,
                                         () -> NewRoom.decide(request, id, caller.endpoint(), now())
                                                 .flatMap(created -> links.create(created, request.link())))
-                                .flatMap(queueGate::admit)
+                                .flatMap(featureGate::admit)
                                 .flatMap(created -> histories.createWithinBudget(
                                         created, placed -> commitCreation(caller, placed))))
                 .map(created -> {
@@ -479,6 +481,15 @@ public final class ControlPlane {
                 : Outcome.refused(new Rejection.RoomNotFound(id)));
     }
 
+    /** Returns a room if the caller is a member with a right, which the refusal names. */
+    public Outcome<RoomState> findWithRight(
+            AdmittedCaller caller, RoomId id, String right, Predicate<MemberRights> suffices) {
+        return findAsMember(caller, id)
+                .flatMap(state -> suffices.test(state.rightsOf(caller.endpoint()))
+                        ? Outcome.done(state)
+                        : Outcome.refused(new Rejection.RightMissing(id, right)));
+    }
+
     /** Returns a room if the caller is an owner of it. */
     Outcome<RoomState> findAsOwner(AdmittedCaller caller, RoomId id) {
         return findAsMember(caller, id)
@@ -488,8 +499,8 @@ public final class ControlPlane {
     }
 
     private Outcome<RoomState> change(AdmittedCaller caller, RoomId id, Supplier<Outcome<RoomChange>> decision) {
-        Supplier<Outcome<RoomChange>> withinQuota =
-                () -> decision.get().flatMap(change -> roomQuota.checkSuccession(caller, change));
+        Supplier<Outcome<RoomChange>> withinQuota = () ->
+                decision.get().flatMap(featureGate::admit).flatMap(change -> roomQuota.checkSuccession(caller, change));
         return change(caller, id, withinQuota, change -> {
             Optional<RoomState> committed = store.commit(change);
             committed.ifPresent(after -> sendHints(change.before(), after));

@@ -3,22 +3,25 @@ package io.unibus.node.control;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.chain.MemberRights;
 
 /**
  * A room on whose subjects a member may publish and subscribe.
  *
  * @param published the subject that members publish to
  * @param heard the subject that members subscribe to
+ * @param mayPublish whether the rights of the member let it write to the room
  */
-public record GrantedRoom(RoomId roomId, String published, String heard) {
+public record GrantedRoom(RoomId roomId, String published, String heard, boolean mayPublish) {
     /** The quotation marks and commas of four subjects. */
     private static final int SEPARATORS = 4 * 3;
 
-    public static GrantedRoom of(MemberRoom room) {
+    public static GrantedRoom of(MemberRoom room, MemberRights rights) {
         return new GrantedRoom(
                 room.roomId(),
                 BusSubjects.published(room.roomId(), room.subject(), room.policy()),
-                BusSubjects.heard(room.roomId(), room.subject(), room.policy()));
+                BusSubjects.heard(room.roomId(), room.subject(), room.policy()),
+                room.policy().isQueue() ? !rights.equals(MemberRights.READ) : rights.maySend());
     }
 
     /** Returns the length of this room's subjects in the permissions of a login, in characters. */

@@ -113,6 +113,9 @@ public final class InvitationRedeemer {
         if (user.isPresent() && !user.get().isActive()) {
             return Optional.of(new Rejection.CallerRevoked(joiner));
         }
+        if (invitation.terms().isForGuests() && user.isPresent() && !invitation.isRedeemedBy(joiner)) {
+            return Optional.of(InvitationRejections.forGuests());
+        }
         Optional<String> lapse = invitation.inviter().flatMap(inviter -> lapse(inviter, invitation.terms()));
         if (lapse.isPresent()) {
             return lapse.map(InvitationRejections::voided);

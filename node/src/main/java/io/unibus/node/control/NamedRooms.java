@@ -5,6 +5,7 @@ import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
+import io.unibus.store.RoomState;
 import io.unibus.store.Store;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -15,10 +16,15 @@ final class NamedRooms {
 
     /** Returns the entries of those rooms that an endpoint is a member of, ordered by room id. */
     static Stream<MemberRoom> of(Store store, Endpoint endpoint, Set<RoomId> rooms) {
-        return rooms.stream()
-                .sorted()
-                .flatMap(id -> store.findRoom(id).stream())
-                .flatMap(state -> state.member(endpoint).map(member -> entry(state.room(), member)).stream());
+        return entries(find(store, rooms), endpoint);
+    }
+
+    static Stream<RoomState> find(Store store, Set<RoomId> rooms) {
+        return rooms.stream().sorted().flatMap(id -> store.findRoom(id).stream());
+    }
+
+    static Stream<MemberRoom> entries(Stream<RoomState> rooms, Endpoint endpoint) {
+        return rooms.flatMap(state -> state.member(endpoint).map(member -> entry(state.room(), member)).stream());
     }
 
     private static MemberRoom entry(Room room, Member member) {

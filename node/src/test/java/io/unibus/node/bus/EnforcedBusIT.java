@@ -20,6 +20,7 @@ import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.UserRole;
+import io.unibus.protocol.chain.MemberRights;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -166,7 +167,7 @@ final class EnforcedBusIT {
 
     private SubjectAllowlist subscribable(Identity identity) {
         List<GrantedRoom> granted = node.client(identity).roomsOf(identity.endpoint()).stream()
-                .map(GrantedRoom::of)
+                .map(listed -> GrantedRoom.of(listed, MemberRights.ALL))
                 .toList();
         return BusPermissions.subscribable(identity.endpoint(), granted);
     }

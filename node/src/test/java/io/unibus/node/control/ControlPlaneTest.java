@@ -510,8 +510,8 @@ class ControlPlaneTest {
     @Test
     void permissionIsObsoleteOnlyIfItsRoomIsDeletedAndItsSubjectsCannotBeTaken() {
         store.addUser(User.active(STRANGER, new Handle("former"), UserRole.MEMBER, NOW));
-        GrantedRoom byId = new GrantedRoom(room, "_W." + room, "_L." + room);
-        Set<GrantedRoom> held = Set.of(byId, new GrantedRoom(room, "team", "team"));
+        GrantedRoom byId = new GrantedRoom(room, "_W." + room, "_L." + room, true);
+        Set<GrantedRoom> held = Set.of(byId, new GrantedRoom(room, "team", "team", true));
         assertThat(((BusAccess.Granted) control.busAccess(STRANGER, Set.of(room), held)).obsolete())
                 .isEmpty();
 

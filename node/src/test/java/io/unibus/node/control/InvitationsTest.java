@@ -39,6 +39,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,7 @@ final class InvitationsTest {
     private final List<Endpoint> hinted = new ArrayList<>();
     private Instant now = Instant.parse("2026-11-21T08:50:00Z");
     private final InstantSource clock = () -> now;
+    private RecordGate gate = RecordGate.standalone(RecordKind.KNOWN);
     private final Endpoint admin = user("admin", UserRole.ADMIN);
     private final Endpoint bob = user("bob", UserRole.MEMBER);
 
@@ -80,7 +82,7 @@ final class InvitationsTest {
                 (changed, endpoints) -> {},
                 TestHistories.of(store),
                 UserLimits.NONE,
-                () -> RecordGate.standalone(RecordKind.KNOWN));
+                () -> gate);
         invitations = new InvitationControl(control, store, clock);
         redeemer = redeemerWith(BusAuth.ENFORCE);
     }
@@ -285,13 +287,51 @@ final class InvitationsTest {
         assertThat(invited.redeem(carol)).isEqualTo(DONE);
     }
 
+    @Test
+    void onlyNewUsersBecomeGuestsAndEndEvenAfterALongOutage() {
+        Invited invited = new Invited(Optional.empty(), Optional.of(new Handle("guest")), UserRole.MEMBER, 2, true);
+        Endpoint guest = stranger();
+        Endpoint colleague = stranger();
+        assertThat(List.of(
+                        invited.registerAs(admin),
+                        invited.redeem(guest),
+                        invited.redeem(guest),
+                        toBus(admin, "colleague", UserRole.MEMBER, 1).redeem(colleague)))
+                .containsOnly(DONE);
+        assertThat(invited.redeem(bob)).isEqualTo("invitation-for-guests");
+
+        try (GuestExpiry expiry = new GuestExpiry(store, clock)) {
+            expiry.check();
+            assertThat(store.findUser(guest)).get().matches(User::isActive);
+            now = now.plus(Duration.ofDays(30));
+            toBus(admin, "prunes", UserRole.MEMBER, 1);
+            expiry.check();
+        }
+        assertThat(Stream.of(guest, colleague, bob)
+                        .filter(one -> store.findUser(one).orElseThrow().isActive()))
+                .containsExactly(colleague, bob);
+    }
+
+    @Test
+    void guestsWaitForTheUpgradeOfAllNodes() {
+        gate = new RecordGate(4, 3, List.of("old"), List.of());
+
+        assertThat(new Invited(Optional.empty(), Optional.of(new Handle("guest")), UserRole.MEMBER, 1, true)
+                        .registerAs(admin))
+                .isEqualTo("nodes-outdated");
+    }
+
     /** An invitation with its key. Its methods return the code of the answer. */
     private final class Invited {
         private final InvitationKey key = new InvitationKey();
         private final InvitationTerms terms;
 
         Invited(Optional<RoomId> room, Optional<Handle> handle, UserRole role, int uses) {
-            terms = new InvitationTerms(key.id(), room, handle, role, uses, now.plus(LIFE));
+            this(room, handle, role, uses, false);
+        }
+
+        Invited(Optional<RoomId> room, Optional<Handle> handle, UserRole role, int uses, boolean isForGuests) {
+            terms = new InvitationTerms(key.id(), room, handle, role, uses, now.plus(LIFE), isForGuests);
         }
 
         String registerAs(Endpoint inviter) {

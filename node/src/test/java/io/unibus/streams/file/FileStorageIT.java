@@ -23,6 +23,7 @@ import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.internal.file.ChunkRange;
 import io.unibus.protocol.internal.file.FileId;
@@ -297,6 +298,7 @@ final class FileStorageIT {
                 () -> {},
                 room.room(),
                 room.member(ALICE.endpoint()).orElseThrow(),
+                MemberRights.ALL,
                 Instant.now().plus(Duration.ofDays(8)));
 
         assertThat(later.list(Optional.empty(), 1, false).files()).isEmpty();

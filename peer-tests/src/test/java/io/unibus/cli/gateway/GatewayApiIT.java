@@ -237,6 +237,8 @@ final class GatewayApiIT {
         alice.ask("rooms.join", room);
         alice.ask("rooms.list", "");
         alice.ask("members.invite", room + ",'endpoint':'" + bob.nkey() + "'");
+        alice.ask("rooms.allow", room + ",'members_may':'call'");
+        alice.ask("members.allow", room + ",'may':'send','endpoint':'" + bob.nkey() + "'");
         alice.ask("members.list", room);
         alice.ask("members.remove", room + ",'endpoint':'" + bob.nkey() + "'");
         alice.ask("rooms.rekey", room);

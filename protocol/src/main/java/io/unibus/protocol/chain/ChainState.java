@@ -93,6 +93,16 @@ public final class ChainState {
         return Optional.ofNullable(members.get(endpoint));
     }
 
+    /** Returns the rights of all members; empty in a room that was never limited. */
+    public Optional<RightsTable> rights() {
+        return link.content().rights();
+    }
+
+    /** Returns the rights of a member. */
+    public MemberRights rightsOf(Endpoint member) {
+        return rights().orElse(RightsTable.UNLIMITED).of(member);
+    }
+
     /** Returns whether {@code endpoint} is an owner, who may sign any kind of next link. */
     public boolean isOwner(Endpoint endpoint) {
         return member(endpoint).map(ChainMember::isOwner).orElse(false);

@@ -32,6 +32,7 @@ record ChainTransition(SortedMap<Endpoint, ChainMember> members, Set<Endpoint> k
         requireKeys(content, true);
         requirePreviousKey(content, false);
         requireDigest(content, members);
+        requireRightsFit(content, members);
         return new ChainTransition(members, keysOf(members));
     }
 
@@ -46,6 +47,7 @@ record ChainTransition(SortedMap<Endpoint, ChainMember> members, Set<Endpoint> k
         }
         SortedMap<Endpoint, ChainMember> members = firstMembers(content);
         requireDigest(content, members);
+        requireRightsFit(content, members);
         boolean bringsKeys = !content.keysDigest().isNone();
         return new ChainTransition(members, bringsKeys ? keysOf(members) : Set.of());
     }
@@ -84,6 +86,8 @@ record ChainTransition(SortedMap<Endpoint, ChainMember> members, Set<Endpoint> k
         requireKeys(content, rekeys || adds);
         requirePreviousKey(content, rekeys && content.policy().isQueue());
         requireDigest(content, members);
+        requireRightsFit(content, members);
+        requireRightsFollow(before, content, rekeys);
         return new ChainTransition(members, rekeys ? keysOf(members) : added(content));
     }
 
@@ -210,6 +214,33 @@ record ChainTransition(SortedMap<Endpoint, ChainMember> members, Set<Endpoint> k
                 content.membersDigest().equals(ChainDigests.orderedMembers(members.values())),
                 LinkRefusal.MEMBERS_DIGEST_WRONG,
                 "The digest of the link does not match the " + members.size() + " members after it.");
+    }
+
+    private static void requireRightsFit(LinkContent content, SortedMap<Endpoint, ChainMember> members)
+            throws RuleBrokenException {
+        require(
+                content.rights().equals(content.rights().map(table -> table.fittedTo(members))),
+                LinkRefusal.RIGHTS_WRONG,
+                "The table of rights limits an owner, or names somebody who is no member.");
+    }
+
+    private static void requireRightsFollow(ChainState before, LinkContent content, boolean rekeys)
+            throws RuleBrokenException {
+        if (content.rights().isEmpty()) {
+            require(before.rights().isEmpty(), LinkRefusal.RIGHTS_WRONG, "A room never loses its table of rights.");
+            return;
+        }
+        require(
+                before.rights().isPresent() || before.isOwner(content.author()),
+                LinkRefusal.RIGHTS_WRONG,
+                "Only an owner gives a room a table of rights.");
+        RightsTable earlier = before.rights().orElse(RightsTable.UNLIMITED);
+        require(
+                rekeys
+                        || earlier.without(content.actions())
+                                .equals(content.rights().get().without(content.actions())),
+                LinkRefusal.RIGHTS_WRONG,
+                "The rights of those who stay change only with the key.");
     }
 
     private static Set<Endpoint> keysOf(SortedMap<Endpoint, ChainMember> members) {

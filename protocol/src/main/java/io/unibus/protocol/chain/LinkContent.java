@@ -28,6 +28,7 @@ import java.util.Optional;
  *     ordered by number, since the clocks of owners differ
  * @param nonce in the first link, and only there
  * @param previousKey the key of the previous epoch, sealed under the new one; only in a link that rekeys a queue
+ * @param rights those after this link; present in version 2, and only there
  */
 public record LinkContent(
         RoomId room,
@@ -43,7 +44,8 @@ public record LinkContent(
         Endpoint author,
         Instant time,
         Optional<CreationNonce> nonce,
-        Optional<SealedKey> previousKey) {
+        Optional<SealedKey> previousKey,
+        Optional<RightsTable> rights) {
 
     /** The maximum number of actions in a link, the same as that of members in a room. */
     public static final int MAX_ACTIONS = ChainState.MAX_MEMBERS;
@@ -52,6 +54,10 @@ public record LinkContent(
     static final String WHAT = EncodedLink.WHAT;
 
     static final String LABEL = "unibus room link v1";
+    private static final String LABEL_WITH_RIGHTS = "unibus room link v2";
+
+    /** Lets tests give a queue version 2, which also stands for records that the ledger cannot apply yet. */
+    private static final String QUEUE_RIGHTS = "unibus.test.queue-rights";
 
     private static final String LABEL_OF_ANY_VERSION = "unibus room link v";
     private static final int MAX_LABEL_LENGTH = 32;
@@ -77,12 +83,49 @@ public record LinkContent(
         require(PolicyCodec.isEncodable(policy), "its policy has a history but no encryption");
         requireTime(time);
         requireOrder(actions);
+        require(
+                rights.isEmpty() || !policy.isQueue() || Boolean.getBoolean(QUEUE_RIGHTS),
+                "this version cannot limit the members of a queue: name its submitters with `serve --allow`, or use a newer unibus");
         previousKey.ifPresent(key -> {
             require(policy.isQueue(), "it has a previous key, but its room is not a queue");
             require(
                     key.bytes().length == PreviousRoomKey.BYTES,
                     "its previous key does not have " + PreviousRoomKey.BYTES + " bytes");
         });
+    }
+
+    /** Creates the content of a link of version 1. */
+    public LinkContent(
+            RoomId room,
+            long number,
+            ChainDigest previous,
+            Epoch epoch,
+            ChainDigest keyCommitment,
+            ChainDigest keysDigest,
+            RoomPolicy policy,
+            Subject subject,
+            List<LinkAction> actions,
+            ChainDigest membersDigest,
+            Endpoint author,
+            Instant time,
+            Optional<CreationNonce> nonce,
+            Optional<SealedKey> previousKey) {
+        this(
+                room,
+                number,
+                previous,
+                epoch,
+                keyCommitment,
+                keysDigest,
+                policy,
+                subject,
+                actions,
+                membersDigest,
+                author,
+                time,
+                nonce,
+                previousKey,
+                Optional.empty());
     }
 
     /** Creates the content of a link without a previous key. */
@@ -143,7 +186,7 @@ public record LinkContent(
      * digest can be mistaken for a link.
      *
      * <ol>
-     *   <li>the label and version {@code unibus room link v1} in ASCII
+     *   <li>the label and version {@code unibus room link v1} or {@code v2} in ASCII
      *   <li>the room id in ASCII
      *   <li>the number, 8 bytes big endian
      *   <li>the hash of the previous link, 32 bytes
@@ -159,10 +202,11 @@ public record LinkContent(
      *   <li>the time in milliseconds since 1970 (UTC), 8 bytes big endian
      *   <li>in the first link its 16 random bytes, in others an empty field
      *   <li>only in a queue: the sealed previous key, 48 bytes, or an empty field
+     *   <li>only in version 2: {@link RightsTable#encode}
      * </ol>
      */
     byte[] signedText() {
-        FieldWriter fields = new FieldWriter(LABEL)
+        FieldWriter fields = new FieldWriter(rights.isPresent() ? LABEL_WITH_RIGHTS : LABEL)
                 .ascii(room.value())
                 .number64(number)
                 .field(previous)
@@ -179,12 +223,13 @@ public record LinkContent(
         if (policy.isQueue()) {
             fields.field(previousKey.map(SealedKey::bytes).orElse(new byte[0]));
         }
+        rights.ifPresent(table -> fields.field(table.encode()));
         return fields.toBytes();
     }
 
     /** Reads the fields of {@link #signedText}, and leaves the reader after them. */
     static LinkContent read(FieldReader fields) {
-        readLabel(fields);
+        boolean hasRights = readLabel(fields).equals(LABEL_WITH_RIGHTS);
         RoomId room = new RoomId(fields.ascii("room id", MAX_ROOM_LENGTH));
         long number = fields.number64("number");
         ChainDigest previous = fields.digest("hash of the link before");
@@ -211,16 +256,20 @@ public record LinkContent(
                 author,
                 time,
                 readNonce(fields),
-                policy.isQueue() ? readPreviousKey(fields) : Optional.empty());
+                policy.isQueue() ? readPreviousKey(fields) : Optional.empty(),
+                hasRights
+                        ? Optional.of(RightsTable.decode(fields.field("rights", 0, RightsTable.MAX_BYTES)))
+                        : Optional.empty());
     }
 
-    private static void readLabel(FieldReader fields) {
+    private static String readLabel(FieldReader fields) {
         String label = fields.ascii("label", MAX_LABEL_LENGTH);
-        if (label.equals(LABEL)) {
-            return;
+        if (label.equals(LABEL) || label.equals(LABEL_WITH_RIGHTS)) {
+            return label;
         }
         if (label.startsWith(LABEL_OF_ANY_VERSION)) {
-            throw fields.malformed("it is of another version than v1, made by newer software: use a newer unibus");
+            throw fields.malformed(
+                    "it is of another version than v1 and v2, made by newer software: use a newer unibus");
         }
         throw fields.malformed("it does not begin with the label \"" + LABEL + "\"");
     }

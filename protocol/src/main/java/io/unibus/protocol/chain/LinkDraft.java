@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,7 @@ public final class LinkDraft {
     private ChainDigest keyCommitment;
     private Map<Endpoint, SealedKey> keys = Map.of();
     private Optional<SealedKey> previousKey = Optional.empty();
+    private Optional<RightsTable> rights = Optional.empty();
 
     private LinkDraft(ChainState before, Endpoint author) {
         this.before = before;
@@ -45,6 +48,7 @@ public final class LinkDraft {
         this.subject = before.subject();
         this.epoch = before.epoch();
         this.keyCommitment = before.keyCommitment();
+        this.rights = before.rights();
     }
 
     private LinkDraft(
@@ -142,6 +146,20 @@ public final class LinkDraft {
         return rekey(roomKey);
     }
 
+    /**
+     * Changes the rights of members. Owners keep all, and those who are removed lose their entries. The room's first limit makes this link
+     * and all later ones of version 2.
+     */
+    public LinkDraft rights(UnaryOperator<RightsTable> change) {
+        RightsTable table = change.apply(rights.orElse(RightsTable.UNLIMITED));
+        boolean limits = Stream.concat(Stream.of(table.byDefault()), table.entries().values().stream())
+                .anyMatch(given -> !given.equals(MemberRights.ALL));
+        if (limits || rights.isPresent()) {
+            rights = Optional.of(RightsTable.decode(table.encode())); // nothing is signed that readers would refuse
+        }
+        return this;
+    }
+
     /** Sets the sealed keys that come with the link, which are those of {@link #epoch}. */
     public LinkDraft keys(Map<Endpoint, SealedKey> keys) {
         this.keys = Map.copyOf(keys);
@@ -183,6 +201,7 @@ public final class LinkDraft {
     }
 
     private LinkContent content(Instant time) {
+        SortedMap<Endpoint, ChainMember> members = membersAfter();
         return new LinkContent(
                 room,
                 before == null ? 1 : before.head().number() + 1,
@@ -193,11 +212,12 @@ public final class LinkDraft {
                 policy,
                 subject,
                 List.copyOf(actions.values()),
-                membersDigest(),
+                ChainDigests.orderedMembers(members.values()),
                 author,
                 time.truncatedTo(ChronoUnit.MILLIS),
                 nonce,
-                previousKey);
+                previousKey,
+                rights.map(table -> table.fittedTo(members)));
     }
 
     private ChainTransition transition(LinkContent content) throws RuleBrokenException {
@@ -214,7 +234,7 @@ public final class LinkDraft {
         }
     }
 
-    private ChainDigest membersDigest() {
+    private SortedMap<Endpoint, ChainMember> membersAfter() {
         SortedMap<Endpoint, ChainMember> members = new TreeMap<>();
         if (before != null) {
             members.putAll(before.members());
@@ -225,7 +245,7 @@ public final class LinkDraft {
                 members.put(add.endpoint(), new ChainMember(add.endpoint(), add.role(), add.name()));
             }
         }
-        return ChainDigests.orderedMembers(members.values());
+        return members;
     }
 
     private LinkDraft act(LinkAction action) {

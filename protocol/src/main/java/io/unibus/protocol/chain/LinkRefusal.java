@@ -56,7 +56,9 @@ public enum LinkRefusal {
     /** An added endpoint is not a valid Ed25519 public key: anybody could sign in its name. */
     ENDPOINT_INVALID,
     /** The signature is not the author's. */
-    SIGNATURE_WRONG;
+    SIGNATURE_WRONG,
+    /** The table of rights does not fit the members, or may not change so. */
+    RIGHTS_WRONG;
 
     /** Returns the stable word, such as {@code author-not-owner}. */
     @Override

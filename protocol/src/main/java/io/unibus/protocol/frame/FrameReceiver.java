@@ -65,10 +65,13 @@ public final class FrameReceiver implements AutoCloseable {
         FrameRules.requireTime(frame.header(), now);
         KnownChain.CurrentEpoch current = chain.currentEpoch(nanoTime);
         forgetBeforePreviousOf(current.epoch());
-        return decide(frame, header -> {
-            FrameRules.requireLiveEpoch(header, current.epoch(), current.age());
-            FrameRules.requireStillMember(header, chain);
-        });
+        return decide(
+                frame,
+                /* isLive= */ true,
+                header -> {
+                    FrameRules.requireLiveEpoch(header, current.epoch(), current.age());
+                    FrameRules.requireStillMember(header, chain);
+                });
     }
 
     /**
@@ -79,10 +82,14 @@ public final class FrameReceiver implements AutoCloseable {
      */
     public synchronized ReceivedFrame receiveStored(SealedFrame frame, EpochProgress progress)
             throws FrameRefusedException {
-        return receiveInOrder(frame, progress, header -> {
-            progress.requireCurrentEpoch(header);
-            FrameRules.requireStillMember(header, chain);
-        });
+        return receiveInOrder(
+                frame,
+                /* isLive= */ true,
+                progress,
+                header -> {
+                    progress.requireCurrentEpoch(header);
+                    FrameRules.requireStillMember(header, chain);
+                });
     }
 
     /**
@@ -93,7 +100,7 @@ public final class FrameReceiver implements AutoCloseable {
      */
     public synchronized ReceivedFrame receivePast(SealedFrame frame, EpochProgress progress)
             throws FrameRefusedException {
-        return receiveInOrder(frame, progress, progress::requireCurrentEpoch);
+        return receiveInOrder(frame, /* isLive= */ false, progress, progress::requireCurrentEpoch);
     }
 
     /**
@@ -122,9 +129,9 @@ public final class FrameReceiver implements AutoCloseable {
         return opened;
     }
 
-    private ReceivedFrame receiveInOrder(SealedFrame frame, EpochProgress progress, EpochRule rule)
+    private ReceivedFrame receiveInOrder(SealedFrame frame, boolean isLive, EpochProgress progress, EpochRule rule)
             throws FrameRefusedException {
-        ReceivedFrame received = decide(frame, rule);
+        ReceivedFrame received = decide(frame, isLive, rule);
         progress.note(frame.header());
         progress.latestEpoch().ifPresent(this::forgetBeforePreviousOf);
         return received;
@@ -140,7 +147,7 @@ public final class FrameReceiver implements AutoCloseable {
         }
     }
 
-    private ReceivedFrame decide(SealedFrame frame, EpochRule epochRule) throws FrameRefusedException {
+    private ReceivedFrame decide(SealedFrame frame, boolean isLive, EpochRule epochRule) throws FrameRefusedException {
         FrameHeader header = frame.header();
         FrameRules.requireKnownHead(header, chain);
         if (!FrameRules.namesKnownLink(header, chain)) {
@@ -151,6 +158,10 @@ public final class FrameReceiver implements AutoCloseable {
         epochRule.require(header);
         replays.requireNew(header);
         OpenedFrame opened = open(frame);
+        FrameRules.requireRight(opened, chain, header.head().number());
+        if (isLive) {
+            FrameRules.requireRight(opened, chain, chain.head().number());
+        }
         return new ReceivedFrame(header, opened.messages(), replays.accept(header));
     }
 

@@ -37,7 +37,9 @@ public enum FrameRefusal {
     /** The number is so far behind the newest of its session that it is not known whether it was received before. */
     NUMBER_TOO_LOW,
     /** The sender has begun so many sessions that this one was forgotten. */
-    SESSION_FORGOTTEN;
+    SESSION_FORGOTTEN,
+    /** The sender lacks the right {@code send}. */
+    NOT_ALLOWED;
 
     /** Returns the stable word, such as {@code signature-wrong}. */
     @Override

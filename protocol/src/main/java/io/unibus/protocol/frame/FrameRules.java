@@ -2,8 +2,11 @@ package io.unibus.protocol.frame;
 
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
+import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.chain.MemberRights;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * The rules by which a receiver accepts a frame, except those that need its key or signature. Pure functions of the
@@ -144,6 +147,24 @@ public final class FrameRules {
         Endpoint sender = header.sender();
         if (!chain.wasMember(sender, chain.head().number())) {
             throw new FrameRefusedException(FrameRefusal.SENDER_REMOVED, sender + " is not a member any more.");
+        }
+    }
+
+    /** Returns whether a member may put these messages into a frame. The ledger of a queue judges its batches record by record. */
+    public static boolean maySend(MemberRights rights, RoomPolicy policy, List<FrameMessage> messages) {
+        return rights.maySend()
+                || (policy.isQueue()
+                        && !rights.equals(MemberRights.READ)
+                        && messages.stream()
+                                .allMatch(message -> message.type().value().equals("unibus/queue")));
+    }
+
+    /** Requires that the sender of a frame had the right to send it after a known link. */
+    static void requireRight(OpenedFrame frame, KnownChain chain, long link) throws FrameRefusedException {
+        Endpoint sender = frame.header().sender();
+        if (!maySend(chain.rightsAt(sender, link), chain.state().policy(), frame.messages())) {
+            throw new FrameRefusedException(
+                    FrameRefusal.NOT_ALLOWED, sender + " lacks the right send after link " + link + ".");
         }
     }
 

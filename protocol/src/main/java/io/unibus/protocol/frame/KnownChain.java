@@ -6,6 +6,8 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainHead;
 import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.chain.LinkAction;
+import io.unibus.protocol.chain.MemberRights;
+import io.unibus.protocol.chain.RightsTable;
 import io.unibus.protocol.chain.RoomLink;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +20,7 @@ import java.util.TreeMap;
 
 /**
  * The consecutive links of a room's chain that a receiver has verified. Answers, for each of them, which epoch it
- * belongs to and who was a member after it. Takes some 60 bytes for each link and 150 for each change of a member.
+ * belongs to and who was a member after it. Takes some 60 bytes and its table of rights for each link, and 150 for each change of a member.
  * Thread-safe.
  */
 public final class KnownChain {
@@ -39,9 +41,12 @@ public final class KnownChain {
     private ChainState last;
     private long epochLearned;
 
-    private record KnownLink(FrameHead head, Epoch epoch) {
+    private record KnownLink(FrameHead head, Epoch epoch, RightsTable rights) {
         static KnownLink of(RoomLink link) {
-            return new KnownLink(FrameHead.of(link.place()), link.content().epoch());
+            return new KnownLink(
+                    FrameHead.of(link.place()),
+                    link.content().epoch(),
+                    link.content().rights().orElse(RightsTable.UNLIMITED));
         }
     }
 
@@ -188,6 +193,11 @@ public final class KnownChain {
         NavigableMap<Long, Boolean> changes = memberships.get(endpoint);
         Map.Entry<Long, Boolean> change = changes == null ? null : changes.floorEntry(number);
         return change != null && change.getValue();
+    }
+
+    /** Returns the rights of a member after a known link. */
+    public synchronized MemberRights rightsAt(Endpoint member, long number) {
+        return known(number).rights().of(member);
     }
 
     /** Returns whether an endpoint has ceased to be a member with a known link after this one, even if it is one again. */

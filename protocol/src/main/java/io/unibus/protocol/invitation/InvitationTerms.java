@@ -20,9 +20,16 @@ import java.util.Optional;
  * @param role the role of a new user; {@code admin} also promotes a user who exists
  * @param uses the number of endpoints that may redeem it
  * @param expiresAt the moment from which no further endpoint may; kept in milliseconds
+ * @param isForGuests whether it admits only new users, whom the nodes revoke at its expiry
  */
 public record InvitationTerms(
-        InvitationId id, Optional<RoomId> room, Optional<Handle> handle, UserRole role, int uses, Instant expiresAt) {
+        InvitationId id,
+        Optional<RoomId> room,
+        Optional<Handle> handle,
+        UserRole role,
+        int uses,
+        Instant expiresAt,
+        boolean isForGuests) {
     /** The largest number of uses. */
     public static final int MOST_USES = 100;
 
@@ -35,7 +42,21 @@ public record InvitationTerms(
         if (room.isEmpty() && handle.isEmpty() && role != UserRole.ADMIN) {
             throw new MalformedException("invitation", "it grants nothing: give it a room, a handle or the role admin");
         }
+        if (isForGuests && (handle.isEmpty() || role == UserRole.ADMIN)) {
+            throw new MalformedException("invitation", "a guest with an end date is a new user, and no admin");
+        }
         expiresAt = expiresAt.truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    /** Creates the terms of an invitation whose users stay. */
+    public InvitationTerms(
+            InvitationId id,
+            Optional<RoomId> room,
+            Optional<Handle> handle,
+            UserRole role,
+            int uses,
+            Instant expiresAt) {
+        this(id, room, handle, role, uses, expiresAt, false);
     }
 
     private static int requireUses(long uses) {
@@ -58,7 +79,8 @@ public record InvitationTerms(
                 json.string("handle").map(Handle::new),
                 json.string("role").map(UserRole::parse).orElse(UserRole.MEMBER),
                 requireUses(json.number("uses").orElse(1L)),
-                json.requiredInstant("expires_at"));
+                json.requiredInstant("expires_at"),
+                json.bool("for_guests").orElse(false));
     }
 
     public void writeFields(JsonWriter json) {
@@ -68,5 +90,8 @@ public record InvitationTerms(
         json.field("role", role.toString());
         json.field("uses", uses);
         json.field("expires_at", expiresAt);
+        if (isForGuests) {
+            json.field("for_guests", true);
+        }
     }
 }

@@ -29,6 +29,7 @@ final class EditedLink {
     Instant time;
     Optional<CreationNonce> nonce;
     Optional<SealedKey> previousKey;
+    Optional<RightsTable> rights;
 
     EditedLink(RoomLink link) {
         LinkContent content = link.content();
@@ -46,6 +47,7 @@ final class EditedLink {
         time = content.time();
         nonce = content.nonce();
         previousKey = content.previousKey();
+        rights = content.rights();
     }
 
     /** Returns a link after a state, without any changes yet. */
@@ -101,7 +103,8 @@ final class EditedLink {
                 author,
                 time,
                 nonce,
-                previousKey);
+                previousKey,
+                rights);
     }
 
     RoomLink signedBy(EndpointSigner signer) {

@@ -47,6 +47,8 @@ final class RoomLinkFuzzTest {
                 .invite(alice, bob, MemberRole.OWNER)
                 .invite(bob, carol, MemberRole.MEMBER)
                 .rekey(bob, alice, carol)
+                .invite(bob, alice, "call:a*,send")
+                .invite(bob, carol, "read")
                 .links();
     }
 }

@@ -57,6 +57,15 @@ final class TestChain {
                         .keys(TestPeer.sealedKeys(state().epoch(), Set.of(guest.endpoint))));
     }
 
+    TestChain invite(TestPeer author, TestPeer guest, String rights) {
+        return append(
+                author,
+                LinkDraft.follow(state(), author.endpoint)
+                        .add(guest.endpoint, MemberRole.MEMBER)
+                        .rights(table -> table.with(guest.endpoint, MemberRights.parse(rights)))
+                        .keys(TestPeer.sealedKeys(state().epoch(), Set.of(guest.endpoint))));
+    }
+
     TestChain rekey(TestPeer author, TestPeer... removed) {
         LinkDraft draft = LinkDraft.follow(state(), author.endpoint);
         Set<Endpoint> remaining = new TreeSet<>(state().members().keySet());

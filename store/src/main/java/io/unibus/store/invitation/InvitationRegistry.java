@@ -7,6 +7,7 @@ import io.unibus.protocol.User;
 import io.unibus.protocol.invitation.InvitationId;
 import io.unibus.protocol.invitation.InvitationStatus;
 import io.unibus.protocol.invitation.InvitationTerms;
+import io.unibus.protocol.invitation.Redemption;
 import io.unibus.protocol.invitation.RegisteredInvitation;
 import io.unibus.store.Outcome;
 import io.unibus.store.PageRequest;
@@ -62,7 +63,8 @@ public final class InvitationRegistry {
         if (taken.isPresent()) {
             return Outcome.refused(taken.get());
         }
-        store.invitationsExpiredBefore(now.minus(KEPT_AFTER_EXPIRY), PRUNED_AT_ONCE)
+        store.invitationsExpiredBefore(now.minus(KEPT_AFTER_EXPIRY), PRUNED_AT_ONCE).stream()
+                .filter(id -> activeGuestsOf(id).isEmpty())
                 .forEach(store::removeInvitation);
         if (inviter.isPresent() && !makeSpace(inviter.get(), now)) {
             return Outcome.refused(InvitationRejections.tooMany(MAX_OF_USER));
@@ -136,6 +138,15 @@ public final class InvitationRegistry {
             all.addAll(page);
         }
         return all;
+    }
+
+    /** Returns the users that an invitation for guests has created, and that are not revoked. */
+    public List<Endpoint> activeGuestsOf(InvitationId id) {
+        return store.findInvitation(id).filter(found -> found.terms().isForGuests()).stream()
+                .flatMap(found -> found.redemptions().stream())
+                .map(Redemption::endpoint)
+                .filter(guest -> store.findUser(guest).filter(User::isActive).isPresent())
+                .toList();
     }
 
     /** Returns whether a revoked user has joined by an invitation. Whoever has that user's machine may have its string too. */

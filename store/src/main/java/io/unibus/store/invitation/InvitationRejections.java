@@ -52,6 +52,13 @@ public final class InvitationRejections {
                         + " that you have there, or first get an admin's invitation; no use was spent.");
     }
 
+    /** Returns the refusal for a joiner whose membership would not end, since it is a user already. */
+    public static Rejection forGuests() {
+        return new Rejection.OfInvitation(
+                RejectionCode.INVITATION_FOR_GUESTS,
+                "The invitation is for a guest with an end date, and you are a user of this bus already. Join with a new profile, as with --profile NAME; no use was spent.");
+    }
+
     static Rejection tooMany(int limit) {
         return new Rejection.OfInvitation(
                 RejectionCode.USER_LIMIT,

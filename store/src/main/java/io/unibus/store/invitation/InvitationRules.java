@@ -18,13 +18,17 @@ public final class InvitationRules {
         return terms.handle().isPresent() || terms.role() == UserRole.ADMIN;
     }
 
-    /** Counts the use of a joiner, once. Its use stays valid when the invitation expires, but not when it is ended. */
+    /** Counts the use of a joiner, once. Its use stays valid when the invitation expires, but not for a guest, nor when it is ended. */
     public static Outcome<RegisteredInvitation> redeem(RegisteredInvitation invitation, Redemption use) {
         if (invitation.status() == InvitationStatus.REVOKED) {
             return Outcome.refused(InvitationRejections.revoked());
         }
         if (invitation.status() == InvitationStatus.VOID) {
             return Outcome.refused(InvitationRejections.voided("a member was removed from its room after it was made"));
+        }
+        if (invitation.terms().isForGuests() && invitation.isExpired(use.redeemedAt())) {
+            return Outcome.refused(
+                    InvitationRejections.expired(invitation.terms().expiresAt()));
         }
         if (invitation.isRedeemedBy(use.endpoint())) {
             return Outcome.done(invitation);

@@ -8,6 +8,7 @@ import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomKey;
 import io.unibus.protocol.User;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.chain.RoomLink;
 import io.unibus.protocol.invitation.InvitationId;
 import io.unibus.protocol.invitation.RegisteredInvitation;
@@ -363,6 +364,11 @@ public final class JetStreamStore implements Store {
     @Override
     public List<MemberRoom> roomsOf(Endpoint endpoint, PageRequest<RoomId> page) {
         return read(ROOMS, () -> rooms.roomsOf(endpoint, page));
+    }
+
+    @Override
+    public Map<RoomId, MemberRights> rightsOf(Endpoint endpoint) {
+        return read(ROOMS, () -> rooms.rightsOf(endpoint));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.Subject;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.store.AccessListener;
 import io.unibus.store.AccessListeners;
 import io.unibus.store.ChangeListener;
@@ -204,6 +205,17 @@ final class RoomView implements EntryListener {
                 .toList();
     }
 
+    synchronized Map<RoomId, MemberRights> rightsOf(Endpoint endpoint) {
+        undecodable.requireAllDecodable();
+        Map<RoomId, MemberRights> found = new HashMap<>();
+        memberships
+                .page(endpoint, PageRequest.first(Integer.MAX_VALUE))
+                .forEach(id -> Objects.requireNonNull(rooms.get(id))
+                        .rights()
+                        .ifPresent(table -> found.put(id, table.of(endpoint))));
+        return found;
+    }
+
     synchronized long countRoomsOf(Endpoint endpoint) {
         undecodable.requireAllDecodable();
         return memberships.count(endpoint);
@@ -344,7 +356,10 @@ final class RoomView implements EntryListener {
             throw e;
         } finally {
             changeMembers(id, members(before), members(after), changes);
-            if (before != null && after != null && !before.subject().equals(after.subject())) {
+            if (before != null
+                    && after != null
+                    && !(before.subject().equals(after.subject())
+                            && before.rights().equals(after.rights()))) {
                 changes.addAll(after.endpoints());
             }
         }

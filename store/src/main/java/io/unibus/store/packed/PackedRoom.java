@@ -10,6 +10,7 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.ChainDigest;
 import io.unibus.protocol.chain.ChainHead;
+import io.unibus.protocol.chain.RightsTable;
 import io.unibus.store.RoomState;
 import io.unibus.store.SortedListMap;
 import io.unibus.store.records.KeySets;
@@ -37,6 +38,7 @@ public final class PackedRoom {
     private final Subject subject;
     private final RoomPolicy policy;
     private final Endpoint owner;
+    private final Optional<RightsTable> rights;
 
     /** The members in ascending order. */
     private final Endpoint[] members;
@@ -46,7 +48,9 @@ public final class PackedRoom {
 
     private final byte[] bytes;
 
-    private PackedRoom(RoomId id, Room room, Endpoint[] members, Endpoint[] joiners, byte[] bytes) {
+    private PackedRoom(RoomId id, RoomState state, Endpoint[] members, Endpoint[] joiners, byte[] bytes) {
+        Room room = state.room();
+        this.rights = state.rights();
         this.id = id;
         this.subject = room.subject();
         this.policy = shared(room.policy());
@@ -80,7 +84,7 @@ public final class PackedRoom {
             out.text(sets.name());
             out.table(sets.joiners().values(), PackedWriter::text);
         });
-        return new PackedRoom(id, record.room(), members, joiners, out.toBytes());
+        return new PackedRoom(id, record.state(), members, joiners, out.toBytes());
     }
 
     /** Returns the whole record. */
@@ -109,6 +113,10 @@ public final class PackedRoom {
 
     public RoomPolicy policy() {
         return policy;
+    }
+
+    public Optional<RightsTable> rights() {
+        return rights;
     }
 
     public long revision() {
@@ -150,7 +158,8 @@ public final class PackedRoom {
                 new SortedListMap<>(
                         Arrays.asList(members), position -> readMember(members[position], rows.apply(position))),
                 in.flag() ? Optional.of(new ChainHead(in.number(), ChainDigest.of(in.bytes()))) : Optional.empty(),
-                in.flag() ? OptionalInt.of((int) in.number()) : OptionalInt.empty());
+                in.flag() ? OptionalInt.of((int) in.number()) : OptionalInt.empty(),
+                rights);
     }
 
     private static Member readMember(Endpoint endpoint, PackedReader row) {

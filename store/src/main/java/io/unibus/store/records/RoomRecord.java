@@ -12,6 +12,7 @@ import io.unibus.protocol.chain.RoomLink;
 import io.unibus.store.ChainHeadJson;
 import io.unibus.store.MillisPrecision;
 import io.unibus.store.NewRoom;
+import io.unibus.store.RightsJson;
 import io.unibus.store.RoomChange;
 import io.unibus.store.RoomState;
 import io.unibus.store.ShardJson;
@@ -65,7 +66,8 @@ public record RoomRecord(RoomState state, long version, List<String> recent, Opt
                                 0,
                                 Set.of(MillisPrecision.truncate(created.owner())),
                                 created.link().map(RoomLink::place))
-                        .withShard(created.shard()),
+                        .withShard(created.shard())
+                        .withRights(created.rights()),
                 1,
                 List.of(change),
                 room.policy().encrypted() ? Optional.of(KeySets.of(keySet)) : Optional.empty());
@@ -88,7 +90,8 @@ public record RoomRecord(RoomState state, long version, List<String> recent, Opt
         change.joining().forEach(member -> members.put(member.endpoint(), MillisPrecision.truncate(member)));
         return next(
                 RoomState.of(MillisPrecision.truncate(change.room()), 0, members.values(), change.head())
-                        .withShard(state.shard()),
+                        .withShard(state.shard())
+                        .withRights(change.rights()),
                 changeId,
                 newKeySets);
     }
@@ -111,7 +114,7 @@ public record RoomRecord(RoomState state, long version, List<String> recent, Opt
     /** Returns this record with the revision at which it was written. */
     public RoomRecord at(long revision) {
         return new RoomRecord(
-                new RoomState(state.room(), revision, state.members(), state.head(), state.shard()),
+                new RoomState(state.room(), revision, state.members(), state.head(), state.shard(), state.rights()),
                 version,
                 recent,
                 keySets);
@@ -161,7 +164,9 @@ public record RoomRecord(RoomState state, long version, List<String> recent, Opt
         }
         joiners.putAll(KeySets.parseJoiners(json.strings("left")));
         RoomRecord record = new RoomRecord(
-                RoomState.of(room, revision, members, ChainHeadJson.read(json)).withShard(ShardJson.read(json)),
+                RoomState.of(room, revision, members, ChainHeadJson.read(json))
+                        .withShard(ShardJson.read(json))
+                        .withRights(RightsJson.read(json)),
                 json.requiredLong("version"),
                 json.strings("recent"),
                 json.string("key_set").map(set -> new KeySets(set, joiners)));
@@ -180,6 +185,7 @@ public record RoomRecord(RoomState state, long version, List<String> recent, Opt
             json.object("room", room()::writeFields);
             ChainHeadJson.write(json, state.head());
             ShardJson.write(json, state.shard());
+            RightsJson.write(json, state.rights());
             json.field("version", version);
             json.strings("recent", recent);
             keySets.ifPresent(sets -> json.field("key_set", sets.name()));

@@ -3,6 +3,7 @@ package io.unibus.store.snapshot;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.chain.ChainDigest;
 import io.unibus.protocol.chain.ChainHead;
+import io.unibus.protocol.chain.RightsTable;
 import io.unibus.store.snapshot.SnapshotRecord.OfKey;
 import io.unibus.store.snapshot.SnapshotRecord.OfLink;
 import io.unibus.store.snapshot.SnapshotRecord.OfMember;
@@ -82,6 +83,7 @@ public final class Integrity {
     private void checkChain(OfRoom room) {
         long number = 0;
         ChainDigest last = ChainDigest.NONE;
+        Optional<RightsTable> rights = Optional.empty();
         for (Optional<SnapshotRecord> record = links.peek();
                 record.isPresent() && record.get() instanceof OfLink link && belongs(link, room.room());
                 record = links.peek()) {
@@ -94,8 +96,12 @@ public final class Integrity {
                 throw new SnapshotException(link.name() + " does not have the hash of the previous link");
             }
             last = link.link().hash();
+            rights = link.link().content().rights();
         }
         requireHead(room, number == 0 ? Optional.empty() : Optional.of(new ChainHead(number, last)));
+        if (!room.rights().equals(rights)) {
+            throw new SnapshotException(room.name() + " has other rights than its last link");
+        }
     }
 
     private static void requireHead(OfRoom room, Optional<ChainHead> last) {

@@ -12,9 +12,11 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomKey;
 import io.unibus.protocol.User;
 import io.unibus.protocol.chain.ChainHead;
+import io.unibus.protocol.chain.RightsTable;
 import io.unibus.protocol.chain.RoomLink;
 import io.unibus.protocol.invitation.RegisteredInvitation;
 import io.unibus.store.ChainHeadJson;
+import io.unibus.store.RightsJson;
 import io.unibus.store.ShardJson;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -84,7 +86,8 @@ public sealed interface SnapshotRecord {
     }
 
     /** @param head of the room's chain, if it has one */
-    record OfRoom(Room room, Optional<ChainHead> head, OptionalInt shard) implements SnapshotRecord {
+    record OfRoom(Room room, Optional<ChainHead> head, OptionalInt shard, Optional<RightsTable> rights)
+            implements SnapshotRecord {
         public OfRoom {
             requireMilliseconds(room.createdAt());
             requireMilliseconds(room.updatedAt());
@@ -99,15 +102,16 @@ public sealed interface SnapshotRecord {
             this(room, Optional.empty());
         }
 
-        /** Makes the record of a room without a shared history. */
+        /** Makes the record of a room without a shared history or limited members. */
         public OfRoom(Room room, Optional<ChainHead> head) {
-            this(room, head, OptionalInt.empty());
+            this(room, head, OptionalInt.empty(), Optional.empty());
         }
 
         static OfRoom fromJson(JsonObject json) {
             Optional<ChainHead> head = ChainHeadJson.read(json); // before the room, which refuses unread fields
             OptionalInt shard = ShardJson.read(json);
-            return new OfRoom(Room.fromJson(json), head, shard);
+            Optional<RightsTable> rights = RightsJson.read(json);
+            return new OfRoom(Room.fromJson(json), head, shard, rights);
         }
 
         @Override
@@ -130,6 +134,7 @@ public sealed interface SnapshotRecord {
             room.writeFields(json);
             ChainHeadJson.write(json, head);
             ShardJson.write(json, shard);
+            RightsJson.write(json, rights);
         }
     }
 

@@ -29,6 +29,18 @@ public interface SnapshotSource extends AutoCloseable {
         return hasRoom(record -> record.shard().isPresent());
     }
 
+    /** Returns whether any room has a table of rights, or any invitation is for guests. */
+    default boolean hasLimits() {
+        try (SnapshotCursor records = from(SnapshotSection.INVITATIONS)) {
+            while (records.next().orElse(null) instanceof SnapshotRecord.OfInvitation record) {
+                if (record.invitation().terms().isForGuests()) {
+                    return true;
+                }
+            }
+        }
+        return hasRoom(record -> record.rights().isPresent());
+    }
+
     private boolean hasRoom(Predicate<SnapshotRecord.OfRoom> test) {
         try (SnapshotCursor records = from(SnapshotSection.ROOMS)) {
             while (records.next().orElse(null) instanceof SnapshotRecord.OfRoom record) {

@@ -11,11 +11,15 @@ import java.util.List;
  */
 final class SnapshotWriter {
     /**
-     * The version of the file format. Readers refuse newer versions. Version 5 has no queues, shards or files; version 4 also has no
+     * The version of the file format. Readers refuse newer versions. Version 6 has no rights or guests;
+     * version 5 also has no queues, shards or files; version 4 also has no
      * invitations; version 3 also has no histories; version 2 also has no deleted rooms; version 1 also has no links and no
      * heads of chains.
      */
-    static final int VERSION = 6;
+    static final int VERSION = 7;
+
+    /** The version of a snapshot without rights or guests, which unibus 0.3.0 reads too. */
+    static final int VERSION_WITHOUT_LIMITS = 6;
 
     /** The version of a snapshot with invitations and without queues or files, which unibus 0.2.0 reads too. */
     static final int VERSION_WITHOUT_QUEUES = 5;
@@ -52,10 +56,13 @@ final class SnapshotWriter {
     }
 
     private static int earliestVersionFor(SnapshotSource source, HistorySource histories) {
+        if (source.hasLimits()) {
+            return VERSION;
+        }
         if (source.hasQueues()
                 || source.hasSharedHistories()
                 || histories.files().count() > 0) {
-            return VERSION;
+            return VERSION_WITHOUT_LIMITS;
         }
         try (SnapshotCursor invitations = source.from(SnapshotSection.INVITATIONS)) {
             if (invitations.next().isPresent()) {

@@ -14,7 +14,10 @@ import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.ChainDigest;
 import io.unibus.protocol.chain.ChainHead;
+import io.unibus.protocol.chain.MemberRights;
+import io.unibus.protocol.chain.RightsTable;
 import io.unibus.protocol.chain.RoomLink;
+import io.unibus.protocol.digest.Sha256Digest;
 import io.unibus.store.LinkPage;
 import io.unibus.store.MillisPrecision;
 import io.unibus.store.NewRoom;
@@ -29,10 +32,12 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +55,13 @@ final class RoomRows {
             "SELECT room_id, epoch, endpoint, sealed_key, " + RecordTable.SEALED_KEYS.verdict() + " FROM sealed_keys";
     private static final String LINKS = "SELECT link, " + RecordTable.LINKS.verdict() + " FROM links";
 
-    static final String ALL_ROOMS = ROOM_COLUMNS + " FROM rooms ORDER BY room_id";
+    /** The last link of a room if it has a table of rights. The 21st byte of a link is the version in its label. */
+    private static final String LINK_WITH_RIGHTS =
+            "(SELECT link FROM links WHERE links.room_id = rooms.room_id AND number = head_number AND substr(link, 21, 1) <> CAST('1' AS BLOB)) AS last_link";
+
+    private static final String WHOLE_ROOMS = ROOM_COLUMNS + ", " + LINK_WITH_RIGHTS + " FROM rooms";
+
+    static final String ALL_ROOMS = WHOLE_ROOMS + " ORDER BY room_id";
     static final String ALL_MEMBERS = MEMBERS + " ORDER BY room_id, endpoint";
     static final String ALL_KEYS = KEYS + " ORDER BY room_id, epoch, endpoint";
 
@@ -79,8 +90,8 @@ final class RoomRows {
     /** Returns a room with its members. Call this in a transaction, so that both have the same revision. */
     static Optional<RoomState> find(SqliteSession session, RoomId id) throws SQLException {
         Optional<Revised> room = session.first(
-                ROOM_COLUMNS + " FROM rooms WHERE room_id = ?",
-                row -> new Revised(room(row), head(row), shard(row), row.getLong(15)),
+                WHOLE_ROOMS + " WHERE room_id = ?",
+                row -> new Revised(room(row), head(row), shard(row), rights(row), row.getLong(15)),
                 id.value());
         if (room.isEmpty()) {
             return Optional.empty();
@@ -91,7 +102,8 @@ final class RoomRows {
                         room.get().revision(),
                         members,
                         room.get().head())
-                .withShard(room.get().shard()));
+                .withShard(room.get().shard())
+                .withRights(room.get().rights()));
     }
 
     static Outcome<RoomState> create(SqliteSession session, NewRoom created) throws SQLException {
@@ -118,7 +130,8 @@ final class RoomRows {
                         FIRST_REVISION,
                         List.of(MillisPrecision.truncate(created.owner())),
                         created.link().map(RoomLink::place))
-                .withShard(created.shard()));
+                .withShard(created.shard())
+                .withRights(created.rights()));
     }
 
     static void insertRoom(SqliteSession session, Room room, OptionalInt shard) throws SQLException {
@@ -295,7 +308,29 @@ final class RoomRows {
     }
 
     static SnapshotRecord.OfRoom roomWithHead(ResultSet row) throws SQLException {
-        return new SnapshotRecord.OfRoom(room(row), head(row), shard(row));
+        return new SnapshotRecord.OfRoom(room(row), head(row), shard(row), rights(row));
+    }
+
+    private static Optional<RightsTable> rights(ResultSet row) throws SQLException {
+        byte @Nullable [] link = row.getBytes("last_link");
+        if (link != null && !Arrays.equals(Sha256Digest.of(link), row.getBytes("head_hash"))) {
+            throw SqliteErrors.damage("the last link of room " + row.getString("room_id") + " is not its head");
+        }
+        return Optional.ofNullable(link)
+                .flatMap(bytes -> RoomLink.parse(bytes).content().rights());
+    }
+
+    static Map<RoomId, MemberRights> rightsOf(SqliteSession session, Endpoint member) throws SQLException {
+        return session
+                .list(
+                        "SELECT room_id, head_hash, " + LINK_WITH_RIGHTS
+                                + " FROM members JOIN rooms USING (room_id) WHERE endpoint = ? AND last_link IS NOT NULL",
+                        row -> Map.entry(
+                                new RoomId(row.getString(1)),
+                                rights(row).orElseThrow().of(member)),
+                        member.nkey())
+                .stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     private static OptionalInt shard(ResultSet row) throws SQLException {
@@ -365,7 +400,7 @@ final class RoomRows {
     /** Returns a page of links. Call this in a transaction, so that head and links are consistent. */
     static List<RoomLink> links(SqliteSession session, RoomId room, long from, int limit) throws SQLException {
         Optional<ChainHead> head = session.first(
-                        ROOM_COLUMNS + " FROM rooms WHERE room_id = ?", RoomRows::roomWithHead, room.value())
+                        WHOLE_ROOMS + " WHERE room_id = ?", RoomRows::roomWithHead, room.value())
                 .flatMap(SnapshotRecord.OfRoom::head);
         return head.isPresent() ? links(session, new LinkPage(room, head.get(), from, limit), room) : List.of();
     }
@@ -396,5 +431,6 @@ final class RoomRows {
         return value ? 1 : 0;
     }
 
-    private record Revised(Room room, Optional<ChainHead> head, OptionalInt shard, long revision) {}
+    private record Revised(
+            Room room, Optional<ChainHead> head, OptionalInt shard, Optional<RightsTable> rights, long revision) {}
 }

@@ -8,6 +8,7 @@ import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomKey;
 import io.unibus.protocol.User;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.chain.RoomLink;
 import io.unibus.protocol.invitation.InvitationId;
 import io.unibus.protocol.invitation.RegisteredInvitation;
@@ -29,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -187,6 +189,9 @@ public final class SqliteStore implements Store {
         if (after.isPresent()) {
             change.joining().forEach(member -> listeners.accessMayHaveChanged(member.endpoint()));
             change.leaving().forEach(listeners::accessMayHaveChanged);
+            if (change.isRekey() && !change.rights().equals(change.before().rights())) {
+                after.get().members().keySet().forEach(listeners::accessMayHaveChanged);
+            }
         }
         return after;
     }
@@ -224,6 +229,11 @@ public final class SqliteStore implements Store {
     @Override
     public List<MemberRoom> roomsOf(Endpoint endpoint, PageRequest<RoomId> page) {
         return readers.read(session -> RoomRows.ofMember(session, endpoint, page));
+    }
+
+    @Override
+    public Map<RoomId, MemberRights> rightsOf(Endpoint endpoint) {
+        return readers.read(session -> RoomRows.rightsOf(session, endpoint));
     }
 
     @Override

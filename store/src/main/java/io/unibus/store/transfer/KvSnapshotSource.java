@@ -245,7 +245,10 @@ public final class KvSnapshotSource implements SnapshotSource {
         public Optional<SnapshotRecord> next() {
             return nextRoom()
                     .map(record -> new SnapshotRecord.OfRoom(
-                            record.room(), record.state().head(), record.state().shard()));
+                            record.room(),
+                            record.state().head(),
+                            record.state().shard(),
+                            record.state().rights()));
         }
 
         Optional<RoomRecord> nextRoom() {

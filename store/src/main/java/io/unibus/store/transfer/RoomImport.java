@@ -6,6 +6,7 @@ import io.unibus.protocol.Member;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomKey;
 import io.unibus.protocol.chain.ChainHead;
+import io.unibus.protocol.chain.RightsTable;
 import io.unibus.store.RoomState;
 import io.unibus.store.records.Bucket;
 import io.unibus.store.records.BucketKeys;
@@ -44,6 +45,7 @@ final class RoomImport {
     private final Room room;
     private final Optional<ChainHead> head;
     private final OptionalInt shard;
+    private final Optional<RightsTable> rights;
     private final Optional<RoomRecord> existing;
     /** True if the room exists with a record of another provenance, which must not be changed. */
     private final boolean isForeign;
@@ -71,6 +73,7 @@ final class RoomImport {
         this.room = source.room();
         this.head = source.head();
         this.shard = source.shard();
+        this.rights = source.rights();
         this.existing =
                 exists ? rows.find(SnapshotRows.room(room.roomId())).map(KvSnapshotSource::room) : Optional.empty();
         this.isForeign = existing.filter(record -> !ids.made(record)).isPresent();
@@ -224,11 +227,13 @@ final class RoomImport {
 
     private boolean isChanged(RoomRecord old) {
         return !old.state()
-                .equals(RoomState.of(room, old.revision(), members, head).withShard(shard));
+                .equals(RoomState.of(room, old.revision(), members, head)
+                        .withShard(shard)
+                        .withRights(rights));
     }
 
     private RoomState state() {
-        return RoomState.of(room, 0, members, head).withShard(shard);
+        return RoomState.of(room, 0, members, head).withShard(shard).withRights(rights);
     }
 
     private Optional<KeySets> keySets() {

@@ -3,6 +3,7 @@ package io.unibus.streams.file;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.Room;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.internal.file.FileId;
 import io.unibus.protocol.internal.file.FilePage;
 import io.unibus.protocol.internal.file.FileReservation;
@@ -31,6 +32,7 @@ public final class FileAccess {
     private final Runnable afterDeletion;
     private final Room room;
     private final Member caller;
+    private final MemberRights rights;
     private final Instant now;
 
     FileAccess(
@@ -40,6 +42,7 @@ public final class FileAccess {
             Runnable afterDeletion,
             Room room,
             Member caller,
+            MemberRights rights,
             Instant now) {
         this.storage = storage;
         this.index = index;
@@ -47,6 +50,7 @@ public final class FileAccess {
         this.afterDeletion = afterDeletion;
         this.room = room;
         this.caller = caller;
+        this.rights = rights;
         this.now = now;
     }
 
@@ -54,6 +58,9 @@ public final class FileAccess {
     public Outcome<FileStatus> reserve(FileId id, FileReservation wanted, boolean isAdmin, boolean isNewJob) {
         if (wanted.isHeld() && !room.policy().isQueue()) {
             return Outcome.refused(new Rejection.RoomNotQueue(room.roomId()));
+        }
+        if (!mayUpload(wanted)) {
+            return rightMissing(wanted);
         }
         FileRecord fresh = FileRecord.reserved(keyOf(id), caller.endpoint(), wanted, now, 0);
         return budget.reserveWithin(
@@ -163,6 +170,7 @@ public final class FileAccess {
         return change(
                         id,
                         found -> own(found)
+                                .flatMap(this::permitted)
                                 .flatMap(file -> whole(
                                         !file.isComplete() && storage.hasAllChunks(file)
                                                 ? file.completed(descriptor, now)
@@ -218,6 +226,18 @@ public final class FileAccess {
                                 + (storage.damageOfRecords().loss().isPresent()
                                         ? ", or a damaged disk has lost it."
                                         : ".")));
+    }
+
+    private boolean mayUpload(FileReservation file) {
+        return file.isHeld() ? !rights.equals(MemberRights.READ) : rights.maySend();
+    }
+
+    private Outcome<FileRecord> permitted(FileRecord file) {
+        return mayUpload(file.reservation()) ? Outcome.done(file) : rightMissing(file.reservation());
+    }
+
+    private <T> Outcome<T> rightMissing(FileReservation file) {
+        return Outcome.refused(new Rejection.RightMissing(room.roomId(), file.isHeld() ? "call or serve" : "send"));
     }
 
     private boolean isOwn(FileRecord file) {

@@ -52,6 +52,7 @@ public final class NodeFiles implements AutoCloseable {
                     keeper::freeSoon,
                     room.room(),
                     room.member(member).orElseThrow(),
+                    room.rightsOf(member),
                     clock.instant()));
             if (isMigrating.getAsBoolean()) { // afterwards, so that the last copy has every change that was confirmed
                 throw new FilesUnavailableException("this node is moving to a cluster");

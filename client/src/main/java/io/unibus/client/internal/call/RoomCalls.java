@@ -3,6 +3,7 @@ package io.unibus.client.internal.call;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientClosedException;
+import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.call.CallHandler;
 import io.unibus.client.call.CallReply;
@@ -20,6 +21,7 @@ import io.unibus.client.internal.presence.KnownInstance;
 import io.unibus.client.internal.presence.PresenceAnnouncer;
 import io.unibus.client.internal.presence.PresenceClock;
 import io.unibus.client.internal.presence.PresenceWatchers;
+import io.unibus.client.internal.presence.ServiceRights;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.WindowBudget;
 import io.unibus.protocol.BusSubjects;
@@ -33,7 +35,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -51,7 +52,7 @@ public final class RoomCalls {
     /** The number of open calls beyond which a new one is probably part of a burst, and worth a change of threads. */
     private static final int BURST_CALLS = 8;
 
-    private final AtomicInteger openCalls = new AtomicInteger();
+    private final RightsWatch openCalls = new RightsWatch();
     private final CallContext parts;
     private final CallLock lock = new CallLock();
     private final PresenceClock clock;
@@ -92,7 +93,7 @@ public final class RoomCalls {
                 this::link,
                 this::isVerifying,
                 parts.session()::hasJustReconnected);
-        this.services = new ServiceTable(clock, announcer, this::flush, parts.reports());
+        this.services = new ServiceTable(clock, announcer, this::flush, parts.reports(), latest);
         this.receiver = new CallReceiver(parts, clock, announcements, roster, announcer, instances, new Events());
     }
 
@@ -200,8 +201,9 @@ public final class RoomCalls {
         parts.runtime().signal();
     }
 
-    /** Ends the calls with members that the chain no longer has. Never blocks. */
+    /** Ends the calls that the chain no longer permits, and the room if this client offers what it no longer may. Never blocks. */
     public void chainFetched() {
+        Optional<ProblemException> lostOffer;
         synchronized (lock) {
             ChainState state = parts.epochs().sealingState();
             roster.tick(clock.now());
@@ -211,9 +213,29 @@ public final class RoomCalls {
                     channel.abortAll(new CallException(CallException.REMOVED, other + " is no longer a member"));
                 }
             }
+            if (state.rights().isPresent()) {
+                roster.applyRights();
+                openCalls.review(parts.epochs().ownRights(), instances.channels());
+            }
+            lostOffer = announcer.offered().stream()
+                    .flatMap(service -> refusalOf(service).stream())
+                    .findFirst();
             receiver.chainFetched();
         }
+        lostOffer.ifPresent(parts.onFailure());
         wake();
+    }
+
+    private Optional<ProblemException> refusalOf(Announcement.Service service) {
+        return Optional.of(parts.epochs().ownRights())
+                .filter(own -> !ServiceRights.mayOffer(own.granted(), service))
+                .map(own -> own.missing("serve:" + service.name()));
+    }
+
+    private void requireRight(ServiceOffer offer, boolean takesJobs) {
+        refusalOf(new Announcement.Service(offer.name(), "", 1, takesJobs)).ifPresent(refusal -> {
+            throw refusal;
+        });
     }
 
     /** Offers a service, and waits until that was announced, for some seconds at most. */
@@ -222,7 +244,10 @@ public final class RoomCalls {
             throw new MalformedException(
                     "rate-limit", "it applies to the jobs of a queue: limit calls by their concurrency");
         }
-        ServiceHandle service = whileOpen(() -> services.add(offer, handler));
+        ServiceHandle service = whileOpen(() -> {
+            requireRight(offer, /* takesJobs= */ false);
+            return services.add(offer, handler);
+        });
         boolean unused = parts.runtime().await(this::hasSentAll, LINK_LIMIT);
         return service;
     }
@@ -232,6 +257,7 @@ public final class RoomCalls {
         Announcement.Service service =
                 new Announcement.Service(offer.name(), offer.description(), offer.concurrency(), true);
         return whileOpen(() -> {
+            requireRight(offer, /* takesJobs= */ true);
             announcer.add(service);
             return () -> {
                 synchronized (lock) {
@@ -297,14 +323,16 @@ public final class RoomCalls {
     private CallerHandle begin(
             CallRequest request, Optional<WholeBody> reply, boolean finishes, Consumer<CallerSide> onEnd) {
         CallerSide call = new CallerSide(clock, request, reply, chooser::seek, ended -> {
-            openCalls.decrementAndGet();
+            openCalls.remove(ended);
             chooser.ended(ended);
             onEnd.accept(ended);
         });
         call.addBody(finishes && request.source().isEmpty());
         CallerHandle handle = whileOpen(() -> {
-            boolean isBurst = openCalls.incrementAndGet() > BURST_CALLS;
-            chooser.seek(call);
+            boolean isBurst = openCalls.add(call) > BURST_CALLS;
+            if (RightsWatch.admit(call, parts.epochs().ownRights())) {
+                chooser.seek(call);
+            }
             if (isBurst) {
                 transmitter.defer();
             }

@@ -8,9 +8,11 @@ import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.presence.CallLock;
 import io.unibus.client.internal.presence.PresenceAnnouncer;
 import io.unibus.client.internal.presence.PresenceClock;
+import io.unibus.client.internal.presence.ServiceRights;
 import io.unibus.client.internal.receive.LaneReports;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.message.Announcement;
 import io.unibus.protocol.message.CallMessage;
 import io.unibus.protocol.message.CallMessageCodec;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The services of this client in a room: takes or refuses their calls, and runs the handlers. Thread-safe. */
 final class ServiceTable {
@@ -32,6 +35,7 @@ final class ServiceTable {
     private final PresenceAnnouncer announcer;
     private final Runnable flush;
     private final LaneReports reports;
+    private final Supplier<ChainState> latest;
 
     @GuardedBy("lock")
     private final Map<String, Service> services = new HashMap<>();
@@ -81,7 +85,13 @@ final class ServiceTable {
         }
     }
 
-    ServiceTable(PresenceClock clock, PresenceAnnouncer announcer, Runnable flush, LaneReports reports) {
+    ServiceTable(
+            PresenceClock clock,
+            PresenceAnnouncer announcer,
+            Runnable flush,
+            LaneReports reports,
+            Supplier<ChainState> latest) {
+        this.latest = latest;
         this.clock = clock;
         this.lock = clock.lock();
         this.announcer = announcer;
@@ -96,6 +106,16 @@ final class ServiceTable {
             services.put(offer.name(), service);
             return service;
         }
+    }
+
+    private static boolean isTicket(CallMessage.Open opening) {
+        return opening.service().equals(ServiceSlots.TICKET_SERVICE)
+                && opening.headers().containsKey(ServiceSlots.TICKET_HEADER);
+    }
+
+    /** Returns the service that an opening calls, or waits for. */
+    static String serviceOf(CallMessage.Open opening) {
+        return isTicket(opening) ? opening.headers().getOrDefault(ServiceSlots.TICKET_HEADER, "") : opening.service();
     }
 
     /** Takes no further call. */
@@ -126,10 +146,8 @@ final class ServiceTable {
      */
     void admit(WorkerSide call, boolean isCrowded) {
         synchronized (lock) {
-            CallMessage.Open opening = call.opening();
-            boolean isTicket = opening.service().equals(ServiceSlots.TICKET_SERVICE)
-                    && opening.headers().containsKey(ServiceSlots.TICKET_HEADER);
-            String name = isTicket ? opening.headers().getOrDefault(ServiceSlots.TICKET_HEADER, "") : opening.service();
+            boolean isTicket = isTicket(call.opening());
+            String name = serviceOf(call.opening());
             Endpoint caller = call.caller().endpoint();
             Service service = services.get(name);
             if (heldBytes.getOrDefault(caller, 0L) > MAX_HELD_BYTES) {
@@ -138,6 +156,8 @@ final class ServiceTable {
                 call.detach(id -> Optional.of(new CallMessage.End(id, 1, CallException.BUSY, text)));
             } else if (service == null) {
                 refuse(call, name, CallException.UNKNOWN_SERVICE, "the worker no longer offers " + name);
+            } else if (!ServiceRights.mayCall(latest.get().rightsOf(caller), name)) {
+                refuse(call, name, CallException.NOT_ALLOWED, caller + " lacks the right call:" + name);
             } else if (!service.offer.allows(caller)) {
                 refuse(call, name, CallException.NOT_ALLOWED, "the worker does not offer " + name + " to " + caller);
             } else if (isCrowded) {

@@ -45,6 +45,7 @@ public final class ChainUpdater {
         this.isRekeying = isRekeying;
         this.onFetched = onFetched;
         this.fetching = new SerialTask(runtime, ClientRuntime.Work.REQUESTS, this::fetchInBackground, onFailure);
+        epochs.ifPresent(known -> known.onNewRights(fetching::request));
     }
 
     /** Puts the key in doubt. It is fetched when something is to be sealed. */

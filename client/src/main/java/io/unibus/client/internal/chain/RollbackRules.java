@@ -3,10 +3,13 @@ package io.unibus.client.internal.chain;
 import io.unibus.client.internal.state.PinnedChain;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.LinkAction;
+import io.unibus.protocol.chain.RightsTable;
 import io.unibus.protocol.chain.RoomLink;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Decides who can read a room again because links of its chain were lost. */
 public final class RollbackRules {
@@ -46,6 +49,17 @@ public final class RollbackRules {
             }
         }
         return readers;
+    }
+
+    /** Returns a table that gives nobody a right which one of two tables denies. */
+    public static RightsTable narrowed(RightsTable table, RightsTable limits) {
+        return new RightsTable(
+                table.byDefault().commonWith(limits.byDefault()),
+                Stream.of(table, limits)
+                        .flatMap(one -> one.entries().keySet().stream())
+                        .distinct()
+                        .collect(Collectors.toMap(
+                                member -> member, member -> table.of(member).commonWith(limits.of(member)))));
     }
 
     private static void undo(RoomLink link, Set<Endpoint> members) {

@@ -23,6 +23,8 @@ import io.unibus.protocol.chain.ChainRoomId;
 import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.chain.LinkAction;
 import io.unibus.protocol.chain.LinkContent;
+import io.unibus.protocol.chain.MemberRights;
+import io.unibus.protocol.chain.RightsTable;
 import io.unibus.protocol.chain.RoomLink;
 import java.util.ArrayList;
 import java.util.List;
@@ -195,6 +197,14 @@ public final class RoomChains {
                         + " owner adds one with `unibus room adopt " + room + "`.");
     }
 
+    /** Returns the refusal to limit the members of a room without encryption. */
+    public static ProblemException withoutRights() {
+        return new ProblemException(
+                409,
+                "room-not-encrypted",
+                "Nothing is signed in a room without encryption, so its members cannot be limited. Use an encrypted room.");
+    }
+
     /** Returns whether a failure to verify a room is that of {@link #notAdopted}. */
     public static boolean isNotAdopted(ClientException failure) {
         return failure instanceof ProblemException problem && problem.hasCode(NOT_ADOPTED);
@@ -279,7 +289,31 @@ public final class RoomChains {
             return lost;
         }
         List<RoomLink> since = pins.links(chain.room(), lost.lastCommonLink() + 1);
-        return new LostRemovals(RollbackRules.notShutOut(lost.members(), chain, since), lost.lastCommonLink());
+        return new LostRemovals(
+                RollbackRules.notShutOut(lost.members(), chain, since), lost.lastCommonLink(), lost.limits());
+    }
+
+    /** Returns a table with the limits that a rollback has lost, except for members who have joined since. */
+    public RightsTable withLostLimits(RoomId room, RightsTable table, LostRemovals lost) {
+        if (lost.limits().isEmpty()) {
+            return table;
+        }
+        RightsTable narrowed = RollbackRules.narrowed(table, lost.limits().get());
+        for (RoomLink link : pins.links(room, lost.lastCommonLink() + 1)) {
+            for (LinkAction action : link.content().actions()) {
+                MemberRights own = table.entries().get(action.endpoint());
+                narrowed = own == null ? narrowed : narrowed.with(action.endpoint(), own);
+            }
+        }
+        return narrowed;
+    }
+
+    /** Notes that a rekey has repeated the limits that a rollback had lost. */
+    public void forgetLostLimits(RoomId room) {
+        LostRemovals lost = pins.lostRemovals(room);
+        if (lost.limits().isPresent()) {
+            pins.saveLostRemovals(room, new LostRemovals(lost.members(), lost.lastCommonLink()));
+        }
     }
 
     public void saveLostRemovals(RoomId room, LostRemovals lost) {

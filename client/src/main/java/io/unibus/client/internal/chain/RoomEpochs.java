@@ -12,6 +12,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainRules;
 import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.chain.LinkOutcome;
+import io.unibus.protocol.chain.RightsTable;
 import io.unibus.protocol.chain.RoomLink;
 import io.unibus.protocol.frame.EpochFrameKey;
 import io.unibus.protocol.frame.FrameKeySource;
@@ -59,6 +60,8 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
 
     private boolean closed;
 
+    private volatile Runnable onNewRights = () -> {};
+
     private RoomEpochs(
             Endpoint self, RoomChains chains, EpochKeySource keySource, LongSupplier nanoTime, ChainState state) {
         this.self = self;
@@ -83,6 +86,11 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
         return epochs;
     }
 
+    /** Sets the action for rights that were learned from a frame, and of which no later hint would tell. It must not block. */
+    void onNewRights(Runnable action) {
+        onNewRights = action;
+    }
+
     public RoomId room() {
         return chain.room();
     }
@@ -104,6 +112,10 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
     /** Returns the state whose epoch and head new frames name. */
     public synchronized ChainState sealingState() {
         return latest;
+    }
+
+    public OwnRights ownRights() {
+        return new OwnRights(sealingState(), self);
     }
 
     /** Returns whether nothing may be sealed until an owner has repeated removals that a rollback has lost. */
@@ -218,10 +230,21 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
         } else if (number <= sealingState().head().number()) {
             advanceTo(number);
         } else if (!isConfirmed) {
-            long last = fetchLatest();
-            advanceTo(Math.min(number, number > last ? fetchConfirmed(/* mayHaveGoneBack= */ true) : last));
+            fetchUpTo(number);
         }
         return number >= chain.firstNumber() && number <= chain.head().number();
+    }
+
+    private void fetchUpTo(long number) {
+        Optional<RightsTable> before = sealingState().rights();
+        try {
+            long last = fetchLatest();
+            advanceTo(Math.min(number, number > last ? fetchConfirmed(/* mayHaveGoneBack= */ true) : last));
+        } finally {
+            if (!before.equals(sealingState().rights())) {
+                onNewRights.run();
+            }
+        }
     }
 
     private synchronized boolean isConfirmedSince(long time) {

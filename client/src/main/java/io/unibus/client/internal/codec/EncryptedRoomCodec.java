@@ -1,5 +1,6 @@
 package io.unibus.client.internal.codec;
 
+import io.unibus.client.internal.chain.OwnRights;
 import io.unibus.client.internal.chain.RoomEpochs;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.protocol.Endpoint;
@@ -9,6 +10,7 @@ import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.frame.FrameReceiver;
 import io.unibus.protocol.frame.FrameRefusedException;
+import io.unibus.protocol.frame.FrameRules;
 import io.unibus.protocol.frame.FrameSealer;
 import io.unibus.protocol.frame.ReplayGuard;
 import io.unibus.protocol.frame.ReplayMarks;
@@ -80,6 +82,10 @@ public final class EncryptedRoomCodec implements RoomCodec {
     @Override
     public synchronized byte[] encode(List<FrameMessage> messages) {
         ChainState state = epochs.sealingState();
+        OwnRights rights = new OwnRights(state, signer.endpoint());
+        if (!FrameRules.maySend(rights.granted(), state.policy(), messages)) {
+            throw rights.missing("send");
+        }
         FrameSealer current = sealer;
         if (current == null || !state.epoch().equals(sealerEpoch)) {
             closeSealer();

@@ -62,6 +62,7 @@ public final class FileEngine implements RoomFiles, HeldFiles {
 
     @Override
     public StoredFile put(FileUpload upload) {
+        room.epochs().ownRights().requireSend();
         Duration history = room.epochs()
                 .sealingState()
                 .policy()
@@ -117,6 +118,7 @@ public final class FileEngine implements RoomFiles, HeldFiles {
     private List<FileSeals.Opened> readAll(FileTransfer transfer) {
         return readPages(transfer, false).stream()
                 .flatMap(status -> openListed(transfer, status).stream())
+                .filter(opened -> opened.rights().maySend())
                 .sorted(Comparator.comparing(opened -> opened.file().sentAt()))
                 .toList();
     }

@@ -34,6 +34,13 @@ final class FileProblems {
                 "File " + id + " is sealed under a key from before you joined the room. Have it sent again.");
     }
 
+    static ProblemException forbidden(FileId id) {
+        return new ProblemException(
+                403,
+                UNREADABLE,
+                "File " + id + " is refused, since its sender lacked the right send. An owner can delete it.");
+    }
+
     static ProblemException notFound() {
         return new ProblemException(
                 404,

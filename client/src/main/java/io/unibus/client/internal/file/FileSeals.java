@@ -6,10 +6,12 @@ import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.queue.log.QueueFrameOpener;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.frame.FrameHeader;
 import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.frame.FrameRefusedException;
 import io.unibus.protocol.frame.FrameSealer;
+import io.unibus.protocol.frame.KnownChain;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.frame.SealedFrame;
 import io.unibus.protocol.internal.file.FileId;
@@ -24,8 +26,12 @@ final class FileSeals implements AutoCloseable {
 
     private static final MessageType TYPE = new MessageType("unibus/file-key");
 
-    /** A file whose descriptor is verified. */
-    record Opened(FileId id, FileDescriptor descriptor, StoredFile file) {}
+    /**
+     * A file whose descriptor is verified.
+     *
+     * @param rights those of its sender at that time
+     */
+    record Opened(FileId id, FileDescriptor descriptor, StoredFile file, MemberRights rights) {}
 
     private final FileContext room;
     private final QueueFrameOpener frames;
@@ -68,6 +74,11 @@ final class FileSeals implements AutoCloseable {
                     || !descriptor.idIn(room.epochs().room(), header.sender()).equals(id)) {
                 throw FileProblems.damaged(id, "it has the descriptor of another file");
             }
+            KnownChain chain = room.epochs().chain();
+            MemberRights rights = chain.rightsAt(header.sender(), header.head().number());
+            if (chain.state().policy().isQueue() ? rights.equals(MemberRights.READ) : !rights.maySend()) {
+                throw FileProblems.forbidden(id);
+            }
             return new Opened(
                     id,
                     descriptor,
@@ -79,7 +90,8 @@ final class FileSeals implements AutoCloseable {
                             header.sender(),
                             frames.members().nameOf(header.sender()),
                             header.time(),
-                            status.expiresAt()));
+                            status.expiresAt()),
+                    rights);
         } catch (FrameRefusedException | MalformedException e) {
             throw FileProblems.damaged(id, "its descriptor does not verify");
         }

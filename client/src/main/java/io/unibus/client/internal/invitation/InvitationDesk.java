@@ -14,11 +14,13 @@ import io.unibus.client.invitation.NewInvitation;
 import io.unibus.protocol.BusNode;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
+import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.UserRole;
 import io.unibus.protocol.chain.ChainHead;
 import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.invitation.InvitationId;
 import io.unibus.protocol.invitation.InvitationStatus;
 import io.unibus.protocol.invitation.InvitationTerms;
@@ -48,6 +50,7 @@ public final class InvitationDesk implements InvitationStrings {
 
     @Override
     public NewInvitation create(InvitationRequest request) {
+        request.may().ifPresent(rights -> requireLimitable(request.room(), rights));
         BusAddress address = parts.address()
                 .forJoiners(
                         () -> parts.control().nodes().stream()
@@ -70,12 +73,27 @@ public final class InvitationDesk implements InvitationStrings {
         InvitationString string = InvitationString.parse(token.text());
         InvitationTerms terms = register(token, request);
         if (destination.isPresent()) {
-            ledger.add(InvitationRecord.of(terms, parts.self(), request.name(), head, members));
+            ledger.add(InvitationRecord.of(terms, parts.self(), request.name(), request.may(), head, members));
         }
         return new NewInvitation(
                 string,
                 InvitationStates.info(
                         terms, Optional.of(request.name().value()), InvitationStatus.ACTIVE, List.of(), now()));
+    }
+
+    /** Refuses rights with which no joiner could be admitted later. */
+    private void requireLimitable(Optional<RoomId> wanted, MemberRights rights) {
+        RoomId room =
+                wanted.orElseThrow(() -> new MalformedException("invitation", "rights apply to a room: name one"));
+        if (!parts.entrance().isEncrypted(room)) {
+            throw RoomChains.withoutRights();
+        }
+        ChainState chain = chainOf(room);
+        if (chain.policy().isQueue() && chain.rights().isEmpty() && !rights.equals(MemberRights.ALL)) {
+            throw new MalformedException(
+                    "rights",
+                    "this version cannot limit the members of a queue: name its submitters with `serve --allow`");
+        }
     }
 
     private InvitationToken.Destination destination(RoomId room) {
@@ -113,7 +131,7 @@ public final class InvitationDesk implements InvitationStrings {
             }
             boolean isForUsers =
                     e.hasCode("handle-taken") || (e.hasCode("admin-only") && request.role() != UserRole.ADMIN);
-            if (request.room().isEmpty() || !isForUsers) {
+            if (request.room().isEmpty() || !isForUsers || request.isForGuests()) {
                 throw e;
             }
             return register(token, request, Optional.empty());
@@ -122,7 +140,13 @@ public final class InvitationDesk implements InvitationStrings {
 
     private InvitationTerms register(InvitationToken token, InvitationRequest request, Optional<Handle> handle) {
         InvitationTerms terms = new InvitationTerms(
-                token.id(), request.room(), handle, request.role(), request.uses(), token.expiresAt());
+                token.id(),
+                request.room(),
+                handle,
+                request.role(),
+                request.uses(),
+                token.expiresAt(),
+                request.isForGuests());
         RegisteredInvitation unused = NodePolling.answered(() -> parts.routes().register(terms));
         return terms;
     }

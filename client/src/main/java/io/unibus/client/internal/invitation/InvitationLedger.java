@@ -12,6 +12,9 @@ import java.util.function.UnaryOperator;
 
 /** The records of one inviter. Each change is made under an exclusive lock, and is on disk when it returns. Thread-safe. */
 final class InvitationLedger {
+    /** Ends the name of a record with rights. Earlier releases then pass it over, and do not admit its joiners with all rights. */
+    private static final String LIMITED = "-limited";
+
     private final DocumentFolder folder;
     private final Endpoint self;
 
@@ -27,16 +30,25 @@ final class InvitationLedger {
     }
 
     Optional<InvitationRecord> find(InvitationId id) {
-        return folder.read(id.value()).flatMap(content -> parse(id.value(), content));
+        String name = nameOf(id);
+        return folder.read(name).flatMap(content -> parse(name, content));
+    }
+
+    private String nameOf(InvitationId id) {
+        return folder.read(id.value() + LIMITED).isPresent() ? id.value() + LIMITED : id.value();
+    }
+
+    private static String nameOf(InvitationRecord record) {
+        return record.id().value() + (record.may().isPresent() ? LIMITED : "");
     }
 
     void add(InvitationRecord record) {
-        folder.change(record.id().value(), before -> Optional.of(JsonWriter.object(record::writeFields)));
+        folder.change(nameOf(record), before -> Optional.of(JsonWriter.object(record::writeFields)));
     }
 
     /** Changes a record, and returns the result; empty if there is none. */
     Optional<InvitationRecord> change(InvitationId id, UnaryOperator<InvitationRecord> change) {
-        String name = id.value();
+        String name = nameOf(id);
         return folder.change(
                         name,
                         before -> before.flatMap(content -> parse(name, content))
@@ -46,7 +58,7 @@ final class InvitationLedger {
     }
 
     void remove(InvitationId id) {
-        folder.change(id.value(), before -> Optional.empty());
+        folder.change(nameOf(id), before -> Optional.empty());
     }
 
     /** Returns a record of this inviter. A damaged one is as none: it admits nobody. */
@@ -54,7 +66,7 @@ final class InvitationLedger {
         try {
             return Optional.of(InvitationRecord.fromJson(JsonObject.parse(content)))
                     .filter(record ->
-                            record.inviter().equals(self) && record.id().value().equals(name));
+                            record.inviter().equals(self) && nameOf(record).equals(name));
         } catch (IllegalArgumentException e) {
             ClientLog.warn(
                     "{0} is damaged and admits nobody ({1}): remove it, and make a new invitation",

@@ -9,6 +9,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainDigest;
 import io.unibus.protocol.chain.ChainHead;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.invitation.InvitationId;
 import io.unibus.protocol.invitation.InvitationStatus;
 import io.unibus.protocol.invitation.InvitationTerms;
@@ -31,6 +32,7 @@ record InvitationRecord(
         InvitationTerms terms,
         Endpoint inviter,
         MemberName name,
+        Optional<MemberRights> may,
         Optional<ChainHead> head,
         List<Endpoint> members,
         List<Endpoint> counted,
@@ -41,10 +43,11 @@ record InvitationRecord(
             InvitationTerms terms,
             Endpoint inviter,
             MemberName name,
+            Optional<MemberRights> may,
             Optional<ChainHead> head,
             List<Endpoint> members) {
         return new InvitationRecord(
-                terms, inviter, name, head, members, List.of(), List.of(), InvitationStatus.ACTIVE, true);
+                terms, inviter, name, may, head, members, List.of(), List.of(), InvitationStatus.ACTIVE, true);
     }
 
     InvitationId id() {
@@ -70,23 +73,23 @@ record InvitationRecord(
 
     InvitationRecord counting(Endpoint joiner) {
         return new InvitationRecord(
-                terms, inviter, name, head, members, with(counted, joiner), admitted, status, isReported);
+                terms, inviter, name, may, head, members, with(counted, joiner), admitted, status, isReported);
     }
 
     InvitationRecord admitting(Endpoint joiner) {
         return new InvitationRecord(
-                terms, inviter, name, head, members, counted, with(admitted, joiner), status, isReported);
+                terms, inviter, name, may, head, members, counted, with(admitted, joiner), status, isReported);
     }
 
     /** Returns the record with an end, unless it has one. */
     InvitationRecord ended(InvitationStatus end) {
         return status == InvitationStatus.ACTIVE
-                ? new InvitationRecord(terms, inviter, name, head, members, counted, admitted, end, false)
+                ? new InvitationRecord(terms, inviter, name, may, head, members, counted, admitted, end, false)
                 : this;
     }
 
     InvitationRecord reported() {
-        return new InvitationRecord(terms, inviter, name, head, members, counted, admitted, status, true);
+        return new InvitationRecord(terms, inviter, name, may, head, members, counted, admitted, status, true);
     }
 
     private static List<Endpoint> with(List<Endpoint> endpoints, Endpoint another) {
@@ -102,6 +105,7 @@ record InvitationRecord(
                 terms,
                 Endpoint.parse(json.requiredString("inviter")),
                 new MemberName(json.requiredString("name")),
+                json.string("may").map(MemberRights::parse),
                 json.string("head_hash")
                         .map(hash -> new ChainHead(
                                 json.requiredLong("head_number"),
@@ -117,6 +121,7 @@ record InvitationRecord(
         json.object("terms", terms::writeFields);
         json.field("inviter", inviter.nkey());
         json.field("name", name.value());
+        may.ifPresent(rights -> json.field("may", rights.toString()));
         head.ifPresent(it -> {
             json.field("head_number", it.number());
             json.field("head_hash", it.hash().hex());

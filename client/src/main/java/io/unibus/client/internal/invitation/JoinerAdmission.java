@@ -135,7 +135,7 @@ final class JoinerAdmission {
             parts.entrance().addPlain(room, joiner);
             return;
         }
-        parts.entrance().addSigned(room, joiner, record.name(), chain -> {
+        parts.entrance().addSigned(room, joiner, record.name(), record.may(), chain -> {
             requireNoRemoval(room, record.head().get());
             if (!parts.chains().lostRemovals(chain).members().isEmpty()) {
                 throw voided();

@@ -5,6 +5,8 @@ import io.unibus.client.internal.state.PinnedChain;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.chain.MemberRights;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The changes of a room that an inviter makes. Thread-safe. */
@@ -16,7 +18,8 @@ public interface RoomEntrance extends RoomRekeyer {
      *
      * @param guard sees the verified chain before each attempt, and throws to prevent it
      */
-    void addSigned(RoomId room, Endpoint endpoint, MemberName name, Consumer<PinnedChain> guard);
+    void addSigned(
+            RoomId room, Endpoint endpoint, MemberName name, Optional<MemberRights> may, Consumer<PinnedChain> guard);
 
     /** Adds a member to a room without encryption. Never gives out a key, whatever the node says of the room. */
     void addPlain(RoomId room, Endpoint endpoint);

@@ -6,6 +6,7 @@ import io.unibus.client.call.ServiceInfo;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.frame.FrameHeader;
 import io.unibus.protocol.frame.InstanceAddress;
 import io.unibus.protocol.frame.InstanceId;
@@ -94,6 +95,7 @@ public final class InstanceRoster {
         InstanceInfo before = instance.info;
         long interval = Math.min(here.intervalMillis(), LONGEST_INTERVAL.toMillis());
         instance.info = info;
+        instance.announced = isPresent ? here.services() : List.of();
         instance.announcedAt = clock.now();
         instance.goneAt = clock.after(Duration.ofMillis(MISSED_ANNOUNCEMENTS * interval));
         instance.suspect(false);
@@ -119,14 +121,27 @@ public final class InstanceRoster {
     }
 
     private InstanceInfo describe(InstanceAddress address, List<Announcement.Service> services, boolean isMine) {
+        MemberRights rights = latest.get().rightsOf(address.endpoint());
         return new InstanceInfo(
                 address.id().toString(),
                 address.endpoint(),
                 latest.get().member(address.endpoint()).flatMap(ChainMember::name),
                 services.stream()
+                        .filter(one -> ServiceRights.mayOffer(rights, one))
                         .map(one -> new ServiceInfo(one.name(), one.description(), one.capacity(), one.takesJobs()))
                         .toList(),
                 isMine);
+    }
+
+    /** Judges the known offers by the latest link. */
+    public void applyRights() {
+        for (KnownInstance instance : List.copyOf(present.values())) {
+            InstanceInfo info = describe(instance.address(), instance.announced, instance.info.isMine());
+            if (!info.services().equals(instance.info.services())) {
+                instance.info = info;
+                events.accept(new PresenceEvent(PresenceEvent.Kind.CHANGED, info));
+            }
+        }
     }
 
     /** Ends the presence of instances that are silent or no members any more, and forgets those that have long been silent. */

@@ -3,11 +3,17 @@ package io.unibus.client.internal.presence;
 import io.unibus.client.call.InstanceInfo;
 import io.unibus.client.call.ServiceInfo;
 import io.unibus.protocol.frame.InstanceAddress;
+import io.unibus.protocol.message.Announcement;
+import java.util.List;
 
 /** An instance whose signed announcement was verified, or one of this client. Guarded by the {@link CallLock}. */
 public final class KnownInstance {
     private final InstanceAddress address;
     InstanceInfo info;
+
+    /** The services that it has announced, including those that it may not offer. */
+    List<Announcement.Service> announced = List.of();
+
     /** The epoch and number of the frame with its latest announcement. */
     long epoch;
 

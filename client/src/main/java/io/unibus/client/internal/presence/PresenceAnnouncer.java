@@ -199,4 +199,8 @@ public final class PresenceAnnouncer {
         }
         return new Outgoing(toAll, new Announcement.Who(current.id(), who.service(), who.instance()));
     }
+
+    public List<Announcement.Service> offered() {
+        return List.copyOf(services);
+    }
 }

@@ -26,6 +26,7 @@ final class QueueRefusals {
                         403,
                         "job-not-yours",
                         "Only its submitter or an owner of the queue can change a job or a schedule. Ask one of them.");
+            case FORBIDDEN -> throw log.host().epochs().ownRights().missing("call for that service");
             case FULL ->
                 throw new ProblemException(
                         409,

@@ -145,7 +145,8 @@ final class QueueResults implements LedgerObserver {
     private JobResult toResult(LedgerJob job, Optional<FrameCache.SignedRecord> found) {
         if (found.isPresent()
                 && found.get().record() instanceof QueueRecord.Done done
-                && done.job().equals(job.id())) {
+                && done.job().equals(job.id())
+                && found.get().rights().mayServe(job.terms().service())) {
             return new JobResult(
                     found.get().sender(), job.attempts(), log.files().contentOf(done.result(), BoundedWaits.TIMEOUT));
         }

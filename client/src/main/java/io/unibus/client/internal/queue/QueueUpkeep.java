@@ -134,7 +134,9 @@ final class QueueUpkeep implements LedgerObserver {
             boolean isDue = uncutSince < now - age / 4
                     || live.state().oldestEnd().orElse(now) < now - age - age / 10
                     || (uncutSince < now - FILE_SWEEP_MILLIS && log.files().hasUnneeded());
-            if (isDue && sweep.map(PendingWrite::isOver).orElse(true)) {
+            if (isDue
+                    && log.host().keepsLedger()
+                    && sweep.map(PendingWrite::isOver).orElse(true)) {
                 sweep = Optional.of(log.writer().write(new QueueRecord.Sweep()));
             }
         }

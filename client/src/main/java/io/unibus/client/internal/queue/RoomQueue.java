@@ -6,6 +6,7 @@ import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.internal.chain.OwnRights;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.job.JobEngine;
 import io.unibus.client.internal.job.SlotWatch;
@@ -104,12 +105,18 @@ public final class RoomQueue implements JobEngine {
                 log.files(),
                 results,
                 workers,
-                new LeaseWatch(log, job -> workers.worksOn(job.source()) || results.isAwaited(job)),
+                new LeaseWatch(log, job -> workers.worksOn(job.source()) || (results.isAwaited(job) && mayEvict(job))),
                 new ScheduleTicker(log, workers),
                 new QueueUpkeep(log, keeper, this::isInUse),
                 keeper,
                 idling,
                 writer));
+    }
+
+    private boolean mayEvict(LedgerJob job) {
+        OwnRights own = log.host().epochs().ownRights();
+        return own.granted().mayServe(job.terms().service())
+                || (!own.onlyReads() && job.source().submitter().equals(own.self()));
     }
 
     private boolean isInUse() {
@@ -175,6 +182,7 @@ public final class RoomQueue implements JobEngine {
 
     /** Returns the record of a job, after it has uploaded a large content. */
     private QueueRecord.Submit recordOf(JobRequest request) {
+        log.host().epochs().ownRights().requireCall(request.service());
         requireTime();
         QueueContent content = log.files().store(request, BoundedWaits.TIMEOUT);
         return JobRequests.toRecord(request, content, log.host().runtime().instant());
@@ -345,6 +353,7 @@ public final class RoomQueue implements JobEngine {
 
     @Override
     public JobSchedule schedule(String name, String cron, ZoneId zone, JobRequest request) {
+        log.host().epochs().ownRights().requireCall(request.service());
         if (request.delay().isPresent() || request.at().isPresent()) {
             throw new MalformedException(
                     "schedule", "its jobs cannot have a delay or a time, since the cron line sets their times");

@@ -7,6 +7,7 @@ import io.unibus.client.internal.queue.ledger.LedgerSchedule;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.ledger.RecordRef;
+import io.unibus.client.internal.queue.ledger.RecordRights;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
@@ -129,15 +130,17 @@ final class SalvageLedger {
             certainKeys.clear();
         }
         lastPosition = position;
-        if (members.roleOf(batch.writer().sender(), Math.max(link, batch.link()))
-                        .isEmpty()
+        if (!members.mayWrite(batch.writer().sender(), Math.max(link, batch.link()))
                 || batch.number() <= lastBatches.getOrDefault(batch.writer(), 0L)) {
             return;
         }
         link = Math.max(link, batch.link());
         lastBatches.put(batch.writer(), batch.number());
+        RecordRights rights = new RecordRights(batch, members, link);
         for (int i = 0; i < batch.records().size(); i++) {
-            apply(batch.records().get(i), batch.ids().get(i), batch, position);
+            if (rights.permits(batch.records().get(i), id -> find(id).map(job -> job.source), schedules)) {
+                apply(batch.records().get(i), batch.ids().get(i), batch, position);
+            }
         }
     }
 
@@ -245,7 +248,10 @@ final class SalvageLedger {
                 && old.source().record().id().equals(tick.schedule())
                 && tick.time() >= old.next()
                 && tick.next() > tick.time()) {
-            add(new Job(tick.job(), old.source(), tick.time()));
+            if (members.rightsOf(old.source().submitter(), link)
+                    .mayCall(old.source().terms().service())) {
+                add(new Job(tick.job(), old.source(), tick.time()));
+            }
             put(new LedgerSchedule(old.name(), old.cron(), old.zone(), tick.next(), old.source()));
         }
     }

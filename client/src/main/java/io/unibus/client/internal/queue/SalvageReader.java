@@ -122,17 +122,15 @@ final class SalvageReader implements AutoCloseable {
         for (StoredFrame frame : host.storage().frames(positions)) {
             batchOf(frame).ifPresent(batch -> {
                 for (int i = 0; i < batch.ids().size(); i++) {
-                    records.put(
-                            batch.ids().get(i),
-                            new FrameCache.SignedRecord(
-                                    batch.records().get(i), batch.writer().sender()));
+                    records.put(batch.ids().get(i), FrameCache.SignedRecord.of(batch, i, frames.members()));
                 }
             });
         }
         Map<JobSource, QueueRecord.Submit> found = new HashMap<>();
         for (JobSource source : sources) {
             Optional.ofNullable(records.get(source.record().id()))
-                    .filter(signed -> signed.sender().equals(source.submitter()))
+                    .filter(signed -> signed.sender().equals(source.submitter())
+                            && signed.rights().mayCall(source.terms().service()))
                     .map(signed ->
                             signed.record() instanceof QueueRecord.Schedule schedule ? schedule.job() : signed.record())
                     .filter(QueueRecord.Submit.class::isInstance)

@@ -34,6 +34,7 @@ import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.chain.RightsTable;
 import io.unibus.protocol.frame.FrameMessage;
 import java.time.Duration;
 import java.util.Objects;
@@ -141,6 +142,9 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
             if (room.policy().history().isEmpty()) {
                 throw withoutHistory();
             }
+            if (hasUncheckedJobs()) {
+                throw uncheckedJobs();
+            }
             JobEngine begun = room.policy().isQueue() ? new RoomQueue(queueHost(known)) : historyJobs(known);
             if (jobs.compareAndSet(null, begun)) {
                 messages.attach(begun.follower());
@@ -149,6 +153,24 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
             }
         }
         return Objects.requireNonNull(jobs.get());
+    }
+
+    /** Returns the table of rights by the latest link; empty in a room that was never limited. */
+    public Optional<RightsTable> rights() {
+        return epochs.flatMap(known -> known.sealingState().rights());
+    }
+
+    /** Returns whether jobs here would ignore the rights of members, since only a queue's ledger judges them. */
+    private boolean hasUncheckedJobs() {
+        return !room.policy().isQueue() && rights().isPresent();
+    }
+
+    private ProblemException uncheckedJobs() {
+        return new ProblemException(
+                409,
+                "room-not-a-queue",
+                "Room " + room.subject()
+                        + " limits its members, so it carries no jobs. Use calls here, or create a queue for the jobs.");
     }
 
     /** Reads what is left of a queue. It does not begin the jobs, which would end the room if the queue is damaged. */
@@ -203,6 +225,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
 
     /** Publishes a message of the program. In a queue that begins the ledger, without whose checkpoints the log would fill up. */
     public CompletableFuture<Receipt> publish(FrameMessage message) {
+        epochs.ifPresent(known -> known.ownRights().requireSend());
         if (room.policy().isQueue()) {
             var unused = jobs();
         }
@@ -374,6 +397,10 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
     }
 
     private void fetched(long link) {
+        if (jobsIfBegun().isPresent() && hasUncheckedJobs()) {
+            close(uncheckedJobs());
+            return;
+        }
         messages.wake();
         callsIfBegun().ifPresent(RoomCalls::chainFetched);
         jobsIfBegun().ifPresent(JobEngine::chainFetched);

@@ -36,20 +36,28 @@ public record BusPermissions(String toJson) {
      * answer to any subject.
      */
     public static BusPermissions of(Endpoint endpoint, Collection<GrantedRoom> rooms) {
-        SubjectAllowlist publishable =
-                allowlist(rooms, GrantedRoom::published, BusSubjects.ALL_INBOXES, BusSubjects.grantRequests(endpoint));
+        SubjectAllowlist publishable = allowlist(
+                rooms,
+                room -> Stream.of(room.published()).filter(subject -> room.mayPublish()),
+                BusSubjects.ALL_INBOXES,
+                BusSubjects.grantRequests(endpoint));
         return new BusPermissions(BEGIN + "\"pub\":{\"allow\":" + list(publishable) + "},\"sub\":{\"allow\":"
                 + list(subscribable(endpoint, rooms)) + "}}");
     }
 
     /** Returns the subjects that {@link #of} permits a member of rooms to subscribe to. */
     public static SubjectAllowlist subscribable(Endpoint endpoint, Collection<GrantedRoom> rooms) {
-        return allowlist(rooms, GrantedRoom::heard, BusSubjects.hints(endpoint), BusSubjects.inbox(endpoint) + ".>");
+        return allowlist(
+                rooms,
+                room -> Stream.of(room.heard()),
+                BusSubjects.hints(endpoint),
+                BusSubjects.inbox(endpoint) + ".>");
     }
 
     private static SubjectAllowlist allowlist(
-            Collection<GrantedRoom> rooms, Function<GrantedRoom, String> subject, String... others) {
-        Stream<String> ofRooms = rooms.stream().flatMap(room -> Stream.of(subject.apply(room), room.requests()));
+            Collection<GrantedRoom> rooms, Function<GrantedRoom, Stream<String>> subjects, String... others) {
+        Stream<String> ofRooms =
+                rooms.stream().flatMap(room -> Stream.concat(subjects.apply(room), Stream.of(room.requests())));
         return new SubjectAllowlist(Stream.concat(ofRooms, Stream.of(others)).collect(Collectors.toSet()));
     }
 

@@ -6,6 +6,7 @@ import io.unibus.node.http.exchange.HttpAnswer;
 import io.unibus.node.http.exchange.Problem;
 import io.unibus.node.http.exchange.ProblemMapper;
 import io.unibus.node.http.exchange.RouteRequest;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.internal.queue.CheckpointUpload;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import io.unibus.store.Outcome;
@@ -52,7 +53,9 @@ final class QueueRoutes {
         return answer(
                 caller,
                 request,
-                queue -> queue.store(caller.endpoint(), request.upload(), request.part(), request.body())
+                queue -> control.findWithRight(caller, request.room(), "serve", MemberRights::mayServeAny)
+                        .flatMap(room ->
+                                queue.store(caller.endpoint(), request.upload(), request.part(), request.body()))
                         .map(upload -> HttpAnswer.noContent()));
     }
 

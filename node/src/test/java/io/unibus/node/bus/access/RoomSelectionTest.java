@@ -18,7 +18,7 @@ final class RoomSelectionTest {
     private final RoomSelection selection = new RoomSelection(List.of(NAMED.roomId()));
 
     private static GrantedRoom room(String id) {
-        return new GrantedRoom(new RoomId(id), "s".repeat(200) + id, "s".repeat(200) + id);
+        return new GrantedRoom(new RoomId(id), "s".repeat(200) + id, "s".repeat(200) + id, true);
     }
 
     private static BusAccess.Granted memberOf(GrantedRoom... rooms) {

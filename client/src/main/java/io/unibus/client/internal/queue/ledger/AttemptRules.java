@@ -16,13 +16,15 @@ final class AttemptRules {
 
     private final LedgerState state;
     private final WriterId writer;
+    private final QueueLedger.MemberRoles members;
     private final long now;
     private final int charge;
 
     /** The jobs that this batch has ended. */
     final List<LedgerJob> ended = new ArrayList<>();
 
-    AttemptRules(LedgerState state, QueueBatch batch, int charge) {
+    AttemptRules(LedgerState state, QueueBatch batch, QueueLedger.MemberRoles members, int charge) {
+        this.members = members;
         this.state = state;
         this.writer = batch.writer();
         this.now = batch.time();
@@ -35,8 +37,11 @@ final class AttemptRules {
             return RecordVerdict.IGNORED;
         }
         LedgerWriter holder = state.writer(job.worker.orElseThrow());
-        boolean wasSilent = record instanceof QueueRecord.Evict evict && evict.lastBatch() == holder.lastBatch;
-        if (!holder.id().equals(writer) && !wasSilent) {
+        boolean isEvicted = record instanceof QueueRecord.Evict evict
+                && (evict.lastBatch() == holder.lastBatch
+                        || !members.rightsOf(holder.id().sender(), state.link)
+                                .mayServe(job.terms().service()));
+        if (!holder.id().equals(writer) && !isEvicted) {
             return RecordVerdict.IGNORED;
         }
         if (record instanceof QueueRecord.Step step) {

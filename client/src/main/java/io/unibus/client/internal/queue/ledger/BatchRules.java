@@ -8,28 +8,30 @@ import io.unibus.protocol.MemberRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Applies the records of one batch that counts. */
 final class BatchRules {
     private final LedgerState state;
     private final QueueBatch batch;
     private final Endpoint sender;
-    private final Function<Endpoint, Optional<MemberRole>> roles;
+    private final QueueLedger.MemberRoles members;
     private final int charge;
     private final LedgerWriter writer;
     private final AttemptRules attempts;
 
+    private final RecordRights rights;
     private boolean isFull;
+    private boolean hasSwept;
 
-    BatchRules(LedgerState state, QueueBatch batch, Function<Endpoint, Optional<MemberRole>> roles, int charge) {
+    BatchRules(LedgerState state, QueueBatch batch, QueueLedger.MemberRoles members, int charge) {
         this.state = state;
         this.batch = batch;
         this.sender = batch.writer().sender();
-        this.roles = roles;
+        this.members = members;
+        this.rights = new RecordRights(batch, members, state.link);
         this.charge = charge;
         this.writer = state.writer(batch.writer());
-        this.attempts = new AttemptRules(state, batch, charge);
+        this.attempts = new AttemptRules(state, batch, members, charge);
     }
 
     List<RecordVerdict> apply() {
@@ -49,12 +51,18 @@ final class BatchRules {
         return verdicts;
     }
 
+    boolean hasSwept() {
+        return hasSwept;
+    }
+
     List<LedgerJob> ended() {
         return attempts.ended;
     }
 
     private RecordVerdict apply(QueueRecord record, BinaryId id) {
-        if (record instanceof QueueRecord.Submit job) {
+        if (!rights.permits(record, job -> state.job(job).map(LedgerJob::source), state.schedules)) {
+            return RecordVerdict.FORBIDDEN;
+        } else if (record instanceof QueueRecord.Submit job) {
             return submit(job, id);
         } else if (record instanceof QueueRecord.Take take) {
             LedgerService service = state.services.get(take.service());
@@ -111,13 +119,14 @@ final class BatchRules {
     }
 
     private boolean controls(JobSource source) {
-        return source.submitter().equals(sender) || roles.apply(sender).equals(Optional.of(MemberRole.OWNER));
+        return source.submitter().equals(sender)
+                || members.roleOf(sender, state.link).equals(Optional.of(MemberRole.OWNER));
     }
 
     /** Lets any member take over from a former one, as a worker does that stores its predecessor's schedules at its start. */
     private boolean controls(LedgerSchedule schedule) {
         return controls(schedule.source())
-                || roles.apply(schedule.source().submitter()).isEmpty();
+                || members.roleOf(schedule.source().submitter(), state.link).isEmpty();
     }
 
     private RecordVerdict control(QueueRecord.Control record, LedgerJob job) {
@@ -188,7 +197,10 @@ final class BatchRules {
                 || isKnown(tick.job())) {
             return RecordVerdict.IGNORED;
         }
-        if (!add(new LedgerJob(tick.job(), schedule.source(), schedule.name(), tick.time()), 0)) {
+        JobSource source = schedule.source();
+        if (members.rightsOf(source.submitter(), state.link)
+                        .mayCall(source.terms().service())
+                && !add(new LedgerJob(tick.job(), schedule.source(), schedule.name(), tick.time()), 0)) {
             return RecordVerdict.FULL;
         }
         state.schedules.put(schedule.name(), schedule.at(tick.next()));
@@ -196,6 +208,7 @@ final class BatchRules {
     }
 
     private RecordVerdict sweep() {
+        hasSwept = true;
         List.copyOf(state.jobs.keySet()).forEach(this::dropIfOld);
         List.copyOf(state.done.keySet()).forEach(this::dropIfOld);
         int before = state.services.size();

@@ -3,11 +3,11 @@ package io.unibus.client.internal.queue.ledger;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueCut;
-import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.MemberRole;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.digest.Sha256Digest;
 import io.unibus.protocol.internal.queue.CheckpointManifest;
 import java.util.HexFormat;
@@ -31,12 +31,23 @@ public final class QueueLedger {
     /** The members of the room after each link that a batch names. */
     public interface MemberRoles {
         Optional<MemberRole> roleOf(Endpoint endpoint, long link);
+
+        /** Returns the rights of a member, or the last ones of a former member. */
+        default MemberRights rightsOf(Endpoint endpoint, long link) {
+            return MemberRights.ALL;
+        }
+
+        /** Returns whether the batches of an endpoint can count. */
+        default boolean mayWrite(Endpoint endpoint, long link) {
+            return roleOf(endpoint, link).isPresent()
+                    && !rightsOf(endpoint, link).equals(MemberRights.READ);
+        }
     }
 
     /** The answers to the question whether the batch of a frame counts. */
     public enum Admission {
         COUNTED,
-        /** There is none, it is a repeat, its cut is too old, or its sender is no member. */
+        /** There is none, it is a repeat, its cut is too old, or its sender is no member or only reads. */
         REFUSED,
         /** It names a recent cut that this ledger has not made, so its sender has another state. */
         OTHER_STATE
@@ -104,19 +115,15 @@ public final class QueueLedger {
         QueueBatch counted = batch.orElseThrow();
         effort += (long) counted.records().size() * RECORD_EFFORT;
         state.link = Math.max(state.link, counted.link());
-        BatchRules rules = new BatchRules(state, counted, member -> members.roleOf(member, state.link), charge);
+        BatchRules rules = new BatchRules(state, counted, members, charge);
         List<RecordVerdict> verdicts = rules.apply();
-        Optional<LedgerSnapshot> cut = cutIfDue(frame, counted.records().contains(new QueueRecord.Sweep()));
+        Optional<LedgerSnapshot> cut = cutIfDue(frame, rules.hasSwept());
         assert invariants.holdAfterBatch(cut.isPresent()) : invariants.report();
         return new FrameEffect(admission, verdicts, rules.ended(), cut);
     }
 
-    private Optional<MemberRole> roleOf(QueueBatch batch) {
-        return members.roleOf(batch.writer().sender(), Math.max(state.link, batch.link()));
-    }
-
     private Admission admit(QueueBatch batch) {
-        if (roleOf(batch).isEmpty()
+        if (!members.mayWrite(batch.writer().sender(), Math.max(state.link, batch.link()))
                 || batch.cut().position() < state.oldestCut().position()) {
             return Admission.REFUSED;
         }

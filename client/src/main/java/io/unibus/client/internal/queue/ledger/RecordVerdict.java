@@ -13,6 +13,7 @@ public record RecordVerdict(Kind kind, List<BinaryId> jobs) {
     static final RecordVerdict IGNORED = new RecordVerdict(Kind.IGNORED, List.of());
     static final RecordVerdict FULL = new RecordVerdict(Kind.FULL, List.of());
     static final RecordVerdict DENIED = new RecordVerdict(Kind.DENIED, List.of());
+    static final RecordVerdict FORBIDDEN = new RecordVerdict(Kind.FORBIDDEN, List.of());
 
     public enum Kind {
         APPLIED,
@@ -21,6 +22,8 @@ public record RecordVerdict(Kind kind, List<BinaryId> jobs) {
         DUPLICATE,
         FULL,
         /** Its sender is neither the submitter nor an owner. */
-        DENIED
+        DENIED,
+        /** Its sender lacks the right for it. */
+        FORBIDDEN
     }
 }

@@ -164,7 +164,9 @@ public final class CheckpointKeeper implements LedgerObserver {
             if (live.clock().isDue(repairAt)) {
                 repairAt = LeaseClock.NEVER;
                 repairedAt = live.clock().now();
-                writer.write(new QueueRecord.Sweep());
+                if (host.keepsLedger()) {
+                    writer.write(new QueueRecord.Sweep());
+                }
             }
         }
     }
@@ -196,7 +198,7 @@ public final class CheckpointKeeper implements LedgerObserver {
             missing = covered < awaited ? latest : Optional.empty();
         }
         differing.stream().filter(one -> !reported.contains(one)).forEach(this::report);
-        missing.ifPresent(this::upload);
+        missing.filter(cut -> host.keepsLedger()).ifPresent(this::upload);
         onVerified(missing.map(cut -> cut.manifest().position()).orElse(covered));
     }
 

@@ -12,6 +12,7 @@ import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.runtime.SerialTask;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.chain.MemberRights;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,8 +35,13 @@ public final class FrameCache implements LedgerObserver {
     /** The number of waiting jobs whose frames may be fetched ahead. */
     private static final int LOOKAHEAD = 1_024;
 
-    /** A record, and the member that has signed it. */
-    public record SignedRecord(QueueRecord record, Endpoint sender) {}
+    /** A record, the member that has signed it, and its rights at that time, which a false checkpoint cannot widen. */
+    public record SignedRecord(QueueRecord record, Endpoint sender, MemberRights rights) {
+        public static SignedRecord of(QueueBatch batch, int index, QueueMembers members) {
+            Endpoint sender = batch.writer().sender();
+            return new SignedRecord(batch.records().get(index), sender, members.rightsOf(sender, batch.link()));
+        }
+    }
 
     private record Request(
             RecordRef wanted, Optional<JobSource> job, CompletableFuture<Optional<SignedRecord>> result) {}
@@ -101,12 +107,9 @@ public final class FrameCache implements LedgerObserver {
     }
 
     /** Finds a record by its id, which comes from signed bytes. So a node cannot show another one at its position. */
-    private static Optional<SignedRecord> find(QueueBatch batch, RecordRef wanted) {
+    private Optional<SignedRecord> find(QueueBatch batch, RecordRef wanted) {
         int index = batch.ids().indexOf(wanted.id());
-        return index < 0
-                ? Optional.empty()
-                : Optional.of(new SignedRecord(
-                        batch.records().get(index), batch.writer().sender()));
+        return index < 0 ? Optional.empty() : Optional.of(SignedRecord.of(batch, index, frames.members()));
     }
 
     /** Returns whether frames are being downloaded. */

@@ -114,9 +114,10 @@ public final class QueueCheckpoints {
                 return Download.UNREADABLE;
             }
             long link = Math.max(ledger.state().link(), signed.header().head().number());
-            boolean isMember = frames.members().learn(link, now)
-                    && frames.members().roleOf(author, link).isPresent();
-            return new Download(Optional.of(author), isMember ? Optional.of(ledger) : Optional.empty(), false);
+            boolean isWorker = frames.members().learn(link, now)
+                    && frames.members().roleOf(author, link).isPresent()
+                    && frames.members().rightsOf(author, link).mayServeAny();
+            return new Download(Optional.of(author), isWorker ? Optional.of(ledger) : Optional.empty(), false);
         } catch (FrameRefusedException | MalformedException e) {
             return Download.UNREADABLE;
         }

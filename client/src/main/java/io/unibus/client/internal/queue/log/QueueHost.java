@@ -59,6 +59,11 @@ public interface QueueHost {
         return runtime().clock().isSettled();
     }
 
+    /** Returns whether this member may sweep, and upload checkpoints. */
+    default boolean keepsLedger() {
+        return epochs().ownRights().granted().mayServeAny();
+    }
+
     default HistoryPolicy policy() {
         return epochs().sealingState().policy().history().orElseThrow();
     }

@@ -26,6 +26,7 @@ public record QueueLog(
         return record instanceof QueueRecord.Submit submit
                         && signed.sender().equals(job.source().submitter())
                         && submit.terms().equals(job.terms())
+                        && signed.rights().mayCall(job.terms().service())
                 ? Optional.of(submit)
                 : Optional.empty();
     }

@@ -7,11 +7,14 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.chain.LinkAction;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.chain.MemberRights;
+import io.unibus.protocol.chain.RightsTable;
 import io.unibus.protocol.chain.RoomLink;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -24,6 +27,9 @@ public final class QueueMembers implements QueueLedger.MemberRoles {
 
     @GuardedBy("this")
     private final Map<Endpoint, Optional<MemberName>> names = new HashMap<>();
+
+    @GuardedBy("this")
+    private final NavigableMap<Long, RightsTable> tables = new TreeMap<>(Map.of(0L, RightsTable.UNLIMITED));
 
     @GuardedBy("this")
     private long lastLink;
@@ -55,6 +61,9 @@ public final class QueueMembers implements QueueLedger.MemberRoles {
     private synchronized void add(RoomLink link) {
         if (link.number() == lastLink + 1) {
             lastLink++;
+            if (link.content().rights().isPresent()) {
+                tables.put(lastLink, link.content().rights().get());
+            }
             for (LinkAction action : link.content().actions()) {
                 changes.computeIfAbsent(action.endpoint(), first -> new TreeMap<>())
                         .put(lastLink, action);
@@ -72,6 +81,14 @@ public final class QueueMembers implements QueueLedger.MemberRoles {
         return last != null && last.getValue() instanceof LinkAction.Add added
                 ? Optional.of(added.role())
                 : Optional.empty();
+    }
+
+    @Override
+    public synchronized MemberRights rightsOf(Endpoint endpoint, long link) {
+        Map.Entry<Long, LinkAction> last =
+                changes.getOrDefault(endpoint, Collections.emptyNavigableMap()).floorEntry(link);
+        long asMember = last != null && last.getValue() instanceof LinkAction.Remove ? last.getKey() - 1 : link;
+        return Objects.requireNonNull(tables.floorEntry(asMember)).getValue().of(endpoint);
     }
 
     /** Returns the last name of a present or former member. */

@@ -6,6 +6,7 @@ import io.unibus.client.ClientException;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.SealingException;
 import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.chain.OwnRights;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
@@ -125,7 +126,7 @@ public final class QueueWriter implements LedgerObserver {
     /** Makes sure that a batch is on its way, which renews all leases of this writer. */
     public void renew() {
         synchronized (live) {
-            if (isIdle()) {
+            if (isIdle() && !host.epochs().ownRights().onlyReads()) {
                 write(new PendingWrite());
             }
         }
@@ -189,6 +190,9 @@ public final class QueueWriter implements LedgerObserver {
         String silence = live.isListening()
                 ? "the node stores nothing, as without disk space or a quorum; see `unibus status`"
                 : "no node answers";
+        if (live.isListening() && !host.keepsLedger()) {
+            silence += ". A full log is trimmed only while a worker or an owner uses the queue";
+        }
         return host.runtime().retries().describeOr(silence);
     }
 
@@ -223,6 +227,11 @@ public final class QueueWriter implements LedgerObserver {
     public void review() {
         synchronized (live) {
             if (!live.isCurrent()) {
+                return;
+            }
+            OwnRights own = host.epochs().ownRights();
+            if (own.onlyReads()) {
+                close(own.missing("call"));
                 return;
             }
             if (flight == null
@@ -365,7 +374,7 @@ public final class QueueWriter implements LedgerObserver {
         }
     }
 
-    /** Fails what has not counted. Call it after the ledger was closed. */
+    /** Fails what has not counted. Call it once no further batch can count. */
     public void close(ClientException reason) {
         synchronized (live) {
             if (flight != null) {

@@ -10,6 +10,7 @@ import io.unibus.client.internal.queue.log.LedgerObserver;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.log.QueueMembers;
 import io.unibus.client.internal.queue.log.QueueWriter;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueBatch;
@@ -51,6 +52,7 @@ public final class LeaseWatch implements LedgerObserver {
 
     private final LiveLedger live;
     private final QueueWriter writer;
+    private final QueueMembers members;
     private final Predicate<LedgerJob> cares;
     private final InstantSource wallClock;
 
@@ -71,6 +73,7 @@ public final class LeaseWatch implements LedgerObserver {
     public LeaseWatch(QueueLog log, Predicate<LedgerJob> cares) {
         this.live = log.live();
         this.writer = log.writer();
+        this.members = log.members();
         this.cares = cares;
         this.wallClock = log.host().runtime();
     }
@@ -103,7 +106,12 @@ public final class LeaseWatch implements LedgerObserver {
             for (LedgerWriter holder : live.state().writers()) {
                 for (LedgerJob job : holder.held()) {
                     if (!holder.id().equals(writer.id()) && cares.test(job)) {
-                        QueueRecord.Evict eviction = new QueueRecord.Evict(job.id(), job.token(), holder.lastBatch());
+                        // The batches of a holder that has lost its right renew no lease.
+                        boolean renews = members.rightsOf(
+                                        holder.id().sender(), live.state().link())
+                                .mayServe(job.terms().service());
+                        QueueRecord.Evict eviction =
+                                new QueueRecord.Evict(job.id(), job.token(), renews ? holder.lastBatch() : 0);
                         watched.put(eviction, watch(holder.id(), eviction, job.terms(), now));
                     }
                 }

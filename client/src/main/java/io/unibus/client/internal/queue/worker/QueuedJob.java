@@ -220,6 +220,8 @@ final class QueuedJob implements IncomingJob {
                 .map(step -> {
                     QueueRecord found = await(
                                     catchUpIfMissing(log, log.records().read(step.value())))
+                            .filter(signed ->
+                                    signed.rights().mayServe(job.terms().service()))
                             .map(FrameCache.SignedRecord::record)
                             .orElse(null);
                     if (found instanceof QueueRecord.Step stored

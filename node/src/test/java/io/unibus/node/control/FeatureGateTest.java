@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-final class QueueGateTest {
+final class FeatureGateTest {
     private static final HistoryPolicy LIMITS = new HistoryPolicy(Duration.ofDays(1), 1L << 26);
     private static final RoomPolicy QUEUE = RoomPolicy.DEFAULT.withQueue(LIMITS);
 
@@ -52,8 +52,8 @@ final class QueueGateTest {
         assertThatThrownBy(() -> gate(1).admit(queue)).isInstanceOf(StoreUnavailableException.class);
     }
 
-    private QueueGate gate(int clusterLevel, String... behind) {
-        return new QueueGate(store, () -> new RecordGate(3, clusterLevel, List.of(behind), List.of()));
+    private FeatureGate gate(int clusterLevel, String... behind) {
+        return new FeatureGate(store, () -> new RecordGate(3, clusterLevel, List.of(behind), List.of()));
     }
 
     private static NewRoom room(String name, RoomPolicy policy) {

@@ -1,0 +1,25 @@
+package io.unibus.client.internal.presence;
+
+import io.unibus.protocol.chain.MemberRights;
+import io.unibus.protocol.message.Announcement;
+
+/** Decides who may offer and call a service. */
+public final class ServiceRights {
+    private ServiceRights() {}
+
+    public static boolean mayOffer(MemberRights rights, Announcement.Service service) {
+        return service.takesJobs() ? rights.mayServe(service.name()) : mayServe(rights, service.name());
+    }
+
+    public static boolean mayServe(MemberRights rights, String service) {
+        return rights.mayServe(service) || isOfLibrary(service);
+    }
+
+    public static boolean mayCall(MemberRights rights, String service) {
+        return rights.mayCall(service) || isOfLibrary(service);
+    }
+
+    private static boolean isOfLibrary(String service) {
+        return service.startsWith("port-process/") || service.startsWith("unibus/output/");
+    }
+}

@@ -1,0 +1,67 @@
+package io.unibus.node.control;
+
+import io.unibus.bootstrap.health.RecordGate;
+import io.unibus.bootstrap.health.RecordKind;
+import io.unibus.protocol.invitation.InvitationTerms;
+import io.unibus.store.NewRoom;
+import io.unibus.store.Outcome;
+import io.unibus.store.Rejection;
+import io.unibus.store.RoomChange;
+import io.unibus.store.Store;
+import io.unibus.store.errors.StoreUnavailableException;
+import java.util.function.Supplier;
+
+/** Lets queues and limits be stored only when all nodes of the cluster can read their records. Thread-safe. */
+final class FeatureGate {
+    private final Store store;
+    private final Supplier<RecordGate> records;
+
+    FeatureGate(Store store, Supplier<RecordGate> records) {
+        this.store = store;
+        this.records = records;
+    }
+
+    /**
+     * Refuses the first queue while a node is behind. Later ones do no further harm, so an absent node does not stop them.
+     *
+     * @throws StoreUnavailableException while it is unknown which nodes the cluster has
+     */
+    Outcome<NewRoom> admit(NewRoom created) {
+        if (created.rights().isPresent()) {
+            return admitLimit(created);
+        }
+        if (!created.room().policy().isQueue()) {
+            return Outcome.done(created);
+        }
+        RecordGate gate = records.get();
+        if (gate.mayWrite(RecordKind.QUEUES)
+                || store.roomsWithStreams().stream()
+                        .anyMatch(room -> room.policy().isQueue())) {
+            return Outcome.done(created);
+        }
+        return refusal(RecordKind.QUEUES, gate);
+    }
+
+    /** Refuses the first limit in a room while a node is behind. */
+    Outcome<RoomChange> admit(RoomChange change) {
+        return change.rights().isPresent() && change.before().rights().isEmpty()
+                ? admitLimit(change)
+                : Outcome.done(change);
+    }
+
+    Outcome<InvitationTerms> admit(InvitationTerms terms) {
+        return terms.isForGuests() ? admitLimit(terms) : Outcome.done(terms);
+    }
+
+    private <T> Outcome<T> admitLimit(T limit) {
+        RecordGate gate = records.get();
+        return gate.mayWrite(RecordKind.LIMITS) ? Outcome.done(limit) : refusal(RecordKind.LIMITS, gate);
+    }
+
+    private static <T> Outcome<T> refusal(RecordKind kind, RecordGate gate) {
+        if (gate.behind().isEmpty()) {
+            throw new StoreUnavailableException("it is not known yet whether all nodes support " + kind.name(), null);
+        }
+        return Outcome.refused(new Rejection.NodesOutdated(kind.name(), gate.behind()));
+    }
+}

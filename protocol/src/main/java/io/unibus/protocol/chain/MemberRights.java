@@ -1,0 +1,113 @@
+package io.unibus.protocol.chain;
+
+import io.unibus.protocol.MalformedException;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The rights of a member in a room, such as {@code call:deploy,send}. Every member can read all messages, files and jobs, whatever its
+ * rights are. Immutable.
+ */
+public final class MemberRights {
+    private static final int MAX_LENGTH = 1_024;
+    private static final Pattern WORD = Pattern.compile("send|(call|serve)(:[A-Za-z0-9][A-Za-z0-9._/-]{0,63}\\*?)?");
+
+    /** The rights of owners, and of all members of a room without limits. */
+    public static final MemberRights ALL = new MemberRights(Stream.of("call", "send", "serve"));
+
+    /** No right, so that the member can only read. */
+    public static final MemberRights READ = new MemberRights(Stream.empty());
+
+    private final List<String> words;
+    private final String text;
+
+    private MemberRights(Stream<String> given) {
+        this.words = given.distinct().sorted().toList();
+        this.text = words.isEmpty() ? "read" : String.join(",", words);
+    }
+
+    /**
+     * Parses a list with commas of {@code send}, {@code call}, {@code call:NAME}, {@code serve} and {@code serve:NAME}. A name may end in
+     * {@code *}. The word {@code all} stands for all rights, and {@code read} for none.
+     *
+     * @throws MalformedException when it has another word, or more than 1,024 characters
+     */
+    public static MemberRights parse(String list) {
+        MemberRights rights = new MemberRights(
+                Stream.of(list.split(",", -1)).map(String::strip).flatMap(MemberRights::meaningOf));
+        if (rights.text.length() > MAX_LENGTH) {
+            throw new MalformedException(
+                    "rights", "they have more than " + MAX_LENGTH + " characters: cover several names with a *");
+        }
+        return rights;
+    }
+
+    private static Stream<String> meaningOf(String word) {
+        return switch (word) {
+            case "all" -> ALL.words.stream();
+            case "read" -> Stream.empty();
+            case "call:*", "serve:*" -> Stream.of(word.replace(":*", ""));
+            default -> {
+                if (!WORD.matcher(word).matches()) {
+                    throw new MalformedException(
+                            "rights",
+                            "give read, all, or a list of send, call, call:NAME, serve and serve:NAME, such as send,call:deploy,serve:tcp/*");
+                }
+                yield Stream.of(word);
+            }
+        };
+    }
+
+    /** Returns whether the member may send messages and files. */
+    public boolean maySend() {
+        return words.contains("send");
+    }
+
+    /** Returns whether the member may call a service, and submit jobs and schedules to it. */
+    public boolean mayCall(String service) {
+        return words.contains("call") || covers("call:" + service);
+    }
+
+    /** Returns whether the member may offer a service, and work on its jobs. */
+    public boolean mayServe(String service) {
+        return words.contains("serve") || covers("serve:" + service);
+    }
+
+    /** Returns whether the member may serve at least one name. */
+    public boolean mayServeAny() {
+        return words.stream().anyMatch(word -> word.startsWith("serve"));
+    }
+
+    /** Returns the rights that are in both sets. */
+    public MemberRights commonWith(MemberRights other) {
+        return equals(other)
+                ? this
+                : new MemberRights(Stream.concat(
+                        words.stream().filter(other::covers),
+                        other.words.stream().filter(this::covers)));
+    }
+
+    private boolean covers(String wanted) {
+        return words.stream()
+                .anyMatch(word -> word.endsWith("*")
+                        ? wanted.startsWith(word.substring(0, word.length() - 1))
+                        : (wanted.equals(word) || wanted.startsWith(word + ":")));
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof MemberRights that && text.equals(that.text);
+    }
+
+    @Override
+    public int hashCode() {
+        return text.hashCode();
+    }
+
+    /** Returns the canonical text, which {@link #parse} reads. */
+    @Override
+    public String toString() {
+        return text;
+    }
+}
