@@ -7,6 +7,7 @@ import io.unibus.client.ClientException;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.Rooms;
+import io.unibus.client.VerifiedChain;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MemberRoom;
@@ -14,9 +15,9 @@ import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
+import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.chain.MemberRights;
-import io.unibus.protocol.chain.RightsTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -202,13 +203,13 @@ public final class RoomCommand extends BaseCommand {
     static final class Members extends OneRoomCommand {
         @Override
         void run(Identity identity, ControlPlaneClient client, RoomId room) {
-            printSigned(client.members(room), withRooms(identity, client, rooms -> rightsIn(rooms, room)));
+            printSigned(client.members(room), withRooms(identity, client, rooms -> chainOf(rooms, room)));
         }
 
         /** Leaves the node's list to be seen when the chain does not verify, since it helps to find out why. */
-        private Optional<RightsTable> rightsIn(Rooms rooms, RoomId room) {
+        private Optional<ChainState> chainOf(Rooms rooms, RoomId room) {
             try {
-                return rooms.verify(room).flatMap(chain -> chain.state().rights());
+                return rooms.verify(room).map(VerifiedChain::state);
             } catch (ClientException e) {
                 notices().tell("the rights of the members are not shown: " + e.getMessage());
                 return Optional.empty();

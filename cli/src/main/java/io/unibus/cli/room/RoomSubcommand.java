@@ -16,7 +16,9 @@ import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
-import io.unibus.protocol.chain.RightsTable;
+import io.unibus.protocol.chain.ChainMember;
+import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.chain.MemberName;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
@@ -131,24 +133,28 @@ abstract class RoomSubcommand extends PeerCommand {
     }
 
     /** Prints members with their rights, if the room limits any. */
-    final void printSigned(List<Member> members, Optional<RightsTable> signed) {
-        if (signed.isEmpty()) {
+    final void printSigned(List<Member> members, Optional<ChainState> signed) {
+        if (signed.flatMap(ChainState::rights).isEmpty()) {
             print(members);
             return;
         }
-        RightsTable rights = signed.get();
-        TextTable table = new TextTable("ENDPOINT", "ROLE", "JOINED", "MAY");
+        ChainState chain = signed.orElseThrow();
+        TextTable table = new TextTable("ENDPOINT", "ROLE", "JOINED", "NAME", "MAY");
         members.forEach(member -> table.row(
                 width.id(member.endpoint()),
                 role(member.role(), member.revoked()),
                 width.time(member.joinedAt()),
-                rights.of(member.endpoint())));
+                chain.member(member.endpoint())
+                        .flatMap(ChainMember::name)
+                        .map(MemberName::value)
+                        .orElse(""),
+                chain.rightsOf(member.endpoint())));
         json.print(
                 out(),
                 members,
                 (member, fields) -> {
                     member.writeFields(fields);
-                    fields.field("may", rights.of(member.endpoint()).toString());
+                    fields.field("may", chain.rightsOf(member.endpoint()).toString());
                 },
                 () -> width.print(table, out()));
     }

@@ -21,8 +21,11 @@ public record ExposeAdvice(String command, String users) {
                         server + " has as many " + users + " as it takes: close some, or see --concurrency of `"
                                 + command + "`");
             case CallException.NOT_ALLOWED ->
-                new CallException(
-                        failure.code(), failure.getMessage() + ": ask for a place in --allow of `" + command + "`");
+                String.valueOf(failure.getMessage()).contains("the right call:")
+                        ? failure
+                        : new CallException(
+                                failure.code(),
+                                failure.getMessage() + ": ask for a place in --allow of `" + command + "`");
             default -> failure;
         };
     }

@@ -566,6 +566,7 @@ final class ChainRulesTest {
                         "previous-key-missing",
                         "previous-key-unexpected",
                         "rekey-required",
+                        "rights-wrong",
                         "room-full",
                         "room-id-of-another",
                         "signature-wrong",

@@ -33,7 +33,8 @@ final class FrameValuesTest {
                         "sender-removed",
                         "replayed",
                         "number-too-low",
-                        "session-forgotten");
+                        "session-forgotten",
+                        "not-allowed");
     }
 
     @ParameterizedTest
