@@ -5,7 +5,7 @@ import io.unibus.client.internal.queue.ledger.JobSource;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSchedule;
 import io.unibus.client.internal.queue.ledger.LedgerState;
-import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.ledger.MemberRoles;
 import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.ledger.RecordRights;
 import io.unibus.client.internal.queue.record.QueueBatch;
@@ -62,7 +62,7 @@ final class SalvageLedger {
         }
     }
 
-    private final QueueLedger.MemberRoles members;
+    private final MemberRoles members;
     private final long maxAge;
     private final Map<BinaryId, Job> jobs = new LinkedHashMap<>();
     private final Map<String, LedgerSchedule> schedules = new TreeMap<>();
@@ -82,7 +82,7 @@ final class SalvageLedger {
     private long link;
 
     /** @param state that before the first hole */
-    SalvageLedger(LedgerState state, QueueLedger.MemberRoles members, Duration maxAge) {
+    SalvageLedger(LedgerState state, MemberRoles members, Duration maxAge) {
         this.members = members;
         this.maxAge = maxAge.toMillis();
         this.link = state.link();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.Identity;
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.ledger.MemberRoles;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueBatch;
@@ -31,7 +32,7 @@ final class SalvageLedgerTest {
     private static final long NOW = 1_000;
     private static final QueueContent CONTENT = new QueueContent(MessageType.TEXT, new byte[0]);
 
-    private final QueueLedger.MemberRoles members =
+    private final MemberRoles members =
             (endpoint, link) -> endpoint.equals(STRANGER) ? Optional.empty() : Optional.of(MemberRole.MEMBER);
     private final SalvageLedger ledger = new SalvageLedger(
             QueueLedger.empty(new HistoryPolicy(MAX_AGE, 8 << 20), members).state(), members, MAX_AGE);

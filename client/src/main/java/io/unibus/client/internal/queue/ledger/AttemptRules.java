@@ -16,14 +16,14 @@ final class AttemptRules {
 
     private final LedgerState state;
     private final WriterId writer;
-    private final QueueLedger.MemberRoles members;
+    private final MemberRoles members;
     private final long now;
     private final int charge;
 
     /** The jobs that this batch has ended. */
     final List<LedgerJob> ended = new ArrayList<>();
 
-    AttemptRules(LedgerState state, QueueBatch batch, QueueLedger.MemberRoles members, int charge) {
+    AttemptRules(LedgerState state, QueueBatch batch, MemberRoles members, int charge) {
         this.members = members;
         this.state = state;
         this.writer = batch.writer();

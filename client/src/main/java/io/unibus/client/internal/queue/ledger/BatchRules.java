@@ -14,7 +14,7 @@ final class BatchRules {
     private final LedgerState state;
     private final QueueBatch batch;
     private final Endpoint sender;
-    private final QueueLedger.MemberRoles members;
+    private final MemberRoles members;
     private final int charge;
     private final LedgerWriter writer;
     private final AttemptRules attempts;
@@ -23,7 +23,7 @@ final class BatchRules {
     private boolean isFull;
     private boolean hasSwept;
 
-    BatchRules(LedgerState state, QueueBatch batch, QueueLedger.MemberRoles members, int charge) {
+    BatchRules(LedgerState state, QueueBatch batch, MemberRoles members, int charge) {
         this.state = state;
         this.batch = batch;
         this.sender = batch.writer().sender();

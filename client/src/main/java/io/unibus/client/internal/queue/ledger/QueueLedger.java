@@ -3,11 +3,8 @@ package io.unibus.client.internal.queue.ledger;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueCut;
-import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MalformedException;
-import io.unibus.protocol.MemberRole;
-import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.digest.Sha256Digest;
 import io.unibus.protocol.internal.queue.CheckpointManifest;
 import java.util.HexFormat;
@@ -27,22 +24,6 @@ public final class QueueLedger {
     private static final int RECORD_EFFORT = 512;
     private static final long LEAST_CUT_EFFORT = 4 << 20;
     private static final int DONE_JOB_WEIGHT = 48;
-
-    /** The members of the room after each link that a batch names. */
-    public interface MemberRoles {
-        Optional<MemberRole> roleOf(Endpoint endpoint, long link);
-
-        /** Returns the rights of a member, or the last ones of a former member. */
-        default MemberRights rightsOf(Endpoint endpoint, long link) {
-            return MemberRights.ALL;
-        }
-
-        /** Returns whether the batches of an endpoint can count. */
-        default boolean mayWrite(Endpoint endpoint, long link) {
-            return roleOf(endpoint, link).isPresent()
-                    && !rightsOf(endpoint, link).equals(MemberRights.READ);
-        }
-    }
 
     /** The answers to the question whether the batch of a frame counts. */
     public enum Admission {

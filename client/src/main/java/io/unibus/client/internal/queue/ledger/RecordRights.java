@@ -16,7 +16,7 @@ public final class RecordRights {
     private final MemberRights rights;
 
     /** @param highest the highest link, that of this batch included */
-    public RecordRights(QueueBatch batch, QueueLedger.MemberRoles members, long highest) {
+    public RecordRights(QueueBatch batch, MemberRoles members, long highest) {
         this.sender = batch.writer().sender();
         this.rights = members.rightsOf(sender, batch.link()).commonWith(members.rightsOf(sender, highest));
     }

@@ -2,7 +2,7 @@ package io.unibus.client.internal.queue.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.internal.chain.RoomEpochs;
-import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.ledger.MemberRoles;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.chain.LinkAction;
@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** The roles and names of a room's members after each of its links. Thread-safe. */
-public final class QueueMembers implements QueueLedger.MemberRoles {
+public final class QueueMembers implements MemberRoles {
     private final RoomEpochs epochs;
 
     @GuardedBy("this")

@@ -24,7 +24,7 @@ final class RecordRightsTest {
 
     @BeforeEach
     void limit() {
-        log.ledger = QueueLedger.empty(TestLog.POLICY, new QueueLedger.MemberRoles() {
+        log.ledger = QueueLedger.empty(TestLog.POLICY, new MemberRoles() {
             @Override
             public Optional<MemberRole> roleOf(Endpoint endpoint, long link) {
                 return Optional.of(endpoint.equals(ALICE.sender()) ? MemberRole.OWNER : MemberRole.MEMBER);
