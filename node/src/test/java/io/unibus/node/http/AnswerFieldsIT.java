@@ -29,6 +29,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.UserRole;
+import io.unibus.protocol.invitation.InvitationId;
 import io.unibus.protocol.invitation.InvitationTerms;
 import io.unibus.store.MemoryStore;
 import java.io.IOException;
@@ -303,6 +304,23 @@ final class AnswerFieldsIT {
             call(200, "POST /invitations/{invitation}/revoke", "", key.id());
             call(200, "POST /invitations/{invitation}/void", "", key.id());
             call(409, "POST /invitations/{invitation}/redeem", proof, key.id());
+
+            InvitationId forGuests = new InvitationKey().id();
+            call(
+                    201,
+                    "POST /invitations",
+                    text(new InvitationTerms(
+                            forGuests,
+                            room,
+                            Optional.of(new Handle("visitor")),
+                            UserRole.MEMBER,
+                            1,
+                            Instant.now().plus(LIMIT),
+                            true)::writeFields));
+            call(200, "GET /invitations", "");
+            call(200, "GET /invitations/{invitation}", "", forGuests);
+            call(200, "POST /invitations/{invitation}/revoke", "", forGuests);
+            call(200, "POST /invitations/{invitation}/void", "", forGuests);
         }
 
         void operations() {
