@@ -13,6 +13,7 @@ import io.unibus.client.internal.room.JoinedRoom;
 import io.unibus.client.internal.room.OperationPolicy;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobSalvage;
+import io.unibus.client.job.RoomValues;
 import io.unibus.client.reading.ManualSubscription;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Member;
@@ -226,6 +227,15 @@ public final class BusRoom {
      */
     public JobQueue jobs() {
         return operations.jobs(room);
+    }
+
+    /**
+     * Returns the named values that the members of an upgraded queue share.
+     *
+     * @throws ProblemException {@code room-not-a-queue}
+     */
+    public RoomValues values() {
+        return jobs().values();
     }
 
     /**

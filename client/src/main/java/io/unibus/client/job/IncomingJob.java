@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -158,5 +159,81 @@ public interface IncomingJob {
     /** Runs a wait that does not count towards the job's time limit, such as for another process to start the real handler. */
     default <T> T untimed(Callable<T> wait) throws Exception {
         return wait.call();
+    }
+
+    /** Emits text, like {@link #emit(MessageType, byte[])}. */
+    default void emit(String text) {
+        emit(MessageType.TEXT, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Shows at most 64 KiB to those who follow the job's {@link JobHandle#output}. It never waits for them, and stores nothing. */
+    default void emit(MessageType type, byte[] bytes) {
+        throw QueueLimits.needsQueue("live output");
+    }
+
+    /**
+     * Starts a child job once, however often the handler runs. It is named like a step, and its request has no key. The child is
+     * cancelled when this job ends, so {@link #join} it. Children and signals need an upgraded queue.
+     *
+     * @throws JobSleepException to end the handler until the queue has space
+     * @throws JobFailureException a permanent one: {@code queue-not-upgraded}, {@code not-allowed}, {@code too-many-children} or
+     *     {@code invalid-child}
+     */
+    default ChildJob spawn(String name, JobRequest request) {
+        return storeChildren(Map.of(name, request)).get(0);
+    }
+
+    /** Starts many children with few writes, like {@link #spawn}. They are named {@code name[0]}, {@code name[1]} and so on. */
+    default List<ChildJob> spawnAll(String name, List<JobRequest> requests) {
+        return storeChildren(StepNames.numbered(name, requests));
+    }
+
+    /** Starts children under exactly these names, in the map's order, as {@link #storeStep} stores a step. */
+    default List<ChildJob> storeChildren(Map<String, JobRequest> children) {
+        throw QueueLimits.needsQueue("child jobs");
+    }
+
+    /**
+     * Returns the results of children, in their order. Until all have ended, it frees the worker as {@link #sleep} does.
+     *
+     * @throws JobSleepException to end the handler
+     * @throws JobFailureException a permanent one, with the code of the first child that has failed or was cancelled
+     */
+    default List<JobResult> join(List<ChildJob> children) {
+        return joinOutcomes(children, Optional.empty()).stream()
+                .map(ChildOutcome::orThrow)
+                .toList();
+    }
+
+    /** Joins children like {@link #join}, but returns their errors too. Those that are open at the time-out go on. */
+    default List<ChildOutcome> joinOutcomes(List<ChildJob> children, Optional<Duration> timeout) {
+        return storeJoin("join", children.stream().map(ChildJob::name).toList(), timeout);
+    }
+
+    /** Joins the children with these names. Joins of the same children under the same name share their time-out and its decision. */
+    default List<ChildOutcome> storeJoin(String name, List<String> children, Optional<Duration> timeout) {
+        throw QueueLimits.needsQueue("child jobs");
+    }
+
+    /** Waits for a signal without a time-out, like {@link #waitForSignal(SignalWait)}. */
+    default JobSignal waitForSignal(String name) {
+        return waitForSignal(SignalWait.named(name)).orElseThrow();
+    }
+
+    /**
+     * Returns the first signal of a name from a member that the wait hears, or empty after its time-out. Until then, it frees the
+     * worker as {@link #sleep} does. A signal that came earlier counts. Each later run of the handler gets the same answer.
+     *
+     * @throws JobSleepException to end the handler
+     * @throws JobFailureException {@code signal-name-reused} if an earlier wait has got this very signal; {@code step-overlap}
+     *     while the job waits for anything else
+     */
+    default Optional<JobSignal> waitForSignal(SignalWait wait) {
+        return storeSignalWait("signal " + wait.name(), wait);
+    }
+
+    /** Waits for a signal, and stores the answer under exactly this name, as {@link #storeStep} stores a step. */
+    default Optional<JobSignal> storeSignalWait(String name, SignalWait wait) {
+        throw QueueLimits.needsQueue("signals");
     }
 }

@@ -1,5 +1,7 @@
 package io.unibus.client.job;
 
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.chain.MemberName;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +14,24 @@ public interface JobDetails {
      * @param time by the clock of the member that reported it
      */
     record AttemptError(int attempt, Instant time, String code, String text) {}
+
+    /**
+     * A child of the job.
+     *
+     * @param error the code of one that has failed or was cancelled
+     */
+    record ChildInfo(String name, String id, JobPhase phase, Optional<String> error) {}
+
+    /** A signal that is stored in the job, whether or not its handler hears that sender. */
+    record SignalInfo(String name, Endpoint sender, Optional<MemberName> senderName) {}
+
+    /** What a delayed job can wait for, other than a time. */
+    enum WaitReason {
+        SIGNAL,
+        CHILDREN,
+        /** The queue is too full for its next children. */
+        SPACE
+    }
 
     JobInfo info();
 
@@ -40,4 +60,29 @@ public interface JobDetails {
 
     /** Returns the errors of its attempts, oldest first. A queue that is nearly full leaves new ones out. */
     List<AttemptError> errors();
+
+    /** Returns the id of the job that has spawned it. */
+    default Optional<String> parent() {
+        return Optional.empty();
+    }
+
+    /** Returns its children, in the order in which they were spawned. */
+    default List<ChildInfo> children() {
+        return List.of();
+    }
+
+    /** Returns its signals, oldest first. */
+    default List<SignalInfo> signals() {
+        return List.of();
+    }
+
+    /** Returns what a delayed job waits for. Its {@link #due} is then the time-out, and empty if the wait has none. */
+    default Optional<WaitReason> waitsFor() {
+        return Optional.empty();
+    }
+
+    /** Returns the name of the signal that it waits for. */
+    default Optional<String> awaitedSignal() {
+        return Optional.empty();
+    }
 }

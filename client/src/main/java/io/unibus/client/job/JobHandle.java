@@ -3,6 +3,8 @@ package io.unibus.client.job;
 import io.unibus.client.CallException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.protocol.frame.MessageType;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -67,5 +69,26 @@ public interface JobHandle {
     /** Drops a failed job and frees its key. Returns false if it is not failed. */
     default boolean forget() {
         throw QueueLimits.needsQueue("failed jobs to forget");
+    }
+
+    /** Sends text, like {@link #signal(String, MessageType, byte[])}. */
+    default boolean signal(String name, String text) {
+        return signal(name, MessageType.TEXT, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Stores a signal of at most 64 KiB in the job, which need not wait for it yet. The handler decides whose signals it hears.
+     * Returns false if this member has sent one of this name before: the first one counts.
+     *
+     * @throws ProblemException {@code job-ended} if it is done or cancelled; {@code too-many-signals}; {@code queue-full};
+     *     {@code queue-not-upgraded}
+     */
+    default boolean signal(String name, MessageType type, byte[] bytes) {
+        throw QueueLimits.needsQueue("signals");
+    }
+
+    /** Follows what the job's handler emits. The caller closes the result. */
+    default LiveOutput output() {
+        throw QueueLimits.needsQueue("live output");
     }
 }

@@ -121,4 +121,14 @@ public interface JobQueue {
     default boolean unschedule(String name) {
         throw QueueLimits.needsQueue("schedules");
     }
+
+    /** Returns whether the room is an upgraded queue, which has children, signals and values. */
+    default boolean hasFlows() {
+        return false;
+    }
+
+    /** Returns the values of the queue, as {@link io.unibus.client.BusRoom#values} does. */
+    default RoomValues values() {
+        throw QueueLimits.needsQueue("values");
+    }
 }

@@ -3,6 +3,8 @@ package io.unibus.client.job;
 import io.unibus.protocol.digest.Sha256Digest;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,6 +50,13 @@ final class StepNames {
                     name,
                     during);
         }
+    }
+
+    /** Returns the children of one spawn by their names, in their order. */
+    static Map<String, JobRequest> numbered(String name, List<JobRequest> requests) {
+        Map<String, JobRequest> named = new LinkedHashMap<>();
+        requests.forEach(request -> named.put(name + "[" + named.size() + "]", request));
+        return named;
     }
 
     /** Returns the name of the note that counts the names used inside a step. */

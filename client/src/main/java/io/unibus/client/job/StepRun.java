@@ -7,6 +7,7 @@ import io.unibus.protocol.frame.MessageType;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,16 +18,29 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps and sleeps of one run of a handler. It tells the uses of a name apart, and lets the steps that have begun finish. You need
+ * The steps, sleeps, spawns and waits of one run of a handler. It tells the uses of a name apart, and lets the steps that have begun finish. You need
  * it only to implement {@link IncomingJob}, or to run handlers in another process. Thread-safe.
  */
 public final class StepRun {
     private static final System.Logger log = System.getLogger("io.unibus.client.UnibusClient");
     private static final int FINISH_SECONDS = 60;
+
+    private enum Kind {
+        STEP,
+        SLEEP,
+        SPAWN,
+        WAIT;
+
+        /** Returns whether the two would race. A job can wait for only one of them, and would miss the other. */
+        boolean racesWith(Kind other) {
+            return (this == WAIT && (other == WAIT || other == SLEEP)) || (this == SLEEP && other == WAIT);
+        }
+    }
 
     /**
      * @param inner the names that were used inside it, each with its count before that
@@ -35,12 +49,16 @@ public final class StepRun {
     private record Use(
             String name,
             String stored,
-            boolean isSleep,
+            Kind kind,
             @Nullable Use outer,
             Map<String, Integer> inner,
             AtomicReference<CompletableFuture<Boolean>> settled) {
-        Use(String name, String stored, boolean isSleep, @Nullable Use outer) {
-            this(name, stored, isSleep, outer, new HashMap<>(), new AtomicReference<>(new CompletableFuture<>()));
+        Use(String name, String stored, Kind kind, @Nullable Use outer) {
+            this(name, stored, kind, outer, new HashMap<>(), new AtomicReference<>(new CompletableFuture<>()));
+        }
+
+        boolean isSleep() {
+            return kind != Kind.STEP;
         }
 
         void settle() {
@@ -67,7 +85,7 @@ public final class StepRun {
     @GuardedBy("this")
     private boolean isEnded;
 
-    /** Creates a run that uses the job's {@code findStep}, {@code storeStep} and {@code storeSleep}. Call it on the handler's thread. */
+    /** Creates a run that uses the job's {@code findStep} and its {@code store} methods. Call it on the handler's thread. */
     public StepRun(IncomingJob job) {
         this.job = job;
     }
@@ -87,7 +105,7 @@ public final class StepRun {
 
     /** Runs a step whose value is bytes. */
     public CallPart step(String name, MessageType type, Callable<byte[]> work) throws Exception {
-        Use use = begin(name, false);
+        Use use = begin(name, Kind.STEP);
         try {
             Optional<Use> beside = use.outer() == null ? stepOfHandler() : Optional.empty();
             beside.ifPresent(step -> StepNames.warnOfOtherThread(job.service(), name, step.name()));
@@ -176,13 +194,45 @@ public final class StepRun {
 
     /** Implements {@link IncomingJob#sleep}. */
     public void sleep(String name, Duration duration) {
-        Use use = begin(name, true);
+        boolean unused = pause(name, Kind.SLEEP, stored -> {
+            job.storeSleep(stored, duration);
+            return true;
+        });
+    }
+
+    /** Implements {@link IncomingJob#spawn}. */
+    public ChildJob spawn(String name, JobRequest request) {
+        return pause(name, Kind.SPAWN, stored -> job.storeChildren(Map.of(stored, request)))
+                .get(0);
+    }
+
+    /** Implements {@link IncomingJob#spawnAll}. */
+    public List<ChildJob> spawnAll(String name, List<JobRequest> requests) {
+        return pause(name, Kind.SPAWN, stored -> job.storeChildren(StepNames.numbered(stored, requests)));
+    }
+
+    /** Implements {@link IncomingJob#joinOutcomes}, for the children with these names. */
+    public List<ChildOutcome> join(List<String> children, Optional<Duration> timeout) {
+        return children.isEmpty()
+                ? List.of()
+                : pause("join " + children.get(0), Kind.WAIT, stored -> job.storeJoin(stored, children, timeout));
+    }
+
+    /** Implements {@link IncomingJob#waitForSignal(SignalWait)}. */
+    public Optional<JobSignal> waitForSignal(SignalWait wait) {
+        return pause("signal " + wait.name(), Kind.WAIT, stored -> job.storeSignalWait(stored, wait));
+    }
+
+    /** Runs something that may end the handler, after the steps that have begun. It gets the name to store. */
+    private <T> T pause(String name, Kind kind, Function<String, T> action) {
+        Use use = begin(name, kind);
         try {
             awaitSteps();
             requireRunning();
-            job.storeSleep(use.stored(), duration);
+            T value = action.apply(use.stored());
             resume(use.outer());
             count(use);
+            return value;
         } finally {
             end(use);
         }
@@ -204,9 +254,9 @@ public final class StepRun {
         awaitSteps();
     }
 
-    private Use begin(String name, boolean isSleep) {
+    private Use begin(String name, Kind kind) {
         Use outer = enclosingStep();
-        boolean mayWait = !isSleep && outer == null;
+        boolean mayWait = kind == Kind.STEP && outer == null;
         while (true) {
             CompletableFuture<?> sleeps;
             synchronized (this) {
@@ -217,11 +267,17 @@ public final class StepRun {
                             "two steps named '" + name
                                     + "' overlap, so a replay could swap them: give each its own name");
                 }
+                if (open.values().stream().anyMatch(other -> kind.racesWith(other.kind()))) {
+                    throw JobFailureException.permanent(
+                            "step-overlap",
+                            "'" + name
+                                    + "' overlaps another wait, but a job waits for one thing at a time: use a time-out, or wait in turn");
+                }
                 sleeps = settled(Use::isSleep);
                 if (!mayWait || sleeps.isDone()) {
                     Optional.ofNullable(failed.remove(name)).map(Use::inner).ifPresent(counts::putAll);
                     String stored = StepNames.stored(job.service(), name, counts.getOrDefault(name, 0) + 1);
-                    Use use = new Use(name, stored, isSleep, outer);
+                    Use use = new Use(name, stored, kind, outer);
                     open.put(name, use);
                     return use;
                 }

@@ -13,6 +13,7 @@ import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSchedule;
 import io.unibus.client.job.QueueStats;
+import io.unibus.client.job.RoomValues;
 import io.unibus.protocol.Subject;
 import java.time.ZoneId;
 import java.util.List;
@@ -112,5 +113,15 @@ final class HookedJobs implements JobQueue {
     @Override
     public boolean unschedule(String name) {
         return jobs.unschedule(name);
+    }
+
+    @Override
+    public boolean hasFlows() {
+        return jobs.hasFlows();
+    }
+
+    @Override
+    public RoomValues values() {
+        return jobs.values();
     }
 }

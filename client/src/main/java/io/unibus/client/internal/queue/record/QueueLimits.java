@@ -1,5 +1,6 @@
 package io.unibus.client.internal.queue.record;
 
+import io.unibus.client.CallException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.protocol.MalformedException;
@@ -10,6 +11,14 @@ import java.time.Instant;
 /** The ranges of a queue's options. A method that requires something throws {@link MalformedException}, or returns its argument. */
 public final class QueueLimits {
     public static final int MAX_STEPS = 1_000;
+    public static final int MAX_CHILDREN = 1_000;
+    public static final int MAX_DEPTH = 16;
+    public static final int MAX_SIGNALS = 1_000;
+    public static final int MAX_SIGNALS_OF_SENDER = 250;
+
+    /** The most bytes of a signal, a value or a part of live output. */
+    public static final int MAX_SMALL_BYTES = 64 << 10;
+
     public static final int MAX_PROGRESS_BYTES = 256;
     public static final int MAX_PRIORITY = 1_000_000;
     public static final int MAX_RATE = 1_000_000;
@@ -26,6 +35,37 @@ public final class QueueLimits {
                 "room-not-a-queue",
                 "Only a queue has " + what
                         + ". Create one with `unibus room create NAME --queue`, and submit the jobs there.");
+    }
+
+    /** Returns the refusal of something that needs a link of version 2. */
+    public static ProblemException needsUpgrade(String what) {
+        return new ProblemException(
+                409,
+                "queue-not-upgraded",
+                "Only an upgraded queue has " + what + ". Ask an owner to run `unibus room upgrade ROOM`.");
+    }
+
+    /** Requires the name of a signal, which must fit into the label of a wait. */
+    public static String requireSignal(String name) {
+        if (requireName("signal", name).getBytes(StandardCharsets.UTF_8).length > 200) {
+            throw new MalformedException("signal", "its name has at most 200 bytes");
+        }
+        return name;
+    }
+
+    /**
+     * Returns a copy of a signal, a value or a part of live output.
+     *
+     * @throws CallException {@code too-large}
+     */
+    public static byte[] copyOfSmall(String what, byte[] bytes) {
+        if (bytes.length > MAX_SMALL_BYTES) {
+            throw new CallException(
+                    CallException.TOO_LARGE,
+                    what + " has at most 64 KiB, not " + bytes.length
+                            + " bytes: split it, or store a file and pass its id");
+        }
+        return bytes.clone();
     }
 
     public static Duration requireDelay(Duration delay) {
