@@ -128,7 +128,7 @@ class GuidesTest(BusTest):
     async def test_jobs(self) -> None:
         room, _ = await self.shared_room(queue=True)
         guide = Guide("jobs.md", room=room, shout=AsyncMock(return_value="OK"))
-        async with program("-c", guide.example("def main").replace('"queue"', repr(room.id))):
+        async with program("-c", guide.example("def main").replace('"team.jobs"', repr(room.id))):
             self.assertEqual(await guide.run("greeting-17"), "HELLO")
             self.assertEqual(await guide.run("job.info"), "done")
             await guide.run("submit_all")

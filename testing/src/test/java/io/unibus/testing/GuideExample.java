@@ -47,7 +47,7 @@ interface GuideExample {
 
                 public void run(UnibusClient bus, BusRoom room, java.io.PrintStream output) throws Exception {
                     out = output;
-                    jobs = bus.room("queue").jobs();
+                    jobs = bus.room("team.jobs").jobs();
                     BLOCK
                 }
             }

@@ -42,7 +42,7 @@ final class GuidesIT {
 
     @BeforeEach
     void connect() {
-        bus.queue("queue", "alice");
+        bus.queue("team.jobs", "alice");
         room = bus.room("team.chat", "alice").get(0);
         client = bus.connect("alice");
     }
@@ -71,7 +71,7 @@ final class GuidesIT {
 
     @Test
     void jobs() throws Exception {
-        JobQueue jobs = client.room("queue").jobs();
+        JobQueue jobs = client.room("team.jobs").jobs();
 
         run("jobs.md", "greeting-17", "HELLO\n");
         run("jobs.md", ".priority(", "");
@@ -94,7 +94,7 @@ final class GuidesIT {
 
     @Test
     void files() throws Exception {
-        room = client.room("queue");
+        room = client.room("team.jobs");
         Files.writeString(directory.resolve("report.pdf"), "sales");
         Path data = Files.writeString(directory.resolve("data.csv"), "a,b\n".repeat(250_000));
 
