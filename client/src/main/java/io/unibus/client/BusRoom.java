@@ -303,6 +303,11 @@ public final class BusRoom {
         room.changeKey(() -> rooms.allowByDefault(id(), may));
     }
 
+    /** Gives this queue children, signals and values, which this client can use at once; see {@link Rooms#upgrade}. */
+    public void upgrade() {
+        room.changeKey(() -> rooms.upgrade(id()));
+    }
+
     /** Returns the rights of the members as this client knows them now, without a request. */
     public RightsTable rights() {
         return room.rights().orElse(RightsTable.UNLIMITED);

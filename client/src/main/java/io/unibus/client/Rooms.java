@@ -228,7 +228,7 @@ public final class Rooms {
 
     /**
      * Replaces the rights of a member, in a {@link #rekey}. For owners. The first limit in a room cannot be undone: peers of 0.3.0 and
-     * earlier can no longer use that room, and it carries no jobs in its history.
+     * earlier can no longer use that room, and it carries no jobs in its history. A queue keeps its jobs, and is {@linkplain #upgrade upgraded}.
      */
     public void allow(RoomId room, Endpoint member, MemberRights may) {
         changes.allow(requireSigned(room), Optional.of(member), may);
@@ -237,6 +237,16 @@ public final class Rooms {
     /** Replaces the rights of all present and future members who have none of their own, like {@link #allow}. */
     public void allowByDefault(RoomId room, MemberRights may) {
         changes.allow(requireSigned(room), Optional.empty(), may);
+    }
+
+    /**
+     * Gives a queue children, signals and values, in a {@link #rekey}. Its jobs and everybody's rights stay. It cannot be undone: peers
+     * of 0.3.0 and earlier can no longer use the queue. Nothing happens if the queue is upgraded already, which its first limit does too.
+     *
+     * @throws ProblemException {@code owner-only}; {@code room-not-a-queue}; another code while a node is outdated
+     */
+    public void upgrade(RoomId room) {
+        changes.upgrade(room);
     }
 
     private RoomId requireSigned(RoomId room) {

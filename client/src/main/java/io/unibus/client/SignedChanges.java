@@ -61,10 +61,10 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
     /** The problem codes of changes that were based on an outdated state of the room. */
     private static final Set<String> RACES = Set.of("chain-conflict", "epoch-conflict", "keys-do-not-cover-members");
 
-    private static final RightsChange KEEP_RIGHTS = (state, table) -> table;
+    private static final RightsChange KEEP_RIGHTS = (state, draft) -> draft;
 
     private interface RightsChange {
-        RightsTable apply(ChainState before, RightsTable table);
+        LinkDraft apply(ChainState before, LinkDraft draft);
     }
 
     private final ControlPlaneClient client;
@@ -197,8 +197,33 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
                 room,
                 Optional.empty(),
                 true,
-                (state, table) -> member.map(one -> table.with(requireLimitable(one, state), rights))
-                        .orElseGet(() -> new RightsTable(rights, table.entries())));
+                (state, draft) ->
+                        draft.rights(table -> member.map(one -> table.with(requireLimitable(one, state), rights))
+                                .orElseGet(() -> new RightsTable(rights, table.entries()))));
+    }
+
+    /** Rekeys a queue with a link of version 2, unless it has one. */
+    void upgrade(RoomId room) {
+        ChainState state = chains.refresh(room)
+                .map(PinnedChain::state)
+                .filter(known -> known.policy().isQueue())
+                .orElseThrow(
+                        () -> new ProblemException(
+                                409,
+                                "room-not-a-queue",
+                                "Room " + room
+                                        + " is no queue, so it cannot be upgraded. Create one with `unibus room create NAME --queue --flows`."));
+        if (state.rights().isPresent()) {
+            return;
+        }
+        if (!state.isOwner(self)) {
+            throw new ProblemException(
+                    403,
+                    "owner-only",
+                    "Only an owner may upgrade " + state.subject() + ". Ask one to run `unibus room upgrade " + room
+                            + "`.");
+        }
+        Room unused = rekey(room, Optional.empty(), true, (before, draft) -> draft.upgrade());
     }
 
     private static Endpoint requireLimitable(Endpoint member, ChainState state) {
@@ -245,9 +270,8 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
         removed.stream()
                 .filter(member -> !leaving.equals(Optional.of(member)))
                 .forEach(member -> unasked.add(room, member));
-        LinkDraft draft = LinkDraft.follow(state, self)
-                .rights(table -> rights.apply(state, chains.withLostLimits(room, table, lost)));
-        return beginEpoch(confirmed.chain(), draft, removed, change);
+        LinkDraft draft = LinkDraft.follow(state, self).rights(table -> chains.withLostLimits(room, table, lost));
+        return beginEpoch(confirmed.chain(), rights.apply(state, draft), removed, change);
     }
 
     private Room beginEpoch(PinnedChain chain, LinkDraft draft, Set<Endpoint> removed, Change change) {

@@ -44,7 +44,6 @@ final class EvilRightsIT {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final Polling POLL = Polling.everyMillis(20);
     private static final HistoryPolicy KEPT = new HistoryPolicy(Duration.ofHours(1), 8 << 20);
-    private static final String QUEUE_RIGHTS = "unibus.test.queue-rights";
 
     @SuppressWarnings("NullAway.Init")
     private static TestNode node;
@@ -54,7 +53,6 @@ final class EvilRightsIT {
 
     @BeforeAll
     static void start(@TempDir Path data) {
-        System.setProperty(QUEUE_RIGHTS, "true");
         node = TestNode.start(data.resolve("data"), Map.of(NodeOption.BUS_AUTH, "off"));
     }
 
@@ -67,7 +65,6 @@ final class EvilRightsIT {
     @AfterAll
     static void stop() {
         node.close();
-        System.clearProperty(QUEUE_RIGHTS);
     }
 
     @Test

@@ -21,14 +21,15 @@ public final class FirstLimit {
     public void confirm(Rooms rooms, RoomId room, MemberRights rights, PrintWriter terminal) {
         rooms.verify(room)
                 .map(VerifiedChain::state)
-                .filter(chain -> chain.rights().isEmpty()
-                        && chain.members().size() > 1
-                        && !chain.policy().isQueue()
-                        && !rights.equals(MemberRights.ALL))
+                .filter(chain ->
+                        chain.rights().isEmpty() && chain.members().size() > 1 && !rights.equals(MemberRights.ALL))
                 .ifPresent(chain -> {
                     terminal.println("This is the first limit in " + chain.subject()
                             + ". Members with unibus 0.3.0 or earlier must then upgrade to use the room."
-                            + (chain.policy().history().isPresent() ? " Jobs in its history stop for good." : ""));
+                            + (chain.policy().history().isPresent()
+                                            && !chain.policy().isQueue()
+                                    ? " Jobs in its history stop for good."
+                                    : ""));
                     terminal.flush();
                     confirmation.require(terminal, "Go on?");
                 });

@@ -56,9 +56,6 @@ public record LinkContent(
     static final String LABEL = "unibus room link v1";
     private static final String LABEL_WITH_RIGHTS = "unibus room link v2";
 
-    /** Lets tests give a queue version 2, which also stands for records that the ledger cannot apply yet. */
-    private static final String QUEUE_RIGHTS = "unibus.test.queue-rights";
-
     private static final String LABEL_OF_ANY_VERSION = "unibus room link v";
     private static final int MAX_LABEL_LENGTH = 32;
     private static final int MAX_ROOM_LENGTH = 64;
@@ -83,9 +80,6 @@ public record LinkContent(
         require(PolicyCodec.isEncodable(policy), "its policy has a history but no encryption");
         requireTime(time);
         requireOrder(actions);
-        require(
-                rights.isEmpty() || !policy.isQueue() || Boolean.getBoolean(QUEUE_RIGHTS),
-                "this version cannot limit the members of a queue: name its submitters with `serve --allow`, or use a newer unibus");
         previousKey.ifPresent(key -> {
             require(policy.isQueue(), "it has a previous key, but its room is not a queue");
             require(

@@ -160,6 +160,12 @@ public final class LinkDraft {
         return this;
     }
 
+    /** Makes this link and all later ones of version 2, without changing anybody's rights. */
+    public LinkDraft upgrade() {
+        rights = Optional.of(rights.orElse(RightsTable.UNLIMITED));
+        return this;
+    }
+
     /** Sets the sealed keys that come with the link, which are those of {@link #epoch}. */
     public LinkDraft keys(Map<Endpoint, SealedKey> keys) {
         this.keys = Map.copyOf(keys);

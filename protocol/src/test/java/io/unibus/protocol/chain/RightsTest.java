@@ -104,12 +104,13 @@ final class RightsTest {
     }
 
     @Test
-    void queueCannotBeLimitedYet() {
+    void limitGivesAQueueVersionTwo() {
         TestChain queue = TestChain.create(
                 alice, "queue", RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofDays(1), 8 << 20)));
 
-        assertThatThrownBy(() -> queue.invite(alice, bob, "call"))
-                .hasMessageContaining("cannot limit the members of a queue");
+        queue.invite(alice, bob, "call");
+
+        assertThat(queue.state().rights()).isPresent();
     }
 
     @Test
