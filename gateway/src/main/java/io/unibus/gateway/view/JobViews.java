@@ -11,6 +11,7 @@ import io.unibus.gateway.json.JsonMap;
 import io.unibus.protocol.chain.MemberName;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** Jobs, schedules and the counts of a queue, as the protocol shows them. */
@@ -29,7 +30,35 @@ public final class JobViews {
                         .with("cancelling", job.isCancelling())
                         .withOptional("progress", job.progress())
                         .with("steps", JsonViews.list(job.steps(), Json::of))
-                        .with("errors", JsonViews.list(job.errors(), JobViews::error)));
+                        .with("errors", JsonViews.list(job.errors(), JobViews::error)))
+                .withAll(flow(job));
+    }
+
+    /** Returns the fields of children and signals. Most jobs have none, so empty lists are left out. */
+    private static JsonMap flow(JobDetails job) {
+        JsonMap fields = Json.object()
+                .withOptional("parent", job.parent())
+                .withOptional("waits_for", job.waitsFor().map(JsonViews::word))
+                .withOptional("awaited_signal", job.awaitedSignal());
+        List<JobDetails.ChildInfo> children = job.children();
+        List<JobDetails.SignalInfo> signals = job.signals();
+        fields = children.isEmpty() ? fields : fields.with("children", JsonViews.list(children, JobViews::child));
+        return signals.isEmpty() ? fields : fields.with("signals", JsonViews.list(signals, JobViews::signal));
+    }
+
+    private static JsonMap child(JobDetails.ChildInfo child) {
+        return Json.object()
+                .with("name", child.name())
+                .with("id", child.id())
+                .with("phase", JsonViews.word(child.phase()))
+                .withOptional("error", child.error());
+    }
+
+    static JsonMap signal(JobDetails.SignalInfo signal) {
+        return Json.object()
+                .with("name", signal.name())
+                .with("sender", signal.sender().nkey())
+                .withOptional("sender_name", signal.senderName().map(MemberName::value));
     }
 
     private static JsonMap error(JobDetails.AttemptError error) {
