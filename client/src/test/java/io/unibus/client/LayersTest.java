@@ -41,6 +41,7 @@ final class LayersTest {
             "call",
             "job",
             "queue.log",
+            "queue.output",
             "queue.worker",
             "queue",
             "job.history",

@@ -10,6 +10,7 @@ import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.EndedJobs;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.output.QueueOutput;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientLog;
@@ -18,6 +19,7 @@ import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
+import io.unibus.client.job.LiveOutput;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +30,7 @@ final class QueueHandle implements JobHandle {
     private final QueueResults results;
     private final QueueViews views;
     private final QueueIdling idling;
+    private final QueueOutput output;
     private final BinaryId id;
     private final boolean isDuplicate;
     private final LiveLedger live;
@@ -41,6 +44,7 @@ final class QueueHandle implements JobHandle {
             QueueResults results,
             QueueViews views,
             QueueIdling idling,
+            QueueOutput output,
             LedgerJob job,
             boolean isDuplicate) {
         this.log = log;
@@ -51,6 +55,7 @@ final class QueueHandle implements JobHandle {
         this.job = job;
         this.isDuplicate = isDuplicate;
         this.idling = idling;
+        this.output = output;
         idling.watch(job);
     }
 
@@ -145,6 +150,12 @@ final class QueueHandle implements JobHandle {
         boolean unused = endsPause();
         LedgerJob known = latest();
         return SlotWatch.noted(results, known.terms().service(), results.resultOf(known));
+    }
+
+    @Override
+    public LiveOutput output() {
+        boolean unused = endsPause();
+        return output.follow(latest());
     }
 
     @Override

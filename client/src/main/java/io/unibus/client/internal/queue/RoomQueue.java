@@ -29,6 +29,7 @@ import io.unibus.client.internal.queue.log.QueueHost;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.log.QueueReader;
 import io.unibus.client.internal.queue.log.QueueWriter;
+import io.unibus.client.internal.queue.output.QueueOutput;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueLimits;
@@ -75,6 +76,7 @@ public final class RoomQueue implements JobEngine {
     private final QueueResults results;
     private final QueueViews views;
     private final QueueIdling idling;
+    private final QueueOutput output;
 
     public RoomQueue(QueueHost host) {
         this.frames = new QueueFrameOpener(host.epochs());
@@ -92,10 +94,11 @@ public final class RoomQueue implements JobEngine {
                 new QueueFiles(host, live, writer.id()),
                 frames.members());
         this.keeper = new CheckpointKeeper(host, live, reader, writer, checkpoints);
-        this.workers = new QueueWorkers(log);
+        this.output = new QueueOutput(log);
+        this.workers = new QueueWorkers(log, output);
         this.results = new QueueResults(log);
         this.views = new QueueViews(log);
-        this.idling = new QueueIdling(log, () -> isInUse() || !workers.isIdle());
+        this.idling = new QueueIdling(log, () -> isInUse() || !workers.isIdle() || output.isFollowing());
         writer.takeFrom(workers);
         // The caches come first, since the others read them. The writer comes last, and so sends what the others have
         // written.
@@ -105,6 +108,7 @@ public final class RoomQueue implements JobEngine {
                 log.files(),
                 results,
                 workers,
+                output,
                 new LeaseWatch(log, job -> workers.worksOn(job.source()) || (results.isAwaited(job) && mayEvict(job))),
                 new ScheduleTicker(log, workers),
                 new QueueUpkeep(log, keeper, this::isInUse),
@@ -239,7 +243,7 @@ public final class RoomQueue implements JobEngine {
         boolean isNew = QueueRefusals.isApplied(log, effect.verdict());
         BinaryId id = effect.verdict().jobs().get(0);
         LedgerJob job = effect.job().orElseGet(() -> doneJob(id, request));
-        return new QueueHandle(log, results, views, idling, job, !isNew);
+        return new QueueHandle(log, results, views, idling, output, job, !isNew);
     }
 
     /** Finds the done job that a submission has repeated. It does not fail, since the other jobs of its batch are stored. */
@@ -281,7 +285,8 @@ public final class RoomQueue implements JobEngine {
         Optional<LedgerJob> job =
                 digits.length() == BinaryId.DIGITS ? find(BinaryId.parse(digits)) : findByPrefix(digits);
         synchronized (live) {
-            return job.filter(views::isKept).map(found -> new QueueHandle(log, results, views, idling, found, false));
+            return job.filter(views::isKept)
+                    .map(found -> new QueueHandle(log, results, views, idling, output, found, false));
         }
     }
 
@@ -423,7 +428,8 @@ public final class RoomQueue implements JobEngine {
                     || (workers.isIdle()
                             && log.writer().isIdle()
                             && keeper.isIdle()
-                            && log.files().isIdle());
+                            && log.files().isIdle()
+                            && output.isIdle());
         }
     }
 
@@ -448,6 +454,7 @@ public final class RoomQueue implements JobEngine {
         log.writer().close(reason);
         log.records().close(reason);
         results.close(reason);
+        output.close();
         frames.close();
     }
 }

@@ -107,6 +107,11 @@ final class LaneQueueHost implements QueueHost {
     }
 
     @Override
+    public RoomCalls calls() {
+        return calls.get();
+    }
+
+    @Override
     public void failed(Throwable failure) {
         onFailure.accept(failure);
     }

@@ -3,6 +3,7 @@ package io.unibus.client.internal.queue.log;
 import io.unibus.client.ProblemException;
 import io.unibus.client.Receipt;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.internal.call.RoomCalls;
 import io.unibus.client.internal.chain.RoomEpochs;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.http.HistoryPages;
@@ -50,6 +51,9 @@ public interface QueueHost {
 
     /** Tells the members of a worker, and returns the action that withdraws this. */
     Runnable announce(ServiceOffer offer);
+
+    /** Returns the calls of the room, which begin with the first use. */
+    RoomCalls calls();
 
     /** Ends the room after a failure. */
     void failed(Throwable failure);

@@ -14,6 +14,7 @@ import io.unibus.client.internal.queue.log.LedgerObserver;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.log.QueueWriter;
+import io.unibus.client.internal.queue.output.QueueOutput;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.job.JobHandler;
@@ -35,6 +36,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
     private final QueueLog log;
     private final LiveLedger live;
     private final StepSpace steps;
+    private final QueueOutput output;
 
     @GuardedBy("live")
     private final Map<String, Service> services = new LinkedHashMap<>();
@@ -56,7 +58,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
             this.offer = offer;
             this.handler = handler;
             this.withdrawal = withdrawal;
-            this.stores = new QueuedJob.Stores(steps, new ResultSpace(log, offer));
+            this.stores = new QueuedJob.Stores(steps, new ResultSpace(log, offer), output);
         }
 
         /** {@inheritDoc} Their outcomes are stored by then. */
@@ -78,7 +80,8 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
         }
     }
 
-    public QueueWorkers(QueueLog log) {
+    public QueueWorkers(QueueLog log, QueueOutput output) {
+        this.output = output;
         this.log = log;
         this.live = log.live();
         this.steps = new StepSpace(log, this::slotsFor);

@@ -12,6 +12,7 @@ import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.output.QueueOutput;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
@@ -34,18 +35,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 
 /** An attempt as its handler sees it. Thread-safe. */
 final class QueuedJob implements IncomingJob {
     private static final MessageType SLEEP = new MessageType("unibus/sleep");
 
-    record Stores(StepSpace steps, ResultSpace results) {}
+    record Stores(StepSpace steps, ResultSpace results, QueueOutput output) {}
 
     private final QueueLog log;
     private final Stores stores;
     private final QueueAttempt attempt;
     private final LedgerJob job;
     private final QueueRecord.Submit record;
+    private final BiConsumer<MessageType, byte[]> emitter;
     private final StepRun steps = new StepRun(this);
 
     private QueuedJob(QueueLog log, QueueAttempt attempt, QueueRecord.Submit record, Stores stores) {
@@ -54,6 +57,7 @@ final class QueuedJob implements IncomingJob {
         this.attempt = attempt;
         this.job = attempt.job;
         this.record = record;
+        this.emitter = stores.output().emitterOf(job.id(), attempt.token, attempt.decided());
     }
 
     /** Fetches the content of an attempt, and then runs its handler on a thread of its own. */
@@ -204,6 +208,11 @@ final class QueuedJob implements IncomingJob {
         if (!attempt.decided().isDone()) {
             attempt.run.reply(stores.results().store(attempt, content, this::pause));
         }
+    }
+
+    @Override
+    public void emit(MessageType type, byte[] bytes) {
+        emitter.accept(type, bytes);
     }
 
     @Override
