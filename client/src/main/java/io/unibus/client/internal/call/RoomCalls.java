@@ -252,6 +252,19 @@ public final class RoomCalls {
         return service;
     }
 
+    /** Offers a {@linkplain ServiceRights#isHidden(String) hidden} service until all calls end. It does not wait for the link. */
+    public void serveHidden(ServiceOffer offer, CallHandler handler) {
+        var unused = whileOpen(() -> services.add(offer, handler));
+    }
+
+    /** Returns whether a member offers a hidden service, as far as is known now. */
+    public boolean knowsOffer(Endpoint member, String service) {
+        synchronized (lock) {
+            return roster.present().stream()
+                    .anyMatch(one -> one.address().endpoint().equals(member) && one.offersHidden(service));
+        }
+    }
+
     /** Announces that this client works on the jobs of a service, and returns the action that withdraws this. */
     public Runnable announceJobs(ServiceOffer offer) {
         Announcement.Service service =
@@ -423,6 +436,7 @@ public final class RoomCalls {
         synchronized (lock) {
             closed = closed.or(() -> Optional.of(reason));
             receiver.close();
+            services.withdrawHidden();
             chooser.abortAll(reason);
             instances.channels().forEach(channel -> channel.abortAll(reason));
         }

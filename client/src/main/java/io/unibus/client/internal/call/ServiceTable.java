@@ -43,8 +43,9 @@ final class ServiceTable {
     @GuardedBy("lock")
     private final Map<Endpoint, Long> heldBytes = new HashMap<>();
 
+    /** The running handlers and the unacknowledged replies for which a closing client waits. */
     @GuardedBy("lock")
-    private int running;
+    private int unfinished;
 
     private final class Service implements ServiceHandle {
         final ServiceOffer offer;
@@ -75,13 +76,21 @@ final class ServiceTable {
 
         @Override
         public void close() {
+            withdraw();
+            flush.run();
+        }
+
+        boolean isHidden() {
+            return ServiceRights.isHidden(offer.name());
+        }
+
+        void withdraw() {
             synchronized (lock) {
                 if (services.remove(offer.name(), this)) {
                     announcer.remove(announced);
                     slots.close();
                 }
             }
-            flush.run();
         }
     }
 
@@ -118,11 +127,17 @@ final class ServiceTable {
         return isTicket(opening) ? opening.headers().getOrDefault(ServiceSlots.TICKET_HEADER, "") : opening.service();
     }
 
-    /** Takes no further call. */
+    /** Takes no further call, except for hidden services. */
     void clear() {
         synchronized (lock) {
-            services.values().forEach(service -> service.slots.close());
-            services.clear();
+            services.values().stream().filter(service -> !service.isHidden()).forEach(service -> service.slots.close());
+            services.values().removeIf(service -> !service.isHidden());
+        }
+    }
+
+    void withdrawHidden() {
+        synchronized (lock) {
+            services.values().stream().filter(Service::isHidden).toList().forEach(Service::withdraw);
         }
     }
 
@@ -135,7 +150,7 @@ final class ServiceTable {
     /** Returns whether no handler runs, and all callers have their replies. */
     boolean isIdle() {
         synchronized (lock) {
-            return running == 0 && heldBytes.isEmpty();
+            return unfinished == 0;
         }
     }
 
@@ -152,7 +167,7 @@ final class ServiceTable {
             Service service = services.get(name);
             if (heldBytes.getOrDefault(caller, 0L) > MAX_HELD_BYTES) {
                 String text = "the worker holds too many replies that this member has not fetched";
-                reports.callRefused(name, caller, CallException.BUSY);
+                reportRefusal(name, caller, CallException.BUSY);
                 call.detach(id -> Optional.of(new CallMessage.End(id, 1, CallException.BUSY, text)));
             } else if (service == null) {
                 refuse(call, name, CallException.UNKNOWN_SERVICE, "the worker no longer offers " + name);
@@ -169,7 +184,7 @@ final class ServiceTable {
             } else if (isTicket ? !service.slots.await(call) : !service.slots.take(call.caller())) {
                 refuse(call, name, CallException.BUSY, "all workers of " + name + " are busy: try again later");
             } else if (!isTicket) {
-                running++;
+                count(call, 1);
                 service.buffers.ifPresent(buffers -> buffers.add(call));
                 clock.runtime().executor(ClientRuntime.Work.CALLS).execute(() -> run(service, call));
             }
@@ -178,8 +193,19 @@ final class ServiceTable {
 
     @GuardedBy("lock")
     private void refuse(WorkerSide call, String service, String code, String text) {
-        reports.callRefused(service, call.caller().endpoint(), code);
+        reportRefusal(service, call.caller().endpoint(), code);
         finish(call, code, text);
+    }
+
+    private void reportRefusal(String service, Endpoint caller, String code) {
+        if (!ServiceRights.isHidden(service)) {
+            reports.callRefused(service, caller, code);
+        }
+    }
+
+    @GuardedBy("lock")
+    private void count(WorkerSide call, int change) {
+        unfinished += ServiceRights.isHidden(call.opening().service()) ? 0 : change;
     }
 
     private void run(Service service, WorkerSide call) {
@@ -194,7 +220,7 @@ final class ServiceTable {
             call.runOn(null);
             boolean unused = Thread.interrupted();
             service.slots.release(); // before the end goes out, so that the caller's next call finds the place free
-            running--;
+            count(call, -1);
             service.buffers.ifPresent(buffers -> buffers.remove(call));
             isWanted = !call.isOver();
             if (isWanted) {
@@ -233,9 +259,11 @@ final class ServiceTable {
                 + call.out.heldBytes()
                 - call.out.borrowedBytes();
         heldBytes.merge(caller, held, Long::sum);
+        count(call, 1);
         call.finish(code, text.substring(0, Math.min(text.length(), MessageLimits.MAX_TEXT_LENGTH)), () -> {
             synchronized (lock) {
                 heldBytes.computeIfPresent(caller, (same, sum) -> sum == held ? null : sum - held);
+                count(call, -1);
             }
             clock.runtime().signal();
         });

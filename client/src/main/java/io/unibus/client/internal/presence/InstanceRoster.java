@@ -127,7 +127,7 @@ public final class InstanceRoster {
                 address.endpoint(),
                 latest.get().member(address.endpoint()).flatMap(ChainMember::name),
                 services.stream()
-                        .filter(one -> ServiceRights.mayOffer(rights, one))
+                        .filter(one -> ServiceRights.mayOffer(rights, one) && !ServiceRights.isHidden(one))
                         .map(one -> new ServiceInfo(one.name(), one.description(), one.capacity(), one.takesJobs()))
                         .toList(),
                 isMine);

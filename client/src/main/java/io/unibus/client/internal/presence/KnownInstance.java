@@ -47,6 +47,13 @@ public final class KnownInstance {
                 return !isSuspected;
             }
         }
-        return false;
+        return !isSuspected && offersHidden(service);
+    }
+
+    /** Returns whether it has announced a service that its {@link #info} leaves out. */
+    public boolean offersHidden(String service) {
+        return ServiceRights.isHidden(service)
+                && announced.stream()
+                        .anyMatch(one -> !one.takesJobs() && one.name().equals(service));
     }
 }

@@ -88,7 +88,7 @@ public final class PresenceAnnouncer {
         announce();
     }
 
-    /** Says that this client takes no further call. */
+    /** Says that this client takes no further call. It stays present while it has a hidden service. */
     public void leave() {
         if (!leaves) {
             leaves = true;
@@ -115,7 +115,7 @@ public final class PresenceAnnouncer {
     private void announce() {
         announce(current);
         double share = 1 - JITTER * clock.runtime().jitter();
-        nextAt = isPresent && !leaves ? clock.now() + (long) (interval().toNanos() * share) : PresenceClock.NEVER;
+        nextAt = isPresent && !hasLeft() ? clock.now() + (long) (interval().toNanos() * share) : PresenceClock.NEVER;
         clock.wakeAt(nextAt);
     }
 
@@ -126,6 +126,16 @@ public final class PresenceAnnouncer {
         }
     }
 
+    private List<Announcement.Service> announced() {
+        return services.stream()
+                .filter(one -> !leaves || ServiceRights.isHidden(one))
+                .toList();
+    }
+
+    private boolean hasLeft() {
+        return leaves && announced().isEmpty();
+    }
+
     private Duration interval() {
         Duration shares = SHARE.multipliedBy(roster.present().size());
         return shares.compareTo(INTERVAL) > 0 ? shares : INTERVAL;
@@ -133,12 +143,9 @@ public final class PresenceAnnouncer {
 
     /** Returns what an instance of this client says of itself now. */
     public Announcement.Here hereOf(InstanceAddress instance) {
-        boolean isOver = leaves || !instance.id().equals(current.id());
+        boolean isOver = hasLeft() || !instance.id().equals(current.id());
         return new Announcement.Here(
-                instance.key(),
-                isPresent ? interval().toMillis() : 0,
-                isOver,
-                isOver ? List.of() : List.copyOf(services));
+                instance.key(), isPresent ? interval().toMillis() : 0, isOver, isOver ? List.of() : announced());
     }
 
     /** Asks the instances that offer a service, or one instance, or all that are present. */
@@ -163,7 +170,7 @@ public final class PresenceAnnouncer {
                 .orElse(true);
         if (who.instance().isPresent()) {
             named.ifPresent(instance -> due.add(new DueHere(inbox, instance)));
-        } else if (isPresent && !leaves && offers) {
+        } else if (isPresent && !hasLeft() && offers) {
             due.add(new DueHere(inbox, current));
         }
     }

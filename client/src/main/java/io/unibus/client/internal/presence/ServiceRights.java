@@ -5,6 +5,8 @@ import io.unibus.protocol.message.Announcement;
 
 /** Decides who may offer and call a service. */
 public final class ServiceRights {
+    public static final String OUTPUT_PREFIX = "unibus/output/";
+
     private ServiceRights() {}
 
     public static boolean mayOffer(MemberRights rights, Announcement.Service service) {
@@ -19,7 +21,16 @@ public final class ServiceRights {
         return rights.mayCall(service) || isOfLibrary(service);
     }
 
+    /** Returns whether programs do not see a service for calls. Its calls go on while a client closes, and do not delay that. */
+    public static boolean isHidden(String service) {
+        return service.startsWith(OUTPUT_PREFIX);
+    }
+
+    static boolean isHidden(Announcement.Service service) {
+        return !service.takesJobs() && isHidden(service.name());
+    }
+
     private static boolean isOfLibrary(String service) {
-        return service.startsWith("port-process/") || service.startsWith("unibus/output/");
+        return service.startsWith("port-process/") || isHidden(service);
     }
 }

@@ -1,0 +1,21 @@
+package io.unibus.client.internal.queue.output;
+
+import io.unibus.protocol.frame.MessageType;
+
+/** What a handler has emitted at once. Its bytes are never changed. */
+final class EmittedPart {
+    static final int LEAST_WEIGHT = 64;
+
+    final MessageType type;
+    final byte[] bytes;
+
+    EmittedPart(MessageType type, byte[] bytes) {
+        this.type = type;
+        this.bytes = bytes;
+    }
+
+    /** Returns about the memory that it takes. */
+    int weight() {
+        return LEAST_WEIGHT + type.value().length() + bytes.length;
+    }
+}

@@ -1,0 +1,115 @@
+package io.unibus.client.internal.queue.output;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.job.JobContent;
+import io.unibus.client.job.OutputPart;
+import io.unibus.protocol.frame.MessageType;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+
+/** The parts that a follower has fetched for its program, and the marks for the next one. Thread-safe. */
+final class UnreadParts {
+    private record WeighedPart(OutputPart part, int weight) {}
+
+    private final ClientRuntime runtime;
+
+    @GuardedBy("this")
+    private final Deque<WeighedPart> parts = new ArrayDeque<>();
+
+    @GuardedBy("this")
+    private CompletableFuture<Boolean> news = new CompletableFuture<>();
+
+    @GuardedBy("this")
+    private int weight;
+
+    @GuardedBy("this")
+    private boolean isRestarted;
+
+    @GuardedBy("this")
+    private boolean hasGap;
+
+    /** The attempt that has lost parts since the last one that arrived. */
+    @GuardedBy("this")
+    private OptionalInt lostIn = OptionalInt.empty();
+
+    @GuardedBy("this")
+    private boolean hasEnded;
+
+    UnreadParts(ClientRuntime runtime) {
+        this.runtime = runtime;
+    }
+
+    synchronized void markRestart() {
+        isRestarted = true;
+    }
+
+    /** Notes that parts may be missing, if there were any. */
+    synchronized void markGap() {
+        hasGap = true;
+    }
+
+    /** Notes a gap of which the program must learn even if no part follows it. */
+    synchronized void markLoss(int attempt) {
+        hasGap = true;
+        lostIn = OptionalInt.of(attempt);
+    }
+
+    synchronized void add(EmittedPart part, int attempt) {
+        parts.add(new WeighedPart(
+                new OutputPart(JobContent.of(part.type, part.bytes), attempt, isRestarted, hasGap), part.weight()));
+        weight += part.weight();
+        isRestarted = false;
+        hasGap = false;
+        lostIn = OptionalInt.empty();
+        news.complete(true);
+    }
+
+    synchronized boolean isFull() {
+        return weight >= OutputPage.MAX_WEIGHT;
+    }
+
+    synchronized void end() {
+        lostIn.ifPresent(attempt -> add(new EmittedPart(MessageType.TEXT, new byte[0]), attempt));
+        hasEnded = true;
+        news.complete(true);
+    }
+
+    synchronized void discard() {
+        end();
+        parts.clear();
+        weight = 0;
+    }
+
+    /** Waits for a part or the end, and returns false if the limit has passed first. */
+    boolean await(Duration limit) {
+        CompletableFuture<Boolean> event = new CompletableFuture<>();
+        synchronized (this) {
+            if (hasEnded || !parts.isEmpty()) {
+                return true;
+            }
+            news = event;
+        }
+        return runtime.await(event, limit);
+    }
+
+    /** Takes the next part, and runs an action if that has made space for a page. */
+    Optional<OutputPart> take(Runnable onSpace) {
+        WeighedPart next;
+        boolean madeSpace;
+        synchronized (this) {
+            boolean wasFull = isFull();
+            next = parts.poll();
+            weight -= next == null ? 0 : next.weight();
+            madeSpace = wasFull && !isFull();
+        }
+        if (madeSpace) {
+            onSpace.run();
+        }
+        return Optional.ofNullable(next).map(WeighedPart::part);
+    }
+}
