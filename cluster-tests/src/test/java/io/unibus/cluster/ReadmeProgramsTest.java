@@ -8,16 +8,20 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The programs in the README are examples that other tests run. */
+/** The programs in the README and on the first pages of the libraries are examples that other tests run. */
 final class ReadmeProgramsTest {
     private static final Path ROOT = Path.of("..");
 
     @ParameterizedTest
-    @ValueSource(strings = {"client/examples/AnswerBot.java", "sdk/python/examples/ask.py"})
-    void theReadmeShowsTheWholeExample(String example) throws IOException {
-        assertThat(Files.readString(ROOT.resolve("README.md"))).contains(Files.readString(ROOT.resolve(example)));
+    @CsvSource({
+        "README.md, sdk/python/examples/publish.py",
+        "docs/guides/client.md, client/examples/AnswerBot.java",
+        "sdk/python/README.md, sdk/python/examples/ask.py"
+    })
+    void thePageShowsTheWholeExample(String page, String example) throws IOException {
+        assertThat(Files.readString(ROOT.resolve(page))).contains(Files.readString(ROOT.resolve(example)));
     }
 
     @Test
