@@ -4,11 +4,18 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.Identity;
 import io.unibus.client.call.CallPart;
+import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.client.job.ChildJob;
+import io.unibus.client.job.ChildOutcome;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobContent;
+import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobResult;
+import io.unibus.client.job.JobSignal;
 import io.unibus.client.job.JobSleepException;
+import io.unibus.client.job.SignalWait;
 import io.unibus.client.job.StepRun;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
@@ -22,24 +29,38 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** A job of the service {@code test} that runs a handler without a node. Set it up before the handler runs. It keeps its steps from one run to the next. */
+/** A job of the service {@code test} that runs a handler without a node. Set it up before the handler runs. It keeps its steps, children and signals from one run to the next. */
 public final class FakeJob implements IncomingJob {
     private static final CallPart EMPTY = new CallPart(MessageType.TEXT, new byte[0]);
-    private static final int MAX_STEPS = 1_000;
-    private static final int MAX_LENGTH = 256;
+    private static final Endpoint WORKER = Identity.generate(new SecureRandom()).endpoint();
+
+    /** Ends a run whose handler waits for something that the test has not provided. */
+    private static final class EndlessWaitException extends IllegalStateException {
+        private static final long serialVersionUID = 1L;
+
+        EndlessWaitException(String awaited) {
+            super("the handler would wait for ever for " + awaited);
+        }
+    }
 
     private final JobContent content;
+    private final FakeChildren children = new FakeChildren();
+    private final Map<String, JobHandler> childHandlers;
+    private final int depth;
     private String id = randomId();
     private JobRequest options = JobRequest.to("test");
     private int attempt = 1;
-    private Endpoint submitter = Identity.generate(new SecureRandom()).endpoint();
+    private Endpoint submitter;
     private MemberName submitterName = MemberName.of("alice");
     private volatile CallPart result = EMPTY;
     private volatile StepRun stepRun = new StepRun(this);
@@ -62,6 +83,22 @@ public final class FakeJob implements IncomingJob {
     @GuardedBy("this")
     private boolean isAsleep;
 
+    @GuardedBy("this")
+    private final FakeSignals signals = new FakeSignals();
+
+    @GuardedBy("this")
+    private final List<CallPart> emitted = new ArrayList<>();
+
+    /** The waits for signals, and the joins with a time-out. */
+    @GuardedBy("this")
+    private final Set<String> waits = new HashSet<>();
+
+    @GuardedBy("this")
+    private Optional<String> endlessWait = Optional.empty();
+
+    @GuardedBy("this")
+    private boolean hasFailed;
+
     /** Creates a job with text. */
     public FakeJob(String text) {
         this(new CallPart(MessageType.TEXT, text.getBytes(StandardCharsets.UTF_8)));
@@ -74,6 +111,13 @@ public final class FakeJob implements IncomingJob {
 
     /** Creates a job with content of any size. As in a queue, a large one has a file id, and may be too large for {@link #bytes}. */
     public FakeJob(JobContent content) {
+        this(content, Identity.generate(new SecureRandom()).endpoint(), new ConcurrentHashMap<>(), 1);
+    }
+
+    private FakeJob(JobContent content, Endpoint submitter, Map<String, JobHandler> childHandlers, int depth) {
+        this.submitter = submitter;
+        this.childHandlers = childHandlers;
+        this.depth = depth;
         this.content = content.size() > JobRequest.MAX_BYTES
                 ? JobContent.stored(content.type(), content.size(), randomId(), content::stream)
                 : content;
@@ -129,9 +173,37 @@ public final class FakeJob implements IncomingJob {
         return this;
     }
 
+    /** Sets the handler for all descendants of a service. It runs while their parent waits. Without one, they stay open. */
+    public FakeJob childHandler(String service, JobHandler handler) {
+        childHandlers.put(service, handler);
+        return this;
+    }
+
+    /** Stores a signal of the present submitter. In this fake, a wait without {@code allow} hears nobody else. */
+    public FakeJob signal(String name, String text) {
+        return signal(name, text, submitter);
+    }
+
+    /** Stores a signal of any member. */
+    public FakeJob signal(String name, String text, Endpoint sender) {
+        JobContent body = JobContent.of(MessageType.TEXT, text.getBytes(StandardCharsets.UTF_8));
+        return signal(new JobSignal(name, sender, sender.equals(submitter) ? submitterName() : Optional.empty(), body));
+    }
+
+    /** Stores a signal with content of any type. The first one for each name and sender counts. */
+    public synchronized FakeJob signal(JobSignal signal) {
+        JobContent copy = JobContent.of(
+                signal.content().type(),
+                FakeLimits.copyOfSmall("a signal", signal.content().bytes()));
+        signals.add(new JobSignal(signal.name(), signal.sender(), signal.senderName(), copy));
+        return this;
+    }
+
     /**
-     * Runs a handler on this thread, and returns its result. After a sleep, it runs the handler again at once.
+     * Runs a handler on this thread, and returns its result. After a sleep or a wait, it runs the open children and then the handler
+     * again, and a time-out passes at once. A run after a permanent failure is a retry, which keeps only the children that are done.
      *
+     * @throws IllegalStateException if the handler would wait for ever; provide what it waits for, and run it again
      * @throws CallException {@code abandoned} if the handler gives up or hands the job back, or the code of a cancellation
      * @throws Exception what the handler throws
      */
@@ -140,9 +212,11 @@ public final class FakeJob implements IncomingJob {
             do {
                 begin();
                 try {
+                    children.runOpen();
                     handler.handle(this);
                 } catch (Exception e) {
                     if (!isCancelled()) {
+                        noteFailure(e);
                         throw e;
                     }
                 } finally {
@@ -156,14 +230,25 @@ public final class FakeJob implements IncomingJob {
         }
     }
 
+    private synchronized void noteFailure(Exception thrown) {
+        hasFailed = FakeChildren.isPermanent(thrown);
+    }
+
     private synchronized void begin() {
         requireRunning();
+        if (hasFailed) {
+            children.keepOnlyDone();
+            hasFailed = false;
+        }
         result = EMPTY;
         stepRun = new StepRun(this);
         thread = Optional.of(Thread.currentThread());
     }
 
     private synchronized boolean wake() {
+        if (endlessWait.isPresent()) {
+            throw new EndlessWaitException(endlessWait.get());
+        }
         boolean wasAsleep = isAsleep;
         isAsleep = false;
         return wasAsleep;
@@ -175,6 +260,7 @@ public final class FakeJob implements IncomingJob {
         }
         stepRun = new StepRun(this);
         thread = Optional.empty();
+        endlessWait = Optional.empty();
         cancellation = Optional.empty();
         isAsleep = false;
     }
@@ -213,6 +299,21 @@ public final class FakeJob implements IncomingJob {
         return List.copyOf(reports);
     }
 
+    /** Returns the requests of its children by their names, in their order. */
+    public Map<String, JobRequest> spawned() {
+        return children.requests();
+    }
+
+    /** Returns the live output of all runs so far. */
+    public synchronized List<CallPart> emitted() {
+        return List.copyOf(emitted);
+    }
+
+    @Override
+    public synchronized void emit(MessageType type, byte[] bytes) {
+        emitted.add(new CallPart(type, FakeLimits.copyOfSmall("a part of live output", bytes)));
+    }
+
     @Override
     public Map<String, String> headers() {
         return options.headers();
@@ -220,7 +321,7 @@ public final class FakeJob implements IncomingJob {
 
     @Override
     public synchronized void progress(String text) {
-        if (text.getBytes(StandardCharsets.UTF_8).length > MAX_LENGTH) {
+        if (text.getBytes(StandardCharsets.UTF_8).length > QueueLimits.MAX_PROGRESS_BYTES) {
             throw new MalformedException("progress", "it has at most 256 bytes: store larger values as steps");
         }
         reports.add(text);
@@ -228,19 +329,23 @@ public final class FakeJob implements IncomingJob {
 
     @Override
     public synchronized Optional<CallPart> findStep(String name) {
-        if (name.isEmpty() || name.length() > MAX_LENGTH) {
-            throw new MalformedException("step", "it must have 1 to 256 characters of Unicode");
-        }
+        FakeLimits.requireName("step", name);
         requireRunning();
         return Optional.ofNullable(steps.get(name));
     }
 
     @Override
     public synchronized CallPart storeStep(String name, MessageType type, byte[] bytes) {
-        if (findStep(name).isEmpty() && steps.size() >= MAX_STEPS) {
-            throw new CallException("too-many-steps", "a job has at most 1000 steps: go on in a new job");
+        if (findStep(name).isEmpty()) {
+            requireFreeStep();
         }
         return steps.computeIfAbsent(name, first -> limited(type, bytes));
+    }
+
+    private synchronized void requireFreeStep() {
+        if (steps.size() + waits.size() >= QueueLimits.MAX_STEPS) {
+            throw new CallException("too-many-steps", "a job has at most 1000 steps: go on in a new job");
+        }
     }
 
     @Override
@@ -255,7 +360,7 @@ public final class FakeJob implements IncomingJob {
 
     @Override
     public synchronized void storeSleep(String name, Duration duration) {
-        JobRequest unused = options.delay(duration); // a sleep has the range of a delay
+        FakeLimits.requireDelay(duration);
         if (findStep(name).isEmpty()) {
             storeStep(name, MessageType.BYTES, new byte[0]);
             sleeps.put(name, duration);
@@ -269,8 +374,109 @@ public final class FakeJob implements IncomingJob {
     }
 
     @Override
+    public ChildJob spawn(String name, JobRequest request) {
+        return stepRun.spawn(name, request);
+    }
+
+    @Override
+    public List<ChildJob> spawnAll(String name, List<JobRequest> requests) {
+        return stepRun.spawnAll(name, requests);
+    }
+
+    @Override
+    public List<ChildJob> storeChildren(Map<String, JobRequest> requests) {
+        requireRunning();
+        List<ChildJob> spawned = new ArrayList<>();
+        requests.forEach((name, request) -> {
+            ChildJob child = new ChildJob(name, randomId());
+            spawned.add(children.spawn(child, request, () -> newChild(child.id(), request)::runAsChild));
+        });
+        return List.copyOf(spawned);
+    }
+
+    private FakeJob newChild(String childId, JobRequest request) {
+        if (depth >= QueueLimits.MAX_DEPTH) {
+            throw JobFailureException.permanent("invalid-child", "jobs nest at most 16 deep: submit a new job instead");
+        }
+        FakeJob child = new FakeJob(request.content(), WORKER, childHandlers, depth + 1)
+                .id(childId)
+                .name("worker");
+        child.options = request;
+        return child;
+    }
+
+    private Optional<JobResult> runAsChild(int number) throws Exception {
+        JobHandler handler = childHandlers.get(service());
+        try {
+            return handler == null
+                    ? Optional.empty()
+                    : Optional.of(new JobResult(WORKER, number, attempt(number).run(handler)));
+        } catch (EndlessWaitException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public List<ChildOutcome> joinOutcomes(List<ChildJob> jobs, Optional<Duration> timeout) {
+        return stepRun.join(jobs.stream().map(ChildJob::name).toList(), timeout);
+    }
+
+    @Override
+    public synchronized List<ChildOutcome> storeJoin(String name, List<String> names, Optional<Duration> timeout) {
+        requireRunning();
+        timeout.ifPresent(FakeLimits::requireDelay);
+        List<String> open = children.open(names);
+        if (!open.isEmpty() && children.hasNew()) {
+            throw fallAsleep("its children");
+        } else if (timeout.isPresent()) {
+            countAsStep(name);
+        } else if (!open.isEmpty()) {
+            throw waitForEver("its child '" + open.get(0) + "': give its service a childHandler that ends");
+        }
+        return children.join(name, names);
+    }
+
+    @Override
+    public Optional<JobSignal> waitForSignal(SignalWait wait) {
+        return stepRun.waitForSignal(wait);
+    }
+
+    @Override
+    public synchronized Optional<JobSignal> storeSignalWait(String name, SignalWait wait) {
+        String awaited = "the signal '" + wait.name() + "'";
+        boolean isNew = !waits.contains(name);
+        countAsStep(name);
+        Optional<JobSignal> answer = signals.answer(name, wait, submitter);
+        if (answer.isEmpty() && wait.timeout().isEmpty()) {
+            throw waitForEver(awaited + ": call signal() with a sender that it hears");
+        } else if (isNew) {
+            throw fallAsleep(awaited);
+        }
+        return answer;
+    }
+
+    /** Applies the limit of steps to a wait, which also ends a handler that repeats a wait after each time-out. */
+    private synchronized void countAsStep(String wait) {
+        requireRunning();
+        if (!waits.contains(wait)) {
+            requireFreeStep();
+            waits.add(wait);
+        }
+    }
+
+    private synchronized JobSleepException fallAsleep(String awaited) {
+        isAsleep = true;
+        return new JobSleepException(awaited);
+    }
+
+    private synchronized JobSleepException waitForEver(String awaited) {
+        endlessWait = Optional.of(awaited);
+        return fallAsleep(awaited);
+    }
+
+    @Override
     public String service() {
-        return "test";
+        return options.service();
     }
 
     @Override

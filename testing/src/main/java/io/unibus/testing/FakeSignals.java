@@ -1,0 +1,59 @@
+package io.unibus.testing;
+
+import io.unibus.client.ProblemException;
+import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobSignal;
+import io.unibus.client.job.SignalWait;
+import io.unibus.protocol.Endpoint;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The signals of a fake job, and the answers that its waits have got. Not thread-safe. */
+final class FakeSignals {
+    private final List<JobSignal> stored = new ArrayList<>();
+    private final Map<String, Optional<JobSignal>> answers = new HashMap<>();
+
+    /** Stores a signal, unless its sender has sent one of that name. */
+    void add(JobSignal signal) {
+        SignalWait unused = SignalWait.named(signal.name());
+        List<String> ofSender = stored.stream()
+                .filter(other -> other.sender().equals(signal.sender()))
+                .map(JobSignal::name)
+                .toList();
+        if (ofSender.contains(signal.name())) {
+            return;
+        }
+        if (stored.size() >= QueueLimits.MAX_SIGNALS || ofSender.size() >= QueueLimits.MAX_SIGNALS_OF_SENDER) {
+            throw new ProblemException(
+                    409,
+                    "too-many-signals",
+                    "A job has at most 1000 signals, and 250 of one sender. Go on in a new job.");
+        }
+        stored.add(signal);
+    }
+
+    /** Returns the answer to a wait. It is final, unless it is empty and the wait has no time-out. */
+    Optional<JobSignal> answer(String step, SignalWait wait, Endpoint submitter) {
+        if (answers.containsKey(step)) {
+            return answers.get(step);
+        }
+        Set<Endpoint> heard = wait.allowed().isEmpty() ? Set.of(submitter) : wait.allowed();
+        Optional<JobSignal> first = stored.stream()
+                .filter(signal -> signal.name().equals(wait.name()) && heard.contains(signal.sender()))
+                .findFirst();
+        if (first.isPresent() && answers.containsValue(first)) {
+            throw JobFailureException.permanent(
+                    "signal-name-reused",
+                    "an earlier wait has got the signal '" + wait.name() + "': give each wait a name of its own");
+        }
+        if (first.isPresent() || wait.timeout().isPresent()) {
+            answers.put(step, first);
+        }
+        return first;
+    }
+}
