@@ -67,7 +67,8 @@ try {
   assert.ok((await toolsOf(everything)).includes('echo'));
   assert.equal(await use(everything, 'echo', { message: 'before' }), 'Echo: before');
   assert.equal(rooms.getNegotiatedProtocolVersion(), '2026-07-28');
-  assert.deepEqual(await toolsOf(rooms), ['rooms', 'who', 'send', 'read', 'call', 'submit_job']);
+  const valueTools = ['list_values', 'get_value', 'put_value', 'delete_value'];
+  assert.deepEqual(await toolsOf(rooms), ['rooms', 'who', 'send', 'read', 'call', 'submit_job', ...valueTools]);
   let notices = 0;
   await use(rooms, 'read', { room: 'queue', wait_seconds: 3 }, () => notices++);
   assert.notEqual(notices, 0);

@@ -87,7 +87,8 @@ async def main() -> None:
     ):
         assert "echo" in await tools_of(everything)
         assert await use(everything, "echo", message="before") == "Echo: before"
-        assert await tools_of(rooms) == ["rooms", "who", "send", "read", "call", "submit_job"]
+        value_tools = ["list_values", "get_value", "put_value", "delete_value"]
+        assert await tools_of(rooms) == ["rooms", "who", "send", "read", "call", "submit_job", *value_tools]
         await wait_with_progress(rooms)
 
         print("ready", flush=True)

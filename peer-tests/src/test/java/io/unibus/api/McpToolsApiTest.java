@@ -43,7 +43,7 @@ final class McpToolsApiTest {
         Function<ClientListener, UnibusClient> noBus = listener -> {
             throw new UnreachableException("the list of tools needs no node");
         };
-        try (RoomsServer server = new RoomsServer(noBus, List.of(), "test", output, line -> {})) {
+        try (RoomsServer server = new RoomsServer(noBus, List.of(), true, "test", output, line -> {})) {
             server.serve(new ByteArrayInputStream(REQUEST.getBytes(UTF_8)));
         }
         JsonMap response = (JsonMap) Json.parse(output.toByteArray());

@@ -28,7 +28,8 @@ import picocli.CommandLine.Option;
         description = {
             "Run an MCP server on stdio that lets a model take part in rooms.",
             "",
-            "Its tools are rooms, who, send, read, call and submit_job. No tool invites or removes members. The"
+            "Its tools are rooms, who, send, read, call, submit_job, list_values, get_value, put_value and"
+                    + " delete_value. No tool invites or removes members. The"
                     + " model acts with this identity, and reads what other members write."
         },
         footer = {
@@ -47,6 +48,12 @@ final class McpRoomsCommand extends BaseCommand {
                             + " collected from the first use of a room.")
     private List<String> rooms = List.of();
 
+    @Option(
+            names = "--allow-signals",
+            description =
+                    "Add the tool signal_job. The model can then answer jobs that wait for this identity's approval.")
+    private boolean allowsSignals;
+
     @Mixin
     private final PeerOptions peer = new PeerOptions();
 
@@ -57,7 +64,8 @@ final class McpRoomsCommand extends BaseCommand {
     public void run() {
         StderrNotices notices = new StderrNotices(spec.commandLine().getErr());
         OutputStream output = new FileOutputStream(FileDescriptor.out); // System.out would hide a failure
-        try (RoomsServer server = new RoomsServer(this::connect, rooms, Version.current(), output, notices::tell)) {
+        try (RoomsServer server =
+                new RoomsServer(this::connect, rooms, allowsSignals, Version.current(), output, notices::tell)) {
             server.serve(System.in);
         } catch (IOException e) {
             throw new FatalException(ExitCode.UNEXPECTED, "cannot read standard input: " + e.getMessage(), e);

@@ -50,12 +50,14 @@ public final class RoomsServer implements AutoCloseable {
     /**
      * @param connector connects a client with this listener; called again after it has failed
      * @param rooms the subjects or ids of the only rooms that the tools may use; empty for all of the identity
+     * @param allowsSignals whether a model may send signals, which jobs may take for a person's approval
      * @param version of unibus
      * @param log takes lines for people
      */
     public RoomsServer(
             Function<ClientListener, UnibusClient> connector,
             List<String> rooms,
+            boolean allowsSignals,
             String version,
             OutputStream output,
             Consumer<String> log) {
@@ -64,7 +66,7 @@ public final class RoomsServer implements AutoCloseable {
                 .with("title", "unibus rooms")
                 .with("version", version);
         this.access = new RoomAccess(connector, rooms, log);
-        this.tools = new ToolCatalog(access);
+        this.tools = new ToolCatalog(access, allowsSignals);
         this.output = new RpcOutput(output);
         this.calls = new RunningCalls(this.output, System::nanoTime);
     }

@@ -6,8 +6,10 @@ import io.unibus.client.ClientException;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.OutgoingCall;
 import io.unibus.client.job.JobContent;
+import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
@@ -15,6 +17,7 @@ import io.unibus.gateway.view.FileViews;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.frame.MessageType;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,7 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The tools {@code call} and {@code submit_job}, and {@code read} of a job. */
+/** The tools {@code call}, {@code submit_job} and {@code signal_job}, and {@code read} of a job. */
 final class ServiceTools {
     private final RoomAccess access;
 
@@ -93,21 +96,38 @@ final class ServiceTools {
         clock.allowWait(arguments.seconds("wait_seconds"));
         JobRequest request = JobRequest.to(arguments.text("service")).text(arguments.text("text"));
         request = arguments.optionalText("key").map(request::key).orElse(request);
-        return outcome(access.room(arguments.text("room")).bus().jobs().submit(request), clock);
+        JobQueue jobs = jobsOf(arguments);
+        return outcome(jobs, jobs.submit(request), clock);
     }
 
     JsonMap readJob(ToolArguments arguments, ToolClock clock) throws InterruptedException {
         clock.allowWait(arguments.seconds("wait_seconds"));
-        JobHandle job = access.room(arguments.text("room"))
-                .bus()
-                .jobs()
-                .find(arguments.text("job_id"))
-                .orElseThrow(() -> new ToolException(
-                        "job-not-found", "This room has no such job. Check room and job_id; or it has expired."));
-        return outcome(job, clock);
+        JobQueue jobs = jobsOf(arguments);
+        return outcome(jobs, find(jobs, arguments), clock);
     }
 
-    private static JsonMap outcome(JobHandle job, ToolClock clock) {
+    JsonMap signalJob(ToolArguments arguments) throws InterruptedException {
+        if (!find(jobsOf(arguments), arguments)
+                .signal(arguments.text("name"), MessageType.TEXT, arguments.smallText("text"))) {
+            throw new ToolException(
+                    "signal-repeated", "You have sent this job a signal of that name before. Only that one counts.");
+        }
+        return ToolResult.of(Json.object()
+                .with("stored", true)
+                .with("next", "The job decides whom it hears. Use `read` with job_id to see whether it goes on."));
+    }
+
+    private JobQueue jobsOf(ToolArguments arguments) throws InterruptedException {
+        return access.room(arguments.text("room")).bus().jobs();
+    }
+
+    private static JobHandle find(JobQueue jobs, ToolArguments arguments) {
+        return jobs.find(arguments.text("job_id"))
+                .orElseThrow(() -> new ToolException(
+                        "job-not-found", "This room has no such job. Check room and job_id; or it has expired."));
+    }
+
+    private static JsonMap outcome(JobQueue jobs, JobHandle job, ToolClock clock) {
         try {
             JobContent result = job.await(clock.waitLeft()).content();
             JsonMap done = describe(job.info()).with(UntrustedText.FIELD, beginningOf(result));
@@ -116,6 +136,7 @@ final class ServiceTools {
             JobInfo info = job.info();
             if (e instanceof CallException call && call.code().equals(CallException.DEADLINE)) {
                 JsonMap open = describe(info)
+                        .withAll(jobs.hasFlows() ? waitOf(job.details()) : Json.object())
                         .with(
                                 "state",
                                 info.state() == JobInfo.State.WAITING
@@ -126,6 +147,16 @@ final class ServiceTools {
             }
             return ToolResult.failure(e, Json.object().with("job", describe(info)));
         }
+    }
+
+    private static JsonMap waitOf(JobDetails job) {
+        JsonMap wait = Json.object()
+                .withOptional(
+                        "waits_for", job.waitsFor().map(reason -> reason.name().toLowerCase(Locale.ROOT)));
+        return job.awaitedSignal()
+                .map(name -> UntrustedText.of(name, UntrustedText.MAX_SIZE))
+                .map(name -> wait.with("awaited_signal", Json.object().with(UntrustedText.FIELD, name)))
+                .orElse(wait);
     }
 
     /** Reads only as much of a result as a model is shown, since it may be a file of any size. */

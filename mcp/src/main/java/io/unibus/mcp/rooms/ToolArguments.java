@@ -1,12 +1,16 @@
 package io.unibus.mcp.rooms;
 
 import io.unibus.gateway.json.JsonMap;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** The arguments of a call of a tool. The tool's input schema has their names, ranges and defaults. Immutable. */
 final class ToolArguments {
+    private static final int MAX_SMALL_BYTES = 64 << 10;
+
     private final JsonMap given;
     private final JsonMap properties;
 
@@ -44,6 +48,19 @@ final class ToolArguments {
                     ToolException.INVALID_ARGUMENT, name + " must be from " + least + " to " + most + ".");
         }
         return value;
+    }
+
+    OptionalLong optionalInteger(String name) {
+        return given.integer(name).isPresent() ? OptionalLong.of(integer(name)) : OptionalLong.empty();
+    }
+
+    /** Returns the bytes of a value or a signal. The client's own refusal would read like the failure of a service. */
+    byte[] smallText(String name) {
+        byte[] bytes = text(name).getBytes(StandardCharsets.UTF_8);
+        if (bytes.length > MAX_SMALL_BYTES) {
+            throw new ToolException(ToolException.INVALID_ARGUMENT, name + " has at most 64 KiB.");
+        }
+        return bytes;
     }
 
     Duration seconds(String name) {

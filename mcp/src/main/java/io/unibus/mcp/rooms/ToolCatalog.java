@@ -5,6 +5,7 @@ import io.unibus.gateway.json.JsonMap;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,22 +18,30 @@ final class ToolCatalog {
     }
 
     private final JsonMap descriptions = load();
-    private final Map<String, Tool> tools;
+    private final Map<String, Tool> tools = new HashMap<>();
 
-    ToolCatalog(RoomAccess access) {
+    ToolCatalog(RoomAccess access, boolean allowsSignals) {
         DirectoryTools directory = new DirectoryTools(access);
         MessageTools messages = new MessageTools(access);
         ServiceTools services = new ServiceTools(access);
-        tools = Map.of(
-                "rooms", (arguments, clock) -> directory.rooms(),
-                "who", (arguments, clock) -> directory.who(arguments),
-                "send", (arguments, clock) -> messages.send(arguments),
+        ValueTools values = new ValueTools(access);
+        tools.put("rooms", (arguments, clock) -> directory.rooms());
+        tools.put("who", (arguments, clock) -> directory.who(arguments));
+        tools.put("send", (arguments, clock) -> messages.send(arguments));
+        tools.put(
                 "read",
-                        (arguments, clock) -> arguments.optionalText("job_id").isPresent()
-                                ? services.readJob(arguments, clock)
-                                : messages.read(arguments, clock),
-                "call", services::call,
-                "submit_job", services::submitJob);
+                (arguments, clock) -> arguments.optionalText("job_id").isPresent()
+                        ? services.readJob(arguments, clock)
+                        : messages.read(arguments, clock));
+        tools.put("call", services::call);
+        tools.put("submit_job", services::submitJob);
+        tools.put("list_values", (arguments, clock) -> values.list(arguments));
+        tools.put("get_value", (arguments, clock) -> values.get(arguments));
+        tools.put("put_value", (arguments, clock) -> values.put(arguments));
+        tools.put("delete_value", (arguments, clock) -> values.delete(arguments));
+        if (allowsSignals) {
+            tools.put("signal_job", (arguments, clock) -> services.signalJob(arguments));
+        }
     }
 
     private static JsonMap load() {
@@ -48,7 +57,10 @@ final class ToolCatalog {
     }
 
     List<JsonMap> list() {
-        return descriptions.array("tools").stream().map(JsonMap.class::cast).toList();
+        return descriptions.array("tools").stream()
+                .map(JsonMap.class::cast)
+                .filter(tool -> tools.containsKey(tool.requiredText("name")))
+                .toList();
     }
 
     List<String> names() {

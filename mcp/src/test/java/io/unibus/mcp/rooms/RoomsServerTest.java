@@ -32,6 +32,7 @@ final class RoomsServerTest {
                     throw new UnreachableException("no node answers");
                 },
                 List.of(),
+                false,
                 "1.2.3",
                 output,
                 line -> {})) {
@@ -99,10 +100,22 @@ final class RoomsServerTest {
     }
 
     @Test
-    void noToolChangesMembers() throws IOException {
+    void noToolChangesMembersOrSendsSignalsUnasked() throws IOException {
         assertThat(answer("result", "tools/list", "").array("tools"))
                 .map(tool -> ((JsonMap) tool).requiredText("name"))
-                .containsExactly("rooms", "who", "send", "read", "call", "submit_job");
+                .containsExactly(
+                        "rooms",
+                        "who",
+                        "send",
+                        "read",
+                        "call",
+                        "submit_job",
+                        "list_values",
+                        "get_value",
+                        "put_value",
+                        "delete_value");
+        assertThat(answer("error", "tools/call", "'name':'signal_job'").integer("code"))
+                .contains(-32602L);
         assertThat(answer("error", "tools/call", "'name':'invite'").integer("code"))
                 .contains(-32602L);
     }

@@ -38,7 +38,7 @@ final class RoomsHost implements AutoCloseable {
 
     private void serve(Function<ClientListener, UnibusClient> connector, List<String> rooms) {
         OutputStream output = Channels.newOutputStream(answers.sink());
-        try (RoomsServer server = new RoomsServer(connector, rooms, "0", output, line -> {})) {
+        try (RoomsServer server = new RoomsServer(connector, rooms, true, "0", output, line -> {})) {
             server.serve(Channels.newInputStream(requests.source()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
