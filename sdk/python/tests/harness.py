@@ -60,6 +60,16 @@ async def eventually(condition: Callable[[], object]) -> None:
         await asyncio.sleep(0.01)
 
 
+async def waiting(job: unibus.Job, awaited: str) -> unibus.JobInfo:
+    """Returns the state of a job once it waits for ``children``, or for the signal of that name."""
+    while True:
+        info = await job.info()
+        if awaited in (info.waits_for, info.awaited_signal):
+            return info
+        assert info.phase in ("waiting", "delayed", "running"), info
+        await asyncio.sleep(0.02)
+
+
 def _connect(name: str) -> unibus.Bus:
     async def connect() -> unibus.Bus:
         return await _bus.connect(name)
@@ -95,19 +105,21 @@ class BusTest(Test):
 
     @classmethod
     async def shared_room(
-        cls, subject: str | None = None, *, history: bool = False, queue: bool = False
+        cls, subject: str | None = None, *, history: bool = False, queue: bool = False, flows: bool = False
     ) -> tuple[unibus.Room, unibus.Room]:
         """Returns a new room as Alice has it, and as Bob has it."""
-        room = await cls.alice.create_room(subject, history=history, queue=queue, name="alice")
+        room = await cls.alice.create_room(subject, history=history, queue=queue, flows=flows, name="alice")
         await room.invite(cls.bob.endpoint, name="bob")
         return room, await cls.bob.room(room.id)
 
 
 @contextlib.asynccontextmanager
-async def program(*arguments: str | Path) -> AsyncIterator[asyncio.subprocess.Process]:
+async def program(*arguments: str | Path, **variables: str) -> AsyncIterator[asyncio.subprocess.Process]:
     """Runs Python in a process group of its own, and kills what is left of that."""
     pipe = subprocess.PIPE
-    process = await asyncio.create_subprocess_exec(sys.executable, *arguments, stdin=pipe, stdout=pipe, start_new_session=True, cwd=HOME)
+    process = await asyncio.create_subprocess_exec(
+        sys.executable, *arguments, stdin=pipe, stdout=pipe, start_new_session=True, cwd=HOME, env=os.environ | variables
+    )
     try:
         yield process
     finally:

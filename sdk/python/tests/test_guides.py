@@ -12,7 +12,7 @@ import textwrap
 from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
-from unittest.mock import AsyncMock
+from unittest.mock import AsyncMock, Mock
 
 import unibus
 import unibus.sync
@@ -172,6 +172,35 @@ class GuidesTest(BusTest):
         job = FakeJob("tea")
         result = await job.run(await Guide("job-steps.md", ask_model=str).handler("article"))
         self.assertEqual((result.text, job.sleeps), ("Improve: Write about tea", {"cool-off": 3600}))
+
+
+class FlowGuidesTest(BusTest):
+    @asynchronous
+    async def test_children_and_signals(self) -> None:
+        guide = Guide("job-flows.md", room=await self.alice.create_room(queue=True, flows=True))
+        self.assertEqual(await guide.run("def report"), "HIGH TIDE")
+        self.assertEqual(await guide.run("FakeJob"), "text more ['page[0]', 'page[1]']")
+        result = await FakeJob('["a", "b"]', children={"page[0]": "A"}).run(await guide.handler("survey"))
+        self.assertEqual(result.json(), ["A", "deadline"])
+
+    @asynchronous
+    async def test_output(self) -> None:
+        guide = Guide("job-output.md", room=await self.alice.create_room(queue=True))
+        self.assertEqual(await guide.run("def write"), "high tide")
+        self.assertEqual(await guide.run("FakeJob"), "['high ', 'tide ']")
+
+    @asynchronous
+    async def test_values(self) -> None:
+        room, apply = await self.alice.create_room(queue=True, flows=True), Mock(side_effect=InterruptedError)
+        guide = Guide("values.md", room=room, apply=apply)
+        self.assertEqual(await guide.run("values.list"), "small ['settings/model']")
+        next_number = await guide.handler("next_number")
+        self.assertCountEqual(await asyncio.gather(*(next_number(room.values) for _ in range(5))), range(1, 6))
+        self.assertEqual(await guide.run("FakeValues"), "42")
+        await room.values.put("settings/tone", "dry")
+        with self.assertRaises(InterruptedError):
+            await guide.run("values.watch")
+        apply.assert_called_once_with("settings/tone", await room.values.get("settings/tone"))
 
 
 class FileGuidesTest(BusTest):

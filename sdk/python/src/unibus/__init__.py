@@ -4,14 +4,17 @@ from . import sync
 from ._attempts import IncomingJob, JobHandler
 from ._bus import Bus, Connecting, connect
 from ._chunks import Chunks
-from ._errors import CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError
+from ._errors import CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError, ValueChangedError
 from ._files import Files
 from ._hooks import Hook, Operation
 from ._jobs import BulkSubmitError, Job
 from ._room import Room
+from ._room_values import RoomValues
 from ._services import CallHandler, IncomingCall, Service
 from ._streams import Call, ReplyStream, Stream
 from ._values import (
+    ChildInfo,
+    ChildJob,
     Content,
     Event,
     FailedAttempt,
@@ -27,8 +30,10 @@ from ._values import (
     JobRequest,
     JobResult,
     JobSchedule,
+    JobSignal,
     Member,
     Message,
+    OutputPart,
     Page,
     Payload,
     PresenceEvent,
@@ -39,7 +44,11 @@ from ._values import (
     RoomInfo,
     ServiceInfo,
     ServiceStats,
+    SharedValue,
+    SignalInfo,
     StoredFile,
+    ValueChange,
+    ValueInfo,
     json_content,
 )
 from .sync._handlers import in_thread
@@ -50,6 +59,8 @@ __all__ = [
     "Call",
     "CallError",
     "CallHandler",
+    "ChildInfo",
+    "ChildJob",
     "Chunks",
     "Connecting",
     "Content",
@@ -74,10 +85,12 @@ __all__ = [
     "JobRequest",
     "JobResult",
     "JobSchedule",
+    "JobSignal",
     "JobSleep",
     "Member",
     "Message",
     "Operation",
+    "OutputPart",
     "Page",
     "Payload",
     "PermanentError",
@@ -90,12 +103,18 @@ __all__ = [
     "RetryAfterError",
     "Room",
     "RoomInfo",
+    "RoomValues",
     "Service",
     "ServiceInfo",
     "ServiceStats",
+    "SharedValue",
+    "SignalInfo",
     "StoredFile",
     "Stream",
     "UnibusError",
+    "ValueChange",
+    "ValueChangedError",
+    "ValueInfo",
     "connect",
     "in_thread",
     "json_content",

@@ -1,4 +1,4 @@
-"""A job as its handler gets it, with its steps and sleeps."""
+"""A job as its handler gets it, with its steps, children and waits."""
 
 from __future__ import annotations
 
@@ -8,9 +8,10 @@ import contextlib
 import inspect
 import json
 import os
-from collections.abc import Awaitable, Callable, Iterator, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, Protocol, TypeVar, overload
+from datetime import datetime
+from typing import Any, Literal, Protocol, TypeVar, overload
 
 from . import _typed, _wire
 from ._contents import RECORD_BYTES
@@ -18,10 +19,11 @@ from ._errors import CallError, JobSleep
 from ._exchange import Exchange
 from ._failures import is_cancelling
 from ._files import absolute
+from ._flows import Flows, attempt_request
 from ._gateway import Gateway
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
 from ._steps import StepRun, Steps, stored_name
-from ._values import Content, JobPayload, _JobData, json_content
+from ._values import ABSENT, ChildJob, Content, JobPayload, JobRequest, JobResult, JobSignal, Payload, _JobData, json_content
 from ._wire import Json
 
 _T = TypeVar("_T")
@@ -35,11 +37,16 @@ class Attempt(Protocol):
     @property
     def run(self) -> Steps: ...
 
+    @property
+    def flows(self) -> Flows: ...
+
     def cancellation(self) -> str | None: ...
 
     async def reply_file(self, path: str, type: str | None) -> None: ...
 
     async def progress(self, text: str) -> None: ...
+
+    async def emit(self, content: Payload | None) -> None: ...
 
     async def find_step(self, name: str) -> Content | None: ...
 
@@ -75,7 +82,7 @@ class _JobFields(_Attached):
 class IncomingJob(_JobFields):
     """A job as its handler gets it. A handler may run more than once: use `id` or `step` to make an effect happen once.
 
-    Outside a queue, `progress`, `step` and `sleep` fail as ``room-not-a-queue``.
+    Outside a queue, `progress`, `emit`, `step` and `sleep` fail as ``room-not-a-queue``. Children and signals need an upgraded queue.
     """
 
     async def reply_file(self, path: str | os.PathLike[str], *, type: str | None = None) -> None:
@@ -85,6 +92,10 @@ class IncomingJob(_JobFields):
     async def progress(self, text: str) -> None:
         """Reports how far the job is, in at most 256 bytes. The queue stores at most one report a second."""
         await self._running().progress(text)
+
+    async def emit(self, content: Payload | None = None, *, json: object = ABSENT) -> None:
+        """Shows at most 64 KiB to those who follow `Job.output`. It never waits for them, and stores nothing."""
+        await self._running().emit(_wire.either(content, json))
 
     @overload
     async def step(self, name: str, work: Callable[[], Awaitable[_T]]) -> _T: ...
@@ -135,6 +146,101 @@ class IncomingJob(_JobFields):
         """
         await self._running().run.sleep(name, duration)
 
+    async def spawn(
+        self,
+        name: str,
+        service: str,
+        content: JobPayload | None = None,
+        *,
+        json: object = ABSENT,
+        lease: float | None = None,
+        attempts: int | None = None,
+        delay: float | None = None,
+        at: datetime | None = None,
+        priority: int | None = None,
+        group: str | None = None,
+        time_limit: float | None = None,
+        backoff: float | None = None,
+        inline_limit: int | None = None,
+        headers: Mapping[str, str] | None = None,
+    ) -> ChildJob:
+        """Starts a child job once, however often the handler runs. It is named like a step, and has the options of `Room.submit`.
+
+        The child is cancelled when this job ends, so `join` it. While the queue is too full, this frees the worker as `sleep` does.
+        """
+        request = JobRequest(
+            service,
+            content,
+            json=json,
+            lease=lease,
+            attempts=attempts,
+            delay=delay,
+            at=at,
+            priority=priority,
+            group=group,
+            time_limit=time_limit,
+            backoff=backoff,
+            inline_limit=inline_limit,
+            headers=headers,
+        )
+        return (await self._spawn(name, {"": request}))[0]
+
+    async def spawn_all(self, name: str, requests: Iterable[JobRequest]) -> list[ChildJob]:
+        """Starts many children with few writes, like `spawn`. They are named ``name[0]``, ``name[1]`` and so on, and have no keys."""
+        return await self._spawn(name, {f"[{index}]": request for index, request in enumerate(requests)})
+
+    async def _spawn(self, name: str, by_suffix: Mapping[str, JobRequest]) -> list[ChildJob]:
+        attempt = self._running()
+        options = [_wire.job_options(request) for request in by_suffix.values()]
+
+        def store(stored: str) -> Awaitable[list[ChildJob]]:
+            return attempt.flows.spawn({stored + suffix: request for suffix, request in by_suffix.items()}, options)
+
+        with attempt.flows.submitting(options), contextlib.suppress(JobSleep):  # to the hook, a wait is no failure
+            return await attempt.run.pause(name, "spawn", store)
+        raise JobSleep
+
+    @overload
+    async def join(
+        self, children: Iterable[ChildJob], *, timeout: float | None = None, return_exceptions: Literal[False] = False
+    ) -> list[JobResult]: ...
+
+    @overload
+    async def join(
+        self, children: Iterable[ChildJob], *, timeout: float | None = None, return_exceptions: bool
+    ) -> list[JobResult | CallError]: ...
+
+    async def join(
+        self, children: Iterable[ChildJob], *, timeout: float | None = None, return_exceptions: bool = False
+    ) -> Sequence[JobResult | CallError]:
+        """Returns the results of children, in their order. Until all have ended, it frees the worker as `sleep` does.
+
+        It then raises the first child's failure as a `PermanentError`. With `return_exceptions`, errors stand in the list instead.
+        A child that is still open after `timeout` seconds goes on, and has the error ``deadline``.
+        """
+        attempt, names, timeout_ms = self._running(), [_child_name(child) for child in children], _wire.millis(timeout)
+        if not names:
+            return []
+        outcomes = await attempt.run.pause(f"join {names[0]}", "wait", lambda stored: attempt.flows.join(stored, names, timeout_ms))
+        if not return_exceptions and (failure := next((each for each in outcomes if isinstance(each, CallError)), None)):
+            raise failure
+        return outcomes
+
+    @overload
+    async def wait_for_signal(self, name: str, *, allow: Iterable[str] | None = None, timeout: None = None) -> JobSignal: ...
+
+    @overload
+    async def wait_for_signal(self, name: str, *, allow: Iterable[str] | None = None, timeout: float) -> JobSignal | None: ...
+
+    async def wait_for_signal(self, name: str, *, allow: Iterable[str] | None = None, timeout: float | None = None) -> JobSignal | None:
+        """Returns the first signal of a name, or `None` after `timeout` seconds. Until then, it frees the worker as `sleep` does.
+
+        It hears the endpoints of `allow`: by default the room's owners and the submitter of the topmost job. A signal that came earlier
+        counts, and each later run gets the same answer. A name serves once, so number the turns of a conversation.
+        """
+        attempt, senders, timeout_ms = self._running(), _wire.strings(allow), _wire.millis(timeout)
+        return await attempt.run.pause(f"signal {name}", "wait", lambda stored: attempt.flows.signal(stored, name, senders, timeout_ms))
+
     def _running(self) -> Attempt:
         if not hasattr(self, "_attempt"):
             raise RuntimeError("no worker runs this job: use the object that the handler got, or unibus.testing.FakeJob")
@@ -150,6 +256,12 @@ JobHandler = Callable[[IncomingJob], Awaitable[JobPayload | None]]
 
 ValueJobHandler = Callable[[IncomingJob], Awaitable[object]] | Callable[[IncomingJob, Any], Awaitable[object]]
 """A handler that may also take a typed input, and return a value for JSON."""
+
+
+def _child_name(child: ChildJob) -> str:
+    if not isinstance(child, ChildJob):
+        raise TypeError(f"cannot join a {type(child).__name__}: give what spawn or spawn_all has returned")
+    return child.name
 
 
 def encode_step(name: str, value: object) -> Content:
@@ -217,7 +329,7 @@ def until_asleep(job: _JobFields) -> Iterator[None]:
             raise
 
 
-def incoming_job(gateway: Gateway, exchange: Exchange, wire: Json) -> IncomingJob:
+def incoming_job(gateway: Gateway, exchange: Exchange, flows: Flows, wire: Json) -> IncomingJob:
     content = _wire.content(wire)
     job = IncomingJob(
         content.data,
@@ -229,12 +341,13 @@ def incoming_job(gateway: Gateway, exchange: Exchange, wire: Json) -> IncomingJo
         submitter_name=wire.get("submitter_name"),
         headers=wire.get("headers", {}),
     )
-    attach(job, _GatewayAttempt(gateway, exchange, job.service))
+    attach(job, _GatewayAttempt(gateway, exchange, flows, job.service))
     return job
 
 
 class _GatewayAttempt:
-    def __init__(self, gateway: Gateway, exchange: Exchange, service: str) -> None:
+    def __init__(self, gateway: Gateway, exchange: Exchange, flows: Flows, service: str) -> None:
+        self.flows = flows
         self.run = StepRun(service, self.begin_sleep)
         self._gateway = gateway
         self._exchange = exchange
@@ -248,6 +361,9 @@ class _GatewayAttempt:
     async def progress(self, text: str) -> None:
         await self._request("progress", {"text": text})
 
+    async def emit(self, content: Payload | None) -> None:
+        await self._request("emit", _wire.payload(content))
+
     async def find_step(self, name: str) -> Content | None:
         found = await self._request("steps.find", {"name": name})
         return _wire.content(found["value"]) if "value" in found else None
@@ -259,8 +375,4 @@ class _GatewayAttempt:
         return bool((await self._request("sleep", {"name": name, "duration_ms": _wire.millis(duration)}))["asleep"])
 
     async def _request(self, method: str, params: Json) -> Json:
-        try:
-            return await self._gateway.request(method, {"stream": self._exchange.id, **params})
-        except CallError as error:
-            error._received = False  # it concerns this job, so the submitter may learn its code
-            raise
+        return await attempt_request(self._gateway, self._exchange.id, method, params)

@@ -103,6 +103,7 @@ class Bus:
         *,
         history: bool | Retention = False,
         queue: bool = False,
+        flows: bool = False,
         encrypted: bool = True,
         name: str | None = None,
         members_may: str | None = None,
@@ -110,17 +111,20 @@ class Bus:
         """Creates a room, in which this identity is an owner called `name`.
 
         A `queue` holds jobs, and keeps each until it has ended. `history` then gives its size, and how long it keeps ended jobs.
+        With `flows`, the queue is upgraded from the start; see `Room.upgrade`.
         `members_may` limits the members who get no rights of their own; see `Room.allow`.
         """
         if queue:
             require(self._link, "queues", "queues")
+        if flows:
+            require(self._link, "flows", "upgraded queues", "0.4")
         if members_may is not None:
             require(self._link, "rights", "rights", "0.4")
         kept: Json | bool | None = True if history else None
         if isinstance(history, Retention):
             kept = {"max_age_ms": _wire.millis(history.max_age), "max_bytes": history.max_bytes}
         params = {"subject": subject, "history": kept, "queue": queue, "encrypted": encrypted, "name": name, "members_may": members_may}
-        return self._room(await self._link.request("rooms.create", params))
+        return self._room(await self._link.request("rooms.create", params | {"flows": flows or None}))
 
     async def rooms(self) -> list[RoomInfo]:
         """Lists the rooms of this identity."""

@@ -7,7 +7,7 @@ import tempfile
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TypeVar
+from typing import Protocol, TypeVar
 
 from . import _wire
 from ._connection import Link, require
@@ -16,6 +16,7 @@ from ._streams import Stream
 from ._values import Content, JobPayload, _JobData
 from ._wire import Json
 
+_T = TypeVar("_T")
 _DataT = TypeVar("_DataT", bound=_JobData)
 
 RECORD_BYTES = 896 << 10
@@ -35,13 +36,19 @@ async def job_body(link: Link, copies: Copies, content: JobPayload | None) -> Js
     return {"path": path, "type": content.type if isinstance(content, Content) else plain}
 
 
+class RoomStreams(Protocol):
+    """Begins a stream of one room."""
+
+    def __call__(self, method: str, params: Json, parse: Callable[[Json], _T], /) -> Stream[_T]: ...
+
+
 @dataclass(frozen=True)
 class Downloads:
     """Fetches the contents of one room that the gateway has given as references to files."""
 
     link: Link
     request: RoomRequest
-    read: Callable[[str], Stream[bytes]]
+    begin: RoomStreams
 
     async def load(self, wire: Json, parse: Callable[[Json], _DataT], timeout: float | None = None) -> _DataT:
         """Parses a content, and fetches its bytes if they fit into memory."""
@@ -50,7 +57,7 @@ class Downloads:
             return content
         if file.size > LOADED_BYTES:
             content._set_file(file, None)
-            content._read_with(lambda: self.read(file.id))
+            content._read_with(lambda: self.begin("files.read", {"name": file.id}, _wire.chunk))
             return content
         with tempfile.TemporaryDirectory(prefix="unibus-", ignore_cleanup_errors=True) as directory:
             path = Path(directory, "content")

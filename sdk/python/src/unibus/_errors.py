@@ -47,8 +47,12 @@ class RetryAfterError(CallError):
         self.delay: float = delay
 
 
+class ValueChangedError(UnibusError):
+    """A shared value does not have the version that a write has named, so nothing was written. Its code is ``value-changed``."""
+
+
 class JobSleep(BaseException):
-    """Ends a handler whose job sleeps. Like a cancellation, it passes ``except Exception``."""
+    """Ends a handler whose job sleeps or waits. Like a cancellation, it passes ``except Exception``."""
 
 
 class GatewayError(UnibusError):
@@ -61,10 +65,10 @@ class GatewayError(UnibusError):
 def error_of(wire: dict[str, Any]) -> UnibusError:
     data = wire.get("data") or {}
     code, message = data.get("code", "internal"), wire["message"]
-    error = UnibusError(code, message)
-    if ran := data.get("ran"):
-        error = CallError(code, message)
-        error.ran = ran
+    error = ValueChangedError(code, message) if code == "value-changed" else UnibusError(code, message)
+    if data.get("ran") or data.get("permanent"):
+        error = PermanentError(code, message) if data.get("permanent") else CallError(code, message)
+        error.ran = data.get("ran", "yes")
         error._received = True
     error.status = data.get("status")
     error._accepted = data.get("accepted", [])

@@ -24,9 +24,10 @@ _decode = json.JSONDecoder().raw_decode
 _PROTOCOL = 1
 _HANDOVER_SECONDS = 10.0
 _CANCEL_SECONDS = 5.0
-_LISTENERS = frozenset({"subscribe", "presence", "events", "serve", "work"})
-_STREAMS = _LISTENERS | {"history", "call", "files.read"}
+_LISTENERS = frozenset({"subscribe", "presence", "events", "serve", "work", "values.watch"})
+_STREAMS = _LISTENERS | {"history", "call", "files.read", "jobs.output"}
 _PARTS = frozenset({"hello", "send", "finish", "started", "progress", "steps.find", "steps.store", "sleep", "reply", "files.get"})
+_PARTS |= {"emit", "children.spawn", "children.join", "signals.wait"}
 # Results and acknowledgements go out at once, since the next handler may hold the loop for long.
 _BATCHED = frozenset({"request", "publish"})
 

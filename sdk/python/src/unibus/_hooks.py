@@ -19,7 +19,10 @@ _log = logging.getLogger("unibus")
 
 @dataclass(slots=True, kw_only=True, eq=False)
 class Operation:
-    """A call or job as a hook sees it. ``call`` and ``submit`` go out; ``serve`` and ``work`` are runs of a handler."""
+    """A call or job as a hook sees it. ``call`` and ``submit`` go out; ``serve`` and ``work`` are runs of a handler.
+
+    A spawn of children is seen like a `Room.submit_all`, in each run of the handler that reaches it.
+    """
 
     kind: Literal["call", "serve", "submit", "work"]
     room: str

@@ -10,7 +10,8 @@ from collections.abc import Iterator
 from . import _wire
 from ._contents import Downloads
 from ._errors import UnibusError
-from ._values import JobContent, JobInfo, JobResult
+from ._streams import Stream
+from ._values import ABSENT, JobContent, JobInfo, JobResult, OutputPart, Payload
 from ._wire import Json
 
 _BATCH_JOBS = 1000
@@ -69,6 +70,17 @@ class Job:
         """Drops a failed job and frees its key. Returns false if it is not failed."""
         return bool((await self._request("jobs.forget"))["changed"])
 
+    async def signal(self, name: str, content: Payload | None = None, *, json: object = ABSENT) -> bool:
+        """Stores a signal of at most 64 KiB in the job, which need not wait for it yet. The handler decides whose signals it hears.
+
+        Returns false if this member has sent one of this name before: the first one counts.
+        """
+        return bool((await self._request("jobs.signal", name=name, **_wire.payload(content, json)))["changed"])
+
+    def output(self) -> Stream[OutputPart]:
+        """Follows what the handler emits, from worker to worker, until the job has ended in any way. Output is not stored."""
+        return self._room.begin("jobs.output", {"id": self.id}, _wire.output_part)
+
     async def _request(self, method: str, **params: object) -> Json:
         return await self._room.request(method, {"id": self.id, **params})
 
@@ -88,7 +100,7 @@ class BulkSubmitError(UnibusError):
 async def submit_all(room: Downloads, encoded: list[Json]) -> list[Job]:
     accepted: list[Job] = []
     try:
-        for batch in _batches(encoded):
+        for batch in batches(encoded):
             accepted += [Job(room, each) for each in (await room.request("jobs.submit_all", {"jobs": batch}))["jobs"]]
     except (UnibusError, TypeError, ValueError) as error:
         reason = error if isinstance(error, UnibusError) else UnibusError("invalid-params", str(error))
@@ -99,7 +111,7 @@ async def submit_all(room: Downloads, encoded: list[Json]) -> list[Job]:
     return accepted
 
 
-def _batches(jobs: list[Json]) -> Iterator[list[Json]]:
+def batches(jobs: list[Json]) -> Iterator[list[Json]]:
     batch: list[Json] = []
     total = 0
     for job in jobs:

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Iterable, Mapping
+import contextlib
+from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping
 from datetime import datetime
 from typing import Literal, TypeVar
 
@@ -13,9 +14,11 @@ from ._connection import Connection, Link, require
 from ._contents import Downloads, job_body
 from ._exchange import Exchange
 from ._files import Copies, Files
+from ._flows import GatewayFlows
 from ._gateway import Gateway
 from ._hooks import NO_SCOPE, DetachedScope, Operation, Scope, scope_of
 from ._jobs import Job, submit_all
+from ._room_values import RoomValues
 from ._services import Handle, IncomingCall, Service, ValueCallHandler, answer
 from ._streams import Call, ReplyStream, Stream
 from ._values import (
@@ -53,7 +56,10 @@ class Room:
         self.id = info.id
         self.subject = info.subject
         self.files: Files = Files(link, self._request, self._read_file)
-        self._downloads = Downloads(link, self._request, self._read_file)
+        self.values: RoomValues = RoomValues(
+            self._request, lambda prefix: self._begin("values.watch", {"prefix": prefix}, _wire.value_change)
+        )
+        self._downloads = Downloads(link, self._request, self._begin)
         self._link = link
         self._hook = link.settings.hook
 
@@ -259,7 +265,9 @@ class Room:
     async def submit_all(self, requests: Iterable[JobRequest]) -> list[Job]:
         """Stores any number of jobs in their order. At the first that is refused, `BulkSubmitError` says which were accepted."""
         with Copies(self._link) as copies:  # all are encoded first, so that a TypeError leaves nothing stored
-            return await self._submit_all([_wire.job_options(each) | await self._body(each, copies) for each in requests])
+            encoded = [_wire.job_options(each) | await self._body(each, copies) for each in requests]
+            with self._submitting(encoded):
+                return await submit_all(self._downloads, encoded)
 
     def _body(self, request: JobRequest, copies: Copies) -> Awaitable[Json]:
         return job_body(self._link, copies, _wire.either(request.content, request.json))
@@ -267,15 +275,19 @@ class Room:
     def _read_file(self, name: str) -> Stream[bytes]:
         return self._begin("files.read", {"name": name}, _wire.chunk)
 
-    async def _submit_all(self, encoded: list[Json]) -> list[Job]:
+    @contextlib.contextmanager
+    def _submitting(self, encoded: list[Json]) -> Iterator[None]:
+        """Enters the hook once for these jobs, and adds its headers to each."""
         if self._hook is None or not encoded:
-            return await submit_all(self._downloads, encoded)
+            yield
+            return
         services = {each["service"] for each in encoded}
         operation = self._operation("submit", {"service": services.pop() if len(services) == 1 else ""})
         with scope_of(self._hook, operation):
             if operation.headers and self.info.queue:
-                encoded = [each | {"headers": each.get("headers", {}) | operation.headers} for each in encoded]
-            return await submit_all(self._downloads, encoded)
+                for each in encoded:
+                    each["headers"] = each.get("headers", {}) | operation.headers
+            yield
 
     async def job(self, id: str) -> Job:
         """Finds a job, or fails with ``job-not-found``. In a queue, the first six or more characters of its id are enough."""
@@ -367,7 +379,9 @@ class Room:
         turn = asyncio.Lock()
 
         async def handle(gateway: Gateway, exchange: Exchange, item: Json) -> Json:
-            job = await self._downloads_of(gateway).load(item, lambda wire: incoming_job(gateway, exchange, wire))
+            downloads = self._downloads_of(gateway)
+            flows = GatewayFlows(gateway, exchange.id, downloads, self._submitting)
+            job = await downloads.load(item, lambda wire: incoming_job(gateway, exchange, flows, wire))
             async with turn:  # the last handler may have held the loop for so long that this job was handed back
                 for _ in range(_TURNS_TO_READ):
                     await asyncio.sleep(0)
@@ -418,6 +432,10 @@ class Room:
         """Removes a member and replaces the key. For owners. Returns the recently active members that have not confirmed it."""
         return list((await self._request("members.remove", {"endpoint": endpoint}))["unconfirmed"])
 
+    async def upgrade(self) -> None:
+        """Gives a queue children, signals and values, and keeps its jobs. For owners. From then on, all members need 0.4 or newer."""
+        self.info = _wire.room(await self._request("rooms.upgrade", {}))
+
     async def rekey(self) -> None:
         """Replaces the key. For owners."""
         await self._request("rooms.rekey", {})
@@ -444,7 +462,7 @@ class Room:
         return Downloads(
             self._link,
             lambda method, params: gateway.request(method, {"room": self.id, **params}),
-            lambda name: Stream(gateway, gateway.begin("files.read", {"room": self.id, "name": name}), _wire.chunk),
+            lambda method, params, parse: Stream(gateway, gateway.begin(method, {"room": self.id, **params}), parse),
         )
 
     def _begin_call(self, kind: type[_ReplyT], target: Json) -> _ReplyT:

@@ -1,4 +1,4 @@
-"""Names the steps and sleeps of one run of a handler, and lets those that have begun finish."""
+"""Names the steps, sleeps, spawns and waits of one run of a handler, and lets those that have begun finish."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ import re
 from collections import Counter
 from collections.abc import Awaitable, Callable, Iterator
 from dataclasses import dataclass, field
-from typing import Protocol
+from typing import Literal, Protocol, TypeVar
 
 from ._errors import JobSleep, PermanentError
 
@@ -20,6 +20,11 @@ _log = logging.getLogger("unibus")
 
 FINISH_SECONDS = 60.0
 _DERIVED = re.compile(r" ↻[0-9]+\Z")
+
+_T = TypeVar("_T")
+
+UseKind = Literal["step", "sleep", "spawn", "wait"]
+_RACES = ({"wait"}, {"wait", "sleep"})  # a job can wait for only one of the two, and would miss the other
 
 StepBody = Callable[[str], Awaitable[object]]
 """Finds or makes the value that is stored under a name."""
@@ -42,11 +47,11 @@ def _log_once(service: str, name: str) -> None:
 
 @dataclass(eq=False)
 class StepUse:
-    """A step or sleep that has begun."""
+    """A step, sleep, spawn or wait that has begun."""
 
     name: str
     stored: str
-    is_sleep: bool
+    kind: UseKind
     outer: tuple[StepUse, ...]
     inner: dict[str, int] = field(default_factory=dict)
     """The names that were used inside it, each with its count before that."""
@@ -72,6 +77,9 @@ class Steps(Protocol):
     async def step(self, name: str, body: StepBody) -> object: ...
 
     async def sleep(self, name: str, duration: float) -> None: ...
+
+    async def pause(self, name: str, kind: UseKind, action: Callable[[str], Awaitable[_T]]) -> _T:
+        """Runs an action that may raise `JobSleep`, on the event loop and after the steps that have begun. It gets the name to store."""
 
     async def inner_counts(self, name: str) -> str:
         """Returns the note that a running step leaves for a replay, which skips its inner steps. It is empty if there were none."""
@@ -113,19 +121,28 @@ class StepRun:
             raise
 
     async def sleep(self, name: str, duration: float) -> None:
-        use = await self.begin(name, is_sleep=True)
+        async def begin(stored: str) -> None:
+            if await self._begin_sleep(stored, duration):
+                raise JobSleep
+
+        await self.pause(name, "sleep", begin)
+
+    async def pause(self, name: str, kind: UseKind, action: Callable[[str], Awaitable[_T]]) -> _T:
+        use = await self.begin(name, kind)
         is_over = False
         try:
             for outer in _enclosing.get():
                 outer.settled.set()
             await self._await_steps()
             self._check_running()
-            is_over = not await self._begin_sleep(use.stored, duration)
-            if not is_over:
-                self.asleep = True
-                raise JobSleep
+            value = await action(use.stored)
+            is_over = True
             for outer in _enclosing.get():
                 outer.settled.clear()
+            return value
+        except JobSleep:
+            self.asleep = True
+            raise
         finally:
             self.end(use, is_over)
 
@@ -136,8 +153,8 @@ class StepRun:
         for inner, count in map(str.split, note.splitlines()):
             self._set_count(self._open[name], bytes.fromhex(inner).decode(), int(count))
 
-    async def begin(self, name: str, *, is_sleep: bool = False) -> StepUse:
-        while earlier := self._awaited_before(name, is_sleep):
+    async def begin(self, name: str, kind: UseKind = "step") -> StepUse:
+        while earlier := self._awaited_before(name, kind):
             if earlier.task:
                 await asyncio.wait([earlier.task], timeout=FINISH_SECONDS)
                 earlier.task.cancel()
@@ -147,12 +164,15 @@ class StepRun:
         outer = tuple(use for use in _enclosing.get() if self._open.get(use.name) is use)
         if name in self._open or any(name in use.inner for use in self._open.values() if use not in outer):
             raise PermanentError("step-overlap", f"two steps named {name!r} overlap, so a replay could swap them: give each its own name")
+        if any({kind, use.kind} in _RACES for use in self._open.values()):
+            advice = "use a time-out, or wait in turn"
+            raise PermanentError("step-overlap", f"{name!r} overlaps another wait, but a job waits for one thing at a time: {advice}")
         if failed := self._failed.pop(name, None):
             for inner, count in failed.inner.items():
                 self._uses[inner] = count
         if self._uses[name]:
             _log_once(self.service, name)
-        use = self._open[name] = StepUse(name, stored_name(name, self._uses[name] + 1), is_sleep, outer)
+        use = self._open[name] = StepUse(name, stored_name(name, self._uses[name] + 1), kind, outer)
         return use
 
     def end(self, use: StepUse, succeeded: bool) -> None:
@@ -180,10 +200,10 @@ class StepRun:
         self._failed = {key: step for key, step in self._failed.items() if name not in step.inner}
         self._uses[name] = max(self._uses[name], count)
 
-    def _awaited_before(self, name: str, is_sleep: bool) -> StepUse | None:
+    def _awaited_before(self, name: str, kind: UseKind) -> StepUse | None:
         if same := self._open.get(name):
             return same if same.abandoned else None
-        return None if is_sleep or _enclosing.get() else next((use for use in self._open.values() if use.is_sleep), None)
+        return None if kind != "step" or _enclosing.get() else next((use for use in self._open.values() if use.kind != "step"), None)
 
     def _check_running(self) -> None:
         if self.asleep:
@@ -192,7 +212,7 @@ class StepRun:
             raise asyncio.CancelledError
 
     async def _await_steps(self) -> None:
-        if running := [use for use in self._open.values() if not use.is_sleep]:
+        if running := [use for use in self._open.values() if use.kind == "step"]:
             try:
                 await asyncio.wait_for(_all_settled(running), FINISH_SECONDS)
             except asyncio.TimeoutError:

@@ -20,7 +20,7 @@ _T = TypeVar("_T")
 Role = Literal["owner", "member"]
 
 JobPhase = Literal["waiting", "delayed", "running", "done", "failed", "cancelled"]
-"""The state of a job in a queue. A ``delayed`` job waits for its delay, a backoff or a sleep."""
+"""The state of a job in a queue. A ``delayed`` job waits for its delay, a backoff, a sleep, or what `JobInfo.waits_for` says."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -223,6 +223,8 @@ class RoomInfo:
     encrypted: bool
     history: Retention | None
     queue: bool = False
+    flows: bool = False
+    """True for an upgraded queue. `Bus.rooms` does not know it, and gives false."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -307,7 +309,7 @@ class Reply(Content):
 
 @dataclass(frozen=True, slots=True)
 class JobRequest:
-    """One job for `Room.submit_all`, with the arguments of `Room.submit`."""
+    """One job for `Room.submit_all` or `IncomingJob.spawn_all`, with the arguments of `Room.submit`."""
 
     service: str
     content: JobPayload | None = None
@@ -334,6 +336,51 @@ class FailedAttempt:
     failed_at: datetime
     code: str
     message: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ChildJob:
+    """A job that a handler has spawned, and the name under which its parent has stored it."""
+
+    name: str
+    id: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ChildInfo(ChildJob):
+    """The state of a child. `error` is the code of one that has failed or was cancelled."""
+
+    phase: JobPhase
+    error: str | None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class SignalInfo:
+    """A signal that is stored in a job, whether or not its handler hears that sender."""
+
+    name: str
+    sender: str
+    sender_name: str | None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class JobSignal(Content):
+    """A signal that a job has received, and the endpoint that signed it."""
+
+    name: str
+    sender: str
+    sender_name: str | None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class OutputPart(Content):
+    """What a handler has emitted at once."""
+
+    attempt: int
+    restarted: bool
+    """True if an attempt broke off before this part, so that the handler may emit earlier parts again."""
+    gap: bool
+    """True if parts before this one were lost, because the follower came late or was too slow."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -365,6 +412,13 @@ class JobInfo:
     steps: tuple[str, ...] = ()
     """The names of the stored steps and sleeps."""
     errors: tuple[FailedAttempt, ...] = ()
+    parent: str | None = None
+    """The id of the job that has spawned this one."""
+    children: tuple[ChildInfo, ...] = ()
+    signals: tuple[SignalInfo, ...] = ()
+    waits_for: Literal["signal", "children", "space"] | None = None
+    """What a delayed job waits for. Its `due_at` is then the time-out, if the wait has one."""
+    awaited_signal: str | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False, repr=False)
@@ -419,3 +473,31 @@ class QueueStats:
 
     services: tuple[ServiceStats, ...]
     fullness: float
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ValueInfo:
+    """A shared value without its content."""
+
+    name: str
+    version: int
+    writer: str
+    writer_name: str | None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class SharedValue(Content):
+    """One version of a named value, and the endpoint that signed it. A queue never uses a version again."""
+
+    name: str
+    version: int
+    writer: str
+    writer_name: str | None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ValueChange:
+    """The new state of a name. Its `value` is `None` if it was deleted."""
+
+    name: str
+    value: SharedValue | None

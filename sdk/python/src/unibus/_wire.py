@@ -189,6 +189,7 @@ def room(wire: Json) -> values.RoomInfo:
         encrypted=wire["encrypted"],
         history=history,
         queue=wire.get("queue", False),
+        flows=wire.get("flows", False),
     )
 
 
@@ -271,7 +272,32 @@ def job(wire: Json) -> values.JobInfo:
         progress=wire.get("progress"),
         steps=tuple(wire.get("steps", ())),
         errors=tuple(map(_failed_attempt, wire.get("errors", ()))),
+        parent=wire.get("parent"),
+        children=tuple(map(_child_info, wire.get("children", ()))),
+        signals=tuple(map(_signal_info, wire.get("signals", ()))),
+        waits_for=wire.get("waits_for"),
+        awaited_signal=wire.get("awaited_signal"),
     )
+
+
+def child(wire: Json) -> values.ChildJob:
+    return values.ChildJob(name=wire["name"], id=wire["id"])
+
+
+def _child_info(wire: Json) -> values.ChildInfo:
+    return values.ChildInfo(name=wire["name"], id=wire["id"], phase=wire["phase"], error=wire.get("error"))
+
+
+def _signal_info(wire: Json) -> values.SignalInfo:
+    return values.SignalInfo(name=wire["name"], sender=wire["sender"], sender_name=wire.get("sender_name"))
+
+
+def signal(wire: Json) -> values.JobSignal:
+    return values.JobSignal(_data(wire), wire["type"], name=wire["name"], sender=wire["sender"], sender_name=wire.get("sender_name"))
+
+
+def output_part(wire: Json) -> values.OutputPart:
+    return values.OutputPart(_data(wire), wire["type"], attempt=wire["attempt"], restarted=wire["restarted"], gap=wire["gap"])
 
 
 def _failed_attempt(wire: Json) -> values.FailedAttempt:
@@ -341,3 +367,19 @@ def _service_stats(wire: Json) -> values.ServiceStats:
 
 def stats(wire: Json) -> values.QueueStats:
     return values.QueueStats(services=tuple(map(_service_stats, wire["services"])), fullness=wire["fullness"])
+
+
+def value_info(wire: Json) -> values.ValueInfo:
+    return values.ValueInfo(name=wire["name"], version=wire["version"], writer=wire["writer"], writer_name=wire.get("writer_name"))
+
+
+def shared_value(holder: Json) -> values.SharedValue | None:
+    if (wire := holder.get("value")) is None:
+        return None
+    return values.SharedValue(
+        _data(wire), wire["type"], name=wire["name"], version=wire["version"], writer=wire["writer"], writer_name=wire.get("writer_name")
+    )
+
+
+def value_change(wire: Json) -> values.ValueChange:
+    return values.ValueChange(name=wire["name"], value=shared_value(wire))

@@ -7,9 +7,9 @@ from collections.abc import Iterable
 from types import TracebackType
 from typing import TypeVar, cast
 
-from .. import _bus, _files, _jobs, _room, _services, _streams
+from .. import _bus, _files, _jobs, _room, _room_values, _services, _streams
 from .._services import GRACE_SECONDS
-from .._values import Event, JobRequest, Message, PresenceEvent, RoomInfo, _JobData
+from .._values import Event, JobRequest, Message, OutputPart, PresenceEvent, RoomInfo, ValueChange, _JobData
 from ._handlers import ValueCallHandler, ValueJobHandler, in_thread
 from ._link import BlockingLink
 from ._streams import Call, ReplyStream, Stream
@@ -48,6 +48,8 @@ class Job(_Twinned[_jobs.Job]):
     cancel = blocking(_jobs.Job.cancel)
     retry = blocking(_jobs.Job.retry)
     forget = blocking(_jobs.Job.forget)
+    signal = blocking(_jobs.Job.signal)
+    output = converted(forwarded(_jobs.Job.output), Stream[OutputPart])
 
 
 class BulkSubmitError(_jobs.BulkSubmitError):
@@ -92,6 +94,19 @@ class Files(_Twinned[_files.Files]):
     read = converted(forwarded(_files.Files.read), Stream[bytes])
 
 
+class RoomValues(_Twinned[_room_values.RoomValues]):
+    """The named values of an upgraded queue. Each read sees all writes that were acknowledged before it began."""
+
+    def __init__(self, twin: _room_values.RoomValues) -> None:
+        self._twin = twin
+
+    get = blocking(_room_values.RoomValues.get)
+    put = blocking(_room_values.RoomValues.put)
+    delete = blocking(_room_values.RoomValues.delete)
+    list = blocking(_room_values.RoomValues.list)
+    watch = converted(forwarded(_room_values.RoomValues.watch), Stream[ValueChange])
+
+
 class Room(_Twinned[_room.Room]):
     """A joined room, for all threads and forked processes. Durations are seconds."""
 
@@ -101,6 +116,7 @@ class Room(_Twinned[_room.Room]):
         self.id: str = twin.id
         self.subject: str = twin.subject
         self.files: Files = Files(twin.files)
+        self.values: RoomValues = RoomValues(twin.values)
 
     def __repr__(self) -> str:
         return repr(self._twin)
@@ -131,6 +147,11 @@ class Room(_Twinned[_room.Room]):
     presence = converted(forwarded(_room.Room.presence), Stream[PresenceEvent])
     stream = converted(forwarded(_room.Room.stream), ReplyStream)
     call = converted(forwarded(_room.Room.call), Call)
+
+    def upgrade(self) -> None:
+        """Gives a queue children, signals and values, like `unibus.Room.upgrade`."""
+        run_here(self._twin.upgrade())
+        self.info = self._twin.info
 
     def submit_all(self, requests: Iterable[JobRequest]) -> list[Job]:
         """Stores any number of jobs in their order. At the first that is refused, `BulkSubmitError` says which were accepted."""

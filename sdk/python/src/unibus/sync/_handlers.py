@@ -11,16 +11,16 @@ import functools
 import inspect
 import logging
 import threading
-from collections.abc import Awaitable, Callable, Generator, Iterator, Mapping
-from typing import Any, TypeVar, overload
+from collections.abc import Awaitable, Callable, Generator, Iterable, Iterator, Mapping, Sequence
+from typing import Any, Literal, TypeVar, overload
 
 from .. import _attempts, _services, _typed, _wire
 from .._chunks import Chunks
-from .._errors import PermanentError, UnibusError
+from .._errors import CallError, PermanentError, UnibusError
 from .._exchange import Home
 from .._hooks import NO_SCOPE, Scope, ScopedHandler
-from .._steps import StepBody, StepRun, StepUse, stored_name
-from .._values import Content, Instance, JobPayload, Payload
+from .._steps import StepBody, StepRun, StepUse, UseKind, stored_name
+from .._values import ChildJob, Content, Instance, JobPayload, JobResult, JobSignal, Payload
 from ._twins import _LoopBound, _Twinned, blocking, run_here
 from ._waits import Cancellation, CancelledError, this_thread
 
@@ -45,8 +45,8 @@ class _Cancellable:
 class _HandlerBound(_LoopBound[_T]):
     """Raises `CancelledError` at each use after its handler's cancellation, on any thread."""
 
-    def __init__(self, twin: _T, cancellation: Cancellation) -> None:
-        super().__init__(twin, Home())
+    def __init__(self, twin: _T, cancellation: Cancellation, home: Home | None = None) -> None:
+        super().__init__(twin, home or Home())
         self._cancellation = cancellation
 
     def _interruption(self) -> Cancellation:
@@ -135,6 +135,9 @@ class _BlockingSteps(_HandlerBound[StepRun]):
     async def sleep(self, name: str, duration: float) -> None:
         self._run(lambda: self._twin.sleep(name, duration))
 
+    async def pause(self, name: str, kind: UseKind, action: Callable[[str], Awaitable[_T]]) -> _T:
+        return self._run(lambda: self._twin.pause(name, kind, action))
+
     async def inner_counts(self, name: str) -> str:
         return self._run(lambda: self._twin.inner_counts(name))
 
@@ -147,6 +150,7 @@ class _BlockingAttempt(_HandlerBound[_attempts.Attempt]):
         super().__init__(twin, cancellation)
         assert isinstance(twin.run, StepRun)
         self.run = _BlockingSteps(twin.run, cancellation, self.find_step)
+        self.flows = twin.flows
 
     def cancellation(self) -> str | None:
         if code := self._twin.cancellation():
@@ -158,6 +162,9 @@ class _BlockingAttempt(_HandlerBound[_attempts.Attempt]):
 
     async def progress(self, text: str) -> None:
         self._run(lambda: self._twin.progress(text))
+
+    async def emit(self, content: Payload | None) -> None:
+        self._run(lambda: self._twin.emit(content))
 
     async def find_step(self, name: str) -> Content | None:
         return self._run(lambda: self._twin.find_step(name))
@@ -177,10 +184,12 @@ class _BlockingChunks(_HandlerBound[Chunks]):
 class IncomingJob(_attempts._JobFields, _Twinned[_attempts.IncomingJob], _Cancellable):
     """A job as its blocking handler gets it. A handler may run more than once: use `id` or `step` to make an effect happen once."""
 
+    _home: Home
+
     def __init__(self, job: _attempts.IncomingJob, cancellation: Cancellation) -> None:
         fields = job._values()
         super().__init__(**fields)
-        vars(self).update(_twin=_attempts.IncomingJob(**fields), _cancellation=cancellation)  # a job is frozen
+        vars(self).update(_twin=_attempts.IncomingJob(**fields), _cancellation=cancellation, _home=Home())  # a job is frozen
         if job.file:
             self._set_file(job.file, job._loaded())
         self._read_with(_BlockingChunks(job.chunks(), cancellation).read)
@@ -191,6 +200,39 @@ class IncomingJob(_attempts._JobFields, _Twinned[_attempts.IncomingJob], _Cancel
     progress = blocking(_attempts.IncomingJob.progress)
     sleep = blocking(_attempts.IncomingJob.sleep)
     reply_file = blocking(_attempts.IncomingJob.reply_file)
+    emit = blocking(_attempts.IncomingJob.emit)
+    spawn = blocking(_attempts.IncomingJob.spawn)
+    spawn_all = blocking(_attempts.IncomingJob.spawn_all)
+
+    @overload
+    def join(
+        self, children: Iterable[ChildJob], *, timeout: float | None = None, return_exceptions: Literal[False] = False
+    ) -> list[JobResult]: ...
+
+    @overload
+    def join(
+        self, children: Iterable[ChildJob], *, timeout: float | None = None, return_exceptions: bool
+    ) -> list[JobResult | CallError]: ...
+
+    def join(
+        self, children: Iterable[ChildJob], *, timeout: float | None = None, return_exceptions: bool = False
+    ) -> Sequence[JobResult | CallError]:
+        """Returns the results of children like `unibus.IncomingJob.join`."""
+        outcomes = run_here(self._twin.join(children, timeout=timeout, return_exceptions=return_exceptions))
+        for result in outcomes:
+            if isinstance(result, JobResult):
+                result._read_with(_BlockingChunks(result.chunks(), self._cancellation, self._home).read)
+        return outcomes
+
+    @overload
+    def wait_for_signal(self, name: str, *, allow: Iterable[str] | None = None, timeout: None = None) -> JobSignal: ...
+
+    @overload
+    def wait_for_signal(self, name: str, *, allow: Iterable[str] | None = None, timeout: float) -> JobSignal | None: ...
+
+    def wait_for_signal(self, name: str, *, allow: Iterable[str] | None = None, timeout: float | None = None) -> JobSignal | None:
+        """Waits for a signal like `unibus.IncomingJob.wait_for_signal`."""
+        return run_here(self._twin.wait_for_signal(name, allow=allow, timeout=timeout))
 
     @overload
     def step(self, name: str, work: Callable[[], _T]) -> _T: ...

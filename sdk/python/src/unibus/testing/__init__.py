@@ -2,5 +2,6 @@
 
 from ._bus import TestBus
 from ._fakes import FakeCall, FakeJob
+from ._values import FakeValues
 
-__all__ = ["FakeCall", "FakeJob", "TestBus"]
+__all__ = ["FakeCall", "FakeJob", "FakeValues", "TestBus"]

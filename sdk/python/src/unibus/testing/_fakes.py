@@ -3,25 +3,23 @@
 from __future__ import annotations
 
 import asyncio
-import os
 import uuid
 from collections import deque
-from collections.abc import AsyncIterator, Mapping
+from collections.abc import Mapping
 from pathlib import Path
 from types import MappingProxyType
 
 from .. import _wire, in_thread
 from .._attempts import IncomingJob, ValueJobHandler, attach, decode_step, encode_step, run_handler
-from .._contents import LOADED_BYTES, RECORD_BYTES
 from .._errors import CallError, UnibusError
 from .._failures import handler_task
 from .._services import IncomingCall, ValueCallHandler, answer
 from .._steps import StepRun
-from .._values import ABSENT, Content, FileReference, Instance, JobPayload, Payload
+from .._values import ABSENT, Content, Instance, JobPayload, JobRequest, JobSignal, Payload
 from ..sync import _handlers
+from ._contents import ENDPOINT, content_of, make_file_if_large, small_content
+from ._flows import FakeFlows
 
-_CHUNK_BYTES = 256 << 10
-_ENDPOINT = "UBMGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGNGPY"
 _MAX_STEPS = 1000
 
 
@@ -30,11 +28,11 @@ class FakeCall(IncomingCall):
 
     def __init__(self, *parts: Payload, headers: Mapping[str, str] | None = None, name: str = "alice", endpoint: str | None = None) -> None:
         self.service: str = "test"
-        self.caller: Instance = Instance(id="0" * 32, endpoint=endpoint or _ENDPOINT, name=name, mine=False, services=())
+        self.caller: Instance = Instance(id="0" * 32, endpoint=endpoint or ENDPOINT, name=name, mine=False, services=())
         self.headers: Mapping[str, str] = MappingProxyType({key.lower(): value for key, value in (headers or {}).items()})
         self.sent: list[Content] = []
         """The parts of the reply so far."""
-        self._unread = deque(map(_content, parts))
+        self._unread = deque(map(content_of, parts))
         self._deadline = None
         self._finished = False
         self._whole = bytearray()
@@ -48,7 +46,7 @@ class FakeCall(IncomingCall):
         """Adds a part to `sent`."""
         if self._finished:
             raise UnibusError("invalid-request", "the reply is finished, so no part can follow")
-        self.sent.append(_content(_wire.either(content, json)))
+        self.sent.append(content_of(_wire.either(content, json)))
 
     async def finish(self) -> None:
         """Refuses further parts."""
@@ -68,26 +66,31 @@ class FakeCall(IncomingCall):
 class _FakeAttempt:
     """Keeps in memory what a queue would store, within the same limits."""
 
-    def __init__(self, steps: Mapping[str, object]) -> None:
+    def __init__(self, steps: Mapping[str, object], flows: FakeFlows) -> None:
+        self.flows = flows
         self.run = StepRun("test", self.begin_sleep)
         self.code: str | None = None
         self.task: asyncio.Task[JobPayload | None] | None = None
         self.steps = {name: encode_step(name, value) for name, value in steps.items()}
         self.sleeps: dict[str, float] = {}
         self.reports: list[str] = []
+        self.emitted: list[Content] = []
         self.reply: Payload = ""
 
     def cancellation(self) -> str | None:
         return self.code
 
     async def reply_file(self, path: str, type: str | None) -> None:
-        content = _content(Path(path))
+        content = content_of(Path(path))
         self.reply = Content(content.data, type or content.type)
 
     async def progress(self, text: str) -> None:
         if len(text.encode()) > 256:
             raise UnibusError("invalid-params", "a progress has at most 256 bytes: store larger values as steps")
         self.reports.append(text)
+
+    async def emit(self, content: Payload | None) -> None:
+        self.emitted.append(small_content("a part of output", content))
 
     async def find_step(self, name: str) -> Content | None:
         if not 1 <= len(name) <= 256:
@@ -114,6 +117,10 @@ class FakeJob(IncomingJob):
     """A job of the service ``test``, with a random `id` by default. `name` and `endpoint` are those of the submitter.
 
     `steps` are the values that earlier attempts have stored. A job keeps its steps from one `run` to the next.
+
+    `children` says how each child ends, by its name or else by its service: with a result, with a `CallError`, or as a function of its
+    `JobRequest` does. Any other child stays open. A wait for such a child, or for a signal that you have not sent, times out at once.
+    If it has no time-out, it raises `AssertionError`.
     """
 
     _attempt: _FakeAttempt
@@ -128,23 +135,21 @@ class FakeJob(IncomingJob):
         endpoint: str | None = None,
         headers: Mapping[str, str] | None = None,
         steps: Mapping[str, object] | None = None,
+        children: Mapping[str, object] | None = None,
     ) -> None:
-        body = _content(content)
+        body = content_of(content)
         super().__init__(
             body.data,
             body.type,
             id=id or uuid.uuid4().hex,
             service="test",
             attempt=attempt,
-            submitter=endpoint or _ENDPOINT,
+            submitter=endpoint or ENDPOINT,
             submitter_name=name,
             headers={key.lower(): value for key, value in (headers or {}).items()},
         )
-        attach(self, _FakeAttempt(steps or {}))
-        if (size := len(body.data)) > RECORD_BYTES:
-            self._set_file(FileReference(id=uuid.uuid4().hex, size=size), body.data if size <= LOADED_BYTES else None)
-        if size > LOADED_BYTES:
-            self._read_with(lambda: _chunks(body.data))
+        attach(self, _FakeAttempt(steps or {}, FakeFlows(self.submitter, children or {})))
+        make_file_if_large(self)
 
     @property
     def steps(self) -> dict[str, object]:
@@ -161,6 +166,26 @@ class FakeJob(IncomingJob):
         """The texts that the handler has given to `progress`."""
         return list(self._attempt.reports)
 
+    @property
+    def emitted(self) -> list[Content]:
+        """The parts that the handler has given to `emit`, in all its runs."""
+        return list(self._attempt.emitted)
+
+    @property
+    def spawned(self) -> dict[str, JobRequest]:
+        """The children so far, by name."""
+        return dict(self._attempt.flows.spawned)
+
+    def signal(
+        self, name: str, content: Payload | None = None, *, json: object = ABSENT, sender: str | None = None, sender_name: str | None = None
+    ) -> bool:
+        """Stores a signal like `Job.signal`. By default, its `sender` is the submitter, who alone is heard by a wait without `allow`."""
+        body = small_content("a signal", _wire.either(content, json))
+        if sender is None:
+            sender, sender_name = self.submitter, sender_name or self.submitter_name
+        signal = JobSignal(body.data, body.type, name=name, sender=sender, sender_name=sender_name)
+        return self._attempt.flows.signals.setdefault((name, sender), signal) is signal
+
     def cancel(self, code: str = "cancelled") -> None:
         """Cancels the handler's task, as a queue does with ``cancelled`` or ``time-limit``. `run` then raises that `CallError`."""
         self._attempt.code = code
@@ -173,7 +198,7 @@ class FakeJob(IncomingJob):
             task.get_loop().call_soon_threadsafe(task.cancel)
 
     async def run(self, handler: ValueJobHandler, *, input: object = None) -> Content:
-        """Runs a handler, and returns its result. Raises what the handler raises. After a sleep, it runs the handler again at once."""
+        """Runs a handler, and returns its result. Raises what the handler raises. After a sleep or wait, it runs it again at once."""
         attempt = self._attempt
         while not attempt.code:
             attempt.run, attempt.reply = StepRun("test", attempt.begin_sleep), ""
@@ -181,7 +206,7 @@ class FakeJob(IncomingJob):
             try:
                 result = await attempt.task
                 if not (attempt.run.asleep or attempt.code):
-                    return _content(attempt.reply if result is None else result)
+                    return content_of(attempt.reply if result is None else result)
             except asyncio.CancelledError:
                 if not attempt.code:
                     raise
@@ -193,14 +218,3 @@ class FakeJob(IncomingJob):
     def run_sync(self, handler: _handlers.ValueJobHandler, *, input: object = None) -> Content:
         """Runs a blocking handler like `run`, from a blocking test. Any thread may `cancel` it."""
         return asyncio.run(self.run(in_thread(handler), input=input))
-
-
-async def _chunks(data: bytes) -> AsyncIterator[bytes]:
-    for start in range(0, len(data), _CHUNK_BYTES):
-        yield data[start : start + _CHUNK_BYTES]
-
-
-def _content(payload: JobPayload | None) -> Content:
-    if isinstance(payload, os.PathLike):
-        return Content(Path(payload).read_bytes())
-    return _wire.content({"type": "text/plain" if isinstance(payload, str) else "application/octet-stream", **_wire.payload(payload)})

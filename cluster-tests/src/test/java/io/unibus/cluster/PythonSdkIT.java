@@ -22,6 +22,14 @@ final class PythonSdkIT {
         assertThat(printed).containsPattern("(?m)^Ran [1-9]").doesNotContain("skipped=");
     }
 
+    @Test
+    void theDocumentsExampleSurvivesKilledWorkersAndARestartedNode() {
+        tools.assumePython();
+
+        assertThat(tools.run(SdkTools.PYTHON, "python3", "-m", "unittest", "tests.documents_under_faults"))
+                .containsPattern("(?m)^Ran [1-9]");
+    }
+
     /** The pinned Python has pydantic, since the package {@code mcp} needs it. */
     @Test
     void modelsOfPydanticAreValues() {
