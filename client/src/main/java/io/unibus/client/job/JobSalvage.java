@@ -23,9 +23,19 @@ public interface JobSalvage {
     /** Returns the names of the schedules whose content is lost, or whose next tick cannot be computed. */
     List<String> lostSchedules();
 
+    /** Returns the names of the values that can be copied. A value whose last change was in a lost frame has an older content. */
+    default List<String> values() {
+        return List.of();
+    }
+
+    /** Returns the names of the values whose content is lost. */
+    default List<String> lostValues() {
+        return List.of();
+    }
+
     /**
-     * Submits the waiting jobs to another queue, and stores the schedules whose names are free there. A copy has another id, has this
-     * member as its submitter, and repeats its steps. A job whose end was in a lost frame runs again.
+     * Submits the waiting jobs to another queue, and stores the values and schedules whose names are free there. A copy has another id, has this
+     * member as its submitter, and repeats its steps, children and waits. A job whose end was in a lost frame runs again.
      *
      * <p>This member's own jobs keep their keys, and all others get the key {@code salvaged-ID}. So this member may repeat the call.
      *

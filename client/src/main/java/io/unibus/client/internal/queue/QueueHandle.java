@@ -2,15 +2,21 @@ package io.unibus.client.internal.queue;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
+import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.job.ResultWaiters;
 import io.unibus.client.internal.job.SlotWatch;
+import io.unibus.client.internal.queue.ledger.ChildOrigin;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.log.EndedJobs;
+import io.unibus.client.internal.queue.log.JobRequests;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.output.QueueOutput;
+import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientLog;
@@ -20,6 +26,7 @@ import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
 import io.unibus.client.job.LiveOutput;
+import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -159,12 +166,43 @@ final class QueueHandle implements JobHandle {
     }
 
     @Override
+    public boolean signal(String name, MessageType type, byte[] bytes) {
+        QueueRecord record =
+                new QueueRecord.Signal(id, name, new QueueContent(type, QueueLimits.copyOfSmall("a signal", bytes)));
+        log.host().requireFlows("signals");
+        log.host().epochs().ownRights().requireCall(latest().terms().service());
+        RecordVerdict verdict = QueueRefusals.verdictOn(log, record);
+        return switch (verdict.kind()) {
+            case IGNORED ->
+                throw new ProblemException(
+                        409,
+                        "job-ended",
+                        "Job " + id + " has ended, and takes no signal. See how with `unibus job show`.");
+            case DENIED ->
+                throw new ProblemException(
+                        409,
+                        "too-many-signals",
+                        "A job takes 1,000 signals, and 250 from one member. Go on in a new job.");
+            case FULL -> throw QueueRefusals.noSpaceFor(log, "the signal");
+            default -> QueueRefusals.isApplied(log, verdict);
+        };
+    }
+
+    @Override
     public boolean cancel() {
         return QueueRefusals.write(log, new QueueRecord.Cancel(id));
     }
 
     @Override
     public boolean retry() {
+        Optional<ChildOrigin> origin = latest().origin();
+        if (origin.isPresent()) {
+            throw new ProblemException(
+                    409,
+                    "job-is-child",
+                    "Job " + id + " is a child of job " + origin.get().parent()
+                            + ". Retry the topmost job, which retries its failed children.");
+        }
         boolean isRetried = QueueRefusals.write(log, new QueueRecord.Retry(id));
         idling.watch(latest());
         return isRetried;

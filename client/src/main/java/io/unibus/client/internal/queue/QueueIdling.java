@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * Stops following a busy queue that the program does not use, until its next use. A quiet queue is always followed: it costs little,
@@ -74,6 +75,20 @@ final class QueueIdling implements LedgerObserver {
             }
             return isResuming && !live.isClosed();
         }
+    }
+
+    /** Notes a use, and waits until the ledger is current. */
+    void awaitStart() {
+        noteUse();
+        if (!live.isCurrent()) {
+            log.reader().awaitCurrent();
+        }
+    }
+
+    /** Notes a use, and reads the ledger once it has all that the log has now. */
+    <T> T atEnd(Function<LedgerState, T> query) {
+        noteUse();
+        return log.atEnd(query);
     }
 
     void watch(LedgerJob job) {

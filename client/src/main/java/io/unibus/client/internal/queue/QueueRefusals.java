@@ -12,8 +12,19 @@ final class QueueRefusals {
 
     /** Writes one record, and returns whether it had an effect. */
     static boolean write(QueueLog log, QueueRecord record) {
-        return isApplied(
-                log, log.writer().writeAndAwait(PendingWrite.of(record)).get(0).verdict());
+        return isApplied(log, verdictOn(log, record));
+    }
+
+    static RecordVerdict verdictOn(QueueLog log, QueueRecord record) {
+        return log.writer().writeAndAwait(PendingWrite.of(record)).get(0).verdict();
+    }
+
+    static ProblemException noSpaceFor(QueueLog log, String what) {
+        return new ProblemException(
+                409,
+                "queue-full",
+                "Queue " + log.host().epochs().sealingState().subject() + " has no space for " + what
+                        + ". Delete values, drop failed jobs with `unibus job forget`, or move to a larger queue with `unibus job move`.");
     }
 
     /** @throws ProblemException {@code queue-full} or {@code job-not-yours} */

@@ -6,7 +6,10 @@ import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.queue.cron.CronLine;
 import io.unibus.client.internal.queue.ledger.JobSource;
 import io.unibus.client.internal.queue.ledger.LedgerSchedule;
+import io.unibus.client.internal.queue.ledger.LedgerValue;
+import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.log.HeldFiles;
+import io.unibus.client.internal.queue.log.JobRequests;
 import io.unibus.client.internal.queue.log.QueueFiles;
 import io.unibus.client.internal.queue.log.QueueHost;
 import io.unibus.client.internal.queue.log.QueueMembers;
@@ -21,6 +24,7 @@ import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSalvage;
 import io.unibus.client.job.JobSchedule;
+import io.unibus.client.job.RoomValues;
 import io.unibus.protocol.MalformedException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,7 +38,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,8 +59,15 @@ public final class QueueSalvage implements JobSalvage {
     private final Set<JobSource> whole;
 
     private final Map<Boolean, List<LedgerSchedule>> schedulesByUse;
+    private final Set<String> wholeValues;
 
-    private QueueSalvage(QueueHost host, QueueMembers members, SalvageReader.Remains remains, Set<JobSource> whole) {
+    private QueueSalvage(
+            QueueHost host,
+            QueueMembers members,
+            SalvageReader.Remains remains,
+            Set<JobSource> whole,
+            Set<String> wholeValues) {
+        this.wholeValues = wholeValues;
         this.host = host;
         this.members = members;
         this.remains = remains;
@@ -76,19 +90,27 @@ public final class QueueSalvage implements JobSalvage {
                     .distinct()
                     .toList();
             Set<JobSource> whole = new HashSet<>();
-            for (List<JobSource> part : partsOf(sources, source -> source)) {
+            for (List<JobSource> part : partsOf(sources, JobSource::record)) {
                 reader.readSubmissions(part).forEach((source, record) -> {
                     if (isReadable(record.content(), host.files())) {
                         whole.add(source);
                     }
                 });
             }
-            return new QueueSalvage(host, reader.members(), remains, whole);
+            Set<String> values = new TreeSet<>();
+            readValues(reader, remains, (name, content) -> values.add(name));
+            return new QueueSalvage(host, reader.members(), remains, whole, values);
         }
     }
 
+    private static void readValues(
+            SalvageReader reader, SalvageReader.Remains remains, BiConsumer<String, QueueContent> visitor) {
+        partsOf(List.copyOf(remains.ledger().values()), LedgerValue::record)
+                .forEach(part -> reader.readValues(part).forEach(visitor));
+    }
+
     /** Splits a list into parts whose frames can be fetched together. */
-    private static <T> List<List<T>> partsOf(List<T> all, Function<T, JobSource> sourceOf) {
+    private static <T> List<List<T>> partsOf(List<T> all, Function<T, RecordRef> recordOf) {
         List<List<T>> parts = new ArrayList<>();
         Set<Long> positions = new HashSet<>();
         for (T next : all) {
@@ -96,7 +118,7 @@ public final class QueueSalvage implements JobSalvage {
                 parts.add(new ArrayList<>());
                 positions.clear();
             }
-            positions.add(sourceOf.apply(next).record().position());
+            positions.add(recordOf.apply(next).position());
             parts.get(parts.size() - 1).add(next);
         }
         return parts;
@@ -180,14 +202,38 @@ public final class QueueSalvage implements JobSalvage {
     }
 
     @Override
+    public List<String> values() {
+        return List.copyOf(wholeValues);
+    }
+
+    @Override
+    public List<String> lostValues() {
+        return remains.ledger().values().stream()
+                .map(LedgerValue::name)
+                .filter(name -> !wholeValues.contains(name))
+                .toList();
+    }
+
+    private static void putIfAbsent(RoomValues target, String name, QueueContent content) {
+        try {
+            long unused = target.put(name, content.type(), content.bytes(), OptionalLong.of(RoomValues.ABSENT));
+        } catch (ProblemException e) {
+            if (!e.hasCode("value-changed")) {
+                throw e;
+            }
+        }
+    }
+
+    @Override
     public Map<String, JobHandle> copyTo(JobQueue target) {
         requireUnchanged();
         Set<String> taken = target.schedules().stream().map(JobSchedule::name).collect(Collectors.toSet());
         Map<String, JobHandle> copies = new LinkedHashMap<>();
         try (SalvageReader reader = new SalvageReader(host)) {
+            readValues(reader, remains, (name, content) -> putIfAbsent(target.values(), name, content));
             List<SalvageLedger.Job> jobs =
                     remains.ledger().jobs().stream().filter(this::isCopied).toList();
-            for (List<SalvageLedger.Job> part : partsOf(jobs, job -> job.source)) {
+            for (List<SalvageLedger.Job> part : partsOf(jobs, job -> job.source.record())) {
                 var records = reader.readSubmissions(
                         part.stream().map(job -> job.source).toList());
                 List<JobHandle> handles = target.submitAll(part.stream()

@@ -2,11 +2,14 @@ package io.unibus.client.internal.queue;
 
 import io.unibus.client.CallException;
 import io.unibus.client.internal.queue.ledger.JobSource;
+import io.unibus.client.internal.queue.ledger.LedgerChild;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSchedule;
 import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.log.QueueMembers;
+import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobInfo;
@@ -37,7 +40,12 @@ final class QueueViews {
             boolean isCancelling,
             Optional<String> progress,
             List<String> steps,
-            List<JobDetails.AttemptError> errors)
+            List<JobDetails.AttemptError> errors,
+            Optional<String> parent,
+            List<JobDetails.ChildInfo> children,
+            List<JobDetails.SignalInfo> signals,
+            Optional<JobDetails.WaitReason> waitsFor,
+            Optional<String> awaitedSignal)
             implements JobDetails {}
 
     private record Schedule(
@@ -65,11 +73,13 @@ final class QueueViews {
             implements QueueStats.ServiceStats {}
 
     private final QueueMembers members;
+    private final LiveLedger live;
     private final InstantSource clock;
     private final long maxAge;
 
     QueueViews(QueueLog log) {
         this.members = log.members();
+        this.live = log.live();
         this.clock = log.host().runtime();
         this.maxAge = log.host().policy().maxAge().toMillis();
     }
@@ -119,13 +129,22 @@ final class QueueViews {
 
     JobDetails detailsOf(LedgerJob job) {
         JobPhase phase = phaseOf(job);
+        String label = phase == JobPhase.DELAYED ? job.flow().label() : "";
+        Optional<String> signal = Optional.of(label)
+                .filter(text -> text.startsWith(QueueRecord.Wait.SIGNAL_PREFIX))
+                .map(text -> text.substring(QueueRecord.Wait.SIGNAL_PREFIX.length()));
+        Optional<JobDetails.WaitReason> reason = switch (label) {
+            case QueueRecord.Wait.CHILDREN -> Optional.of(JobDetails.WaitReason.CHILDREN);
+            case QueueRecord.Wait.SPACE -> Optional.of(JobDetails.WaitReason.SPACE);
+            default -> signal.map(name -> JobDetails.WaitReason.SIGNAL);
+        };
         return new Details(
                 infoOf(job),
                 phase,
                 job.terms().priority(),
                 ifAny(job.terms().group()),
                 ifAny(job.schedule()),
-                timeIf(phase == JobPhase.DELAYED, job.due()),
+                timeIf(phase == JobPhase.DELAYED && job.due() != QueueRecord.Wait.ENDLESS, job.due()),
                 timeIf(!job.isOpen(), job.ended()),
                 job.isCancelling(),
                 ifAny(job.progress()),
@@ -136,7 +155,32 @@ final class QueueViews {
                                 Instant.ofEpochMilli(failure.time()),
                                 failure.code(),
                                 textOf(job, failure)))
-                        .toList());
+                        .toList(),
+                job.origin().map(origin -> origin.parent().toString()),
+                childrenOf(job),
+                job.flow().signals().stream()
+                        .map(one -> new JobDetails.SignalInfo(one.name(), one.sender(), members.nameOf(one.sender())))
+                        .toList(),
+                reason,
+                signal);
+    }
+
+    private List<JobDetails.ChildInfo> childrenOf(LedgerJob job) {
+        synchronized (live) {
+            return job.flow().children().stream()
+                    .map(child -> new JobDetails.ChildInfo(
+                            child.name(), child.id().toString(), phaseOfChild(child), ifAny(child.code())))
+                    .toList();
+        }
+    }
+
+    private JobPhase phaseOfChild(LedgerChild child) {
+        if (child.result().isPresent()) {
+            return JobPhase.DONE;
+        }
+        // An entry stays open if its parent has left while the child was being cancelled.
+        boolean isCancelled = child.isOpen() || child.code().equals(CallException.CANCELLED);
+        return live.state().jobOf(child).map(this::phaseOf).orElse(isCancelled ? JobPhase.CANCELLED : JobPhase.FAILED);
     }
 
     /** Returns the error of a job that has failed or was cancelled. */

@@ -15,11 +15,11 @@ import io.unibus.client.internal.queue.cron.CronText;
 import io.unibus.client.internal.queue.ledger.DoneJob;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSchedule;
-import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.log.CheckpointKeeper;
 import io.unibus.client.internal.queue.log.EndedJobs;
 import io.unibus.client.internal.queue.log.FrameCache;
+import io.unibus.client.internal.queue.log.JobRequests;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueCheckpoints;
@@ -48,6 +48,7 @@ import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSchedule;
 import io.unibus.client.job.QueueStats;
+import io.unibus.client.job.RoomValues;
 import io.unibus.protocol.MalformedException;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -56,7 +57,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -76,6 +76,7 @@ public final class RoomQueue implements JobEngine {
     private final QueueResults results;
     private final QueueViews views;
     private final QueueIdling idling;
+    private final ValueWatches watches;
     private final QueueOutput output;
 
     public RoomQueue(QueueHost host) {
@@ -98,6 +99,7 @@ public final class RoomQueue implements JobEngine {
         this.workers = new QueueWorkers(log, output);
         this.results = new QueueResults(log);
         this.views = new QueueViews(log);
+        this.watches = new ValueWatches(log);
         this.idling = new QueueIdling(log, () -> isInUse() || !workers.isIdle() || output.isFollowing());
         writer.takeFrom(workers);
         // The caches come first, since the others read them. The writer comes last, and so sends what the others have
@@ -107,6 +109,7 @@ public final class RoomQueue implements JobEngine {
                 log.ended(),
                 log.files(),
                 results,
+                watches,
                 workers,
                 output,
                 new LeaseWatch(log, job -> workers.worksOn(job.source()) || (results.isAwaited(job) && mayEvict(job))),
@@ -124,7 +127,10 @@ public final class RoomQueue implements JobEngine {
     }
 
     private boolean isInUse() {
-        return workers.hasServices() || results.isAnyAwaited() || !log.writer().isIdle();
+        return workers.hasServices()
+                || results.isAnyAwaited()
+                || watches.isAnyOpen()
+                || !log.writer().isIdle();
     }
 
     @Override
@@ -147,24 +153,14 @@ public final class RoomQueue implements JobEngine {
         return true;
     }
 
-    private void awaitStart() {
-        idling.noteUse();
-        if (!live.isCurrent()) {
-            log.reader().awaitCurrent();
-        }
+    @Override
+    public boolean hasFlows() {
+        return log.host().hasFlows();
     }
 
-    /** Reads the ledger once it has all that the log has now. */
-    private <T> T atEnd(Function<LedgerState, T> query) {
-        idling.noteUse();
-        while (true) {
-            log.reader().awaitEnd();
-            synchronized (live) {
-                if (live.isCurrent()) {
-                    return query.apply(live.state());
-                }
-            }
-        }
+    @Override
+    public RoomValues values() {
+        return new QueueValues(log, idling, watches);
     }
 
     @Override
@@ -175,7 +171,7 @@ public final class RoomQueue implements JobEngine {
 
     /** Writes records, and deletes the file of the last one's content if that is certainly not needed. */
     private PendingWrite.Effect write(PendingWrite write, QueueContent content) {
-        awaitStart();
+        idling.awaitStart();
         List<PendingWrite.Effect> effects = log.writer().writeAndAwait(write);
         PendingWrite.Effect effect = effects.get(effects.size() - 1);
         if (effect.verdict().kind() != RecordVerdict.Kind.APPLIED) {
@@ -217,7 +213,7 @@ public final class RoomQueue implements JobEngine {
                 .forEach(PendingWrite::of);
         List<JobHandle> accepted = new ArrayList<>();
         try {
-            awaitStart();
+            idling.awaitStart();
             while (accepted.size() < all.size()) {
                 if (!isSmall(all.get(accepted.size()))) {
                     accepted.add(submit(all.get(accepted.size())));
@@ -277,7 +273,7 @@ public final class RoomQueue implements JobEngine {
 
     @Override
     public Optional<JobHandle> find(String id) {
-        awaitStart();
+        idling.awaitStart();
         String digits = id.toLowerCase(Locale.ROOT);
         if (!ID_FORM.matcher(digits).matches()) {
             return Optional.empty();
@@ -293,14 +289,14 @@ public final class RoomQueue implements JobEngine {
     private Optional<LedgerJob> find(BinaryId id) {
         return log.ended()
                 .known(id)
-                .or(() -> atEnd(state -> state.job(id)))
+                .or(() -> idling.atEnd(state -> state.job(id)))
                 .or(() -> log.ended().find(id));
     }
 
     private Optional<LedgerJob> findByPrefix(String digits) {
         Predicate<LedgerJob> matches = job -> job.id().toString().startsWith(digits);
-        List<LedgerJob> found =
-                atEnd(state -> state.jobs().stream().filter(matches).limit(2).toList());
+        List<LedgerJob> found = idling.atEnd(
+                state -> state.jobs().stream().filter(matches).limit(2).toList());
         found = found.isEmpty() ? log.ended().latest(matches, 1, 2) : found;
         found = found.isEmpty() ? findByResults(digits) : found;
         if (found.size() > 1) {
@@ -314,7 +310,7 @@ public final class RoomQueue implements JobEngine {
     }
 
     private List<LedgerJob> findByResults(String digits) {
-        List<BinaryId> ids = atEnd(state -> state.doneJobs().stream()
+        List<BinaryId> ids = idling.atEnd(state -> state.doneJobs().stream()
                 .map(DoneJob::id)
                 .filter(id -> id.toString().startsWith(digits))
                 .toList());
@@ -325,7 +321,7 @@ public final class RoomQueue implements JobEngine {
 
     @Override
     public List<JobInfo> list() {
-        return atEnd(state ->
+        return idling.atEnd(state ->
                 state.jobs().stream().filter(views::isKept).map(views::infoOf).toList());
     }
 
@@ -335,7 +331,7 @@ public final class RoomQueue implements JobEngine {
             throw new MalformedException("limit", "the limit of a list cannot be negative");
         }
         Predicate<LedgerJob> matches = job -> views.isKept(job) && phases.contains(views.phaseOf(job));
-        List<JobDetails> found = new ArrayList<>(atEnd(state -> state.jobs().stream()
+        List<JobDetails> found = new ArrayList<>(idling.atEnd(state -> state.jobs().stream()
                 .filter(matches)
                 .limit(limit)
                 .map(views::detailsOf)
@@ -353,7 +349,7 @@ public final class RoomQueue implements JobEngine {
 
     @Override
     public QueueStats stats() {
-        return atEnd(views::statsOf);
+        return idling.atEnd(views::statsOf);
     }
 
     @Override
@@ -374,7 +370,8 @@ public final class RoomQueue implements JobEngine {
                 name, stored.line(), stored.zone(), JobRequests.toRecord(request.at(first), content, now));
         boolean unused =
                 QueueRefusals.isApplied(log, write(replacing(record), content).verdict());
-        return atEnd(state -> Optional.ofNullable(state.schedules().get(name)).map(views::scheduleOf))
+        return idling.atEnd(state ->
+                        Optional.ofNullable(state.schedules().get(name)).map(views::scheduleOf))
                 .orElseThrow(() ->
                         new OutcomeUnknownException("the schedule was stored, and a member has removed it at once"));
     }
@@ -382,7 +379,7 @@ public final class RoomQueue implements JobEngine {
     /** Removes the stored schedule first if a wrong clock has put off its next tick, which the ledger would keep. */
     private PendingWrite replacing(QueueRecord.Schedule record) {
         PendingWrite alone = PendingWrite.of(record);
-        awaitStart();
+        idling.awaitStart();
         synchronized (live) {
             LedgerSchedule old = live.state().schedules().get(record.name());
             if (old == null
@@ -397,13 +394,13 @@ public final class RoomQueue implements JobEngine {
 
     @Override
     public List<JobSchedule> schedules() {
-        return atEnd(state ->
+        return idling.atEnd(state ->
                 state.schedules().values().stream().map(views::scheduleOf).toList());
     }
 
     @Override
     public boolean unschedule(String name) {
-        awaitStart();
+        idling.awaitStart();
         return QueueRefusals.write(log, new QueueRecord.Unschedule(name));
     }
 
@@ -454,6 +451,7 @@ public final class RoomQueue implements JobEngine {
         log.writer().close(reason);
         log.records().close(reason);
         results.close(reason);
+        watches.close();
         output.close();
         frames.close();
     }

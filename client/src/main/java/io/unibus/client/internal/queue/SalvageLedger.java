@@ -5,6 +5,7 @@ import io.unibus.client.internal.queue.ledger.JobSource;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSchedule;
 import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.ledger.LedgerValue;
 import io.unibus.client.internal.queue.ledger.MemberRoles;
 import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.ledger.RecordRights;
@@ -66,6 +67,7 @@ final class SalvageLedger {
     private final long maxAge;
     private final Map<BinaryId, Job> jobs = new LinkedHashMap<>();
     private final Map<String, LedgerSchedule> schedules = new TreeMap<>();
+    private final Map<String, LedgerValue> values = new TreeMap<>();
     private final Map<WriterId, Long> lastBatches = new HashMap<>();
 
     /** The times until which keys are taken. */
@@ -89,12 +91,16 @@ final class SalvageLedger {
         state.schedules().values().forEach(this::put);
         state.writers().forEach(writer -> lastBatches.put(writer.id(), writer.lastBatch()));
         state.doneJobs().forEach(done -> done.key().ifPresent(key -> keys.put(key, done.ended() + this.maxAge)));
-        state.jobs().stream().filter(job -> !job.isCancelling()).forEach(this::adopt);
+        state.valuesWith("").forEach(value -> values.put(value.name(), value));
+        // The copy of a parent spawns its children anew.
+        state.jobs().stream()
+                .filter(job -> !job.isCancelling() && job.origin().isEmpty())
+                .forEach(this::adopt);
     }
 
     private void adopt(LedgerJob known) {
         Job job = new Job(known.id(), known.source(), known.submitted());
-        job.due = known.due();
+        job.due = known.flow().isWaiting() ? 0 : known.due();
         job.attempts = known.attempts() - (known.status() == LedgerJob.Status.RUNNING ? 1 : 0);
         job.maxAttempts = known.maxAttempts();
         add(job);
@@ -105,6 +111,10 @@ final class SalvageLedger {
 
     Collection<Job> jobs() {
         return jobs.values();
+    }
+
+    Collection<LedgerValue> values() {
+        return values.values();
     }
 
     Collection<LedgerSchedule> schedules() {
@@ -131,6 +141,7 @@ final class SalvageLedger {
         }
         lastPosition = position;
         if (!members.mayWrite(batch.writer().sender(), Math.max(link, batch.link()))
+                || !members.knowsRecordsOf(batch)
                 || batch.number() <= lastBatches.getOrDefault(batch.writer(), 0L)) {
             return;
         }
@@ -162,6 +173,27 @@ final class SalvageLedger {
             lostSchedules.remove(unschedule.name());
         } else if (record instanceof QueueRecord.Tick tick && tick.time() <= batch.time()) {
             tick(tick);
+        } else if (record instanceof QueueRecord.Value value) {
+            change(value, batch, new RecordRef(id, position, Optional.empty()));
+        }
+    }
+
+    /** Applies a change of a value, unless it expects a version that is certainly past. The estimated versions are never too high. */
+    private void change(QueueRecord.Value record, QueueBatch batch, RecordRef place) {
+        long known = Optional.ofNullable(values.get(record.name()))
+                .map(LedgerValue::version)
+                .orElse(0L);
+        long expected = record.expected().orElse(known);
+        if (expected >= known && record.content().isEmpty()) {
+            values.remove(record.name());
+        } else if (expected >= known) {
+            values.put(
+                    record.name(),
+                    new LedgerValue(
+                            record.name(),
+                            LedgerValue.versionAfter(expected, batch.time()),
+                            batch.writer().sender(),
+                            place));
         }
     }
 
@@ -214,6 +246,9 @@ final class SalvageLedger {
         } else if (record instanceof QueueRecord.Release release && release.token() != job.evictedToken) {
             reopen(job);
             job.due = release.due();
+        } else if (record instanceof QueueRecord.Wait && record.token() != job.evictedToken) {
+            reopen(job);
+            job.due = 0;
         }
     }
 

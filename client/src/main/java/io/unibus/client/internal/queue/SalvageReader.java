@@ -5,18 +5,23 @@ import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.queue.ledger.JobSource;
+import io.unibus.client.internal.queue.ledger.LedgerValue;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.QueueCheckpoints;
 import io.unibus.client.internal.queue.log.QueueFrameOpener;
 import io.unibus.client.internal.queue.log.QueueHost;
+import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.log.QueueMembers;
 import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /** Reads the frames that are left of a queue, and writes nothing to it. Used by one thread, which closes it. */
@@ -113,19 +118,8 @@ final class SalvageReader implements AutoCloseable {
 
     /** Returns the signed submissions of jobs or schedules, without those that are lost. They are in at most {@link #MAX_FRAMES}. */
     Map<JobSource, QueueRecord.Submit> readSubmissions(List<JobSource> sources) {
-        List<Long> positions = sources.stream()
-                .map(source -> source.record().position())
-                .distinct()
-                .sorted()
-                .toList();
-        Map<BinaryId, FrameCache.SignedRecord> records = new HashMap<>();
-        for (StoredFrame frame : host.storage().frames(positions)) {
-            batchOf(frame).ifPresent(batch -> {
-                for (int i = 0; i < batch.ids().size(); i++) {
-                    records.put(batch.ids().get(i), FrameCache.SignedRecord.of(batch, i, frames.members()));
-                }
-            });
-        }
+        Map<BinaryId, FrameCache.SignedRecord> records =
+                read(sources.stream().map(JobSource::record).toList());
         Map<JobSource, QueueRecord.Submit> found = new HashMap<>();
         for (JobSource source : sources) {
             Optional.ofNullable(records.get(source.record().id()))
@@ -139,6 +133,33 @@ final class SalvageReader implements AutoCloseable {
                     .ifPresent(submit -> found.put(source, submit));
         }
         return found;
+    }
+
+    /** Returns the signed contents of values by their names, like {@link #readSubmissions}. */
+    Map<String, QueueContent> readValues(List<LedgerValue> values) {
+        Map<BinaryId, FrameCache.SignedRecord> records =
+                read(values.stream().map(LedgerValue::record).toList());
+        Map<String, QueueContent> found = new TreeMap<>();
+        for (LedgerValue value : values) {
+            Optional.ofNullable(records.get(value.record().id()))
+                    .flatMap(signed -> QueueLog.contentOf(value, signed))
+                    .ifPresent(content -> found.put(value.name(), content));
+        }
+        return found;
+    }
+
+    private Map<BinaryId, FrameCache.SignedRecord> read(List<RecordRef> wanted) {
+        List<Long> positions =
+                wanted.stream().map(RecordRef::position).distinct().sorted().toList();
+        Map<BinaryId, FrameCache.SignedRecord> records = new HashMap<>();
+        for (StoredFrame frame : host.storage().frames(positions)) {
+            batchOf(frame).ifPresent(batch -> {
+                for (int i = 0; i < batch.ids().size(); i++) {
+                    records.put(batch.ids().get(i), FrameCache.SignedRecord.of(batch, i, frames.members()));
+                }
+            });
+        }
+        return records;
     }
 
     private Optional<QueueBatch> batchOf(StoredFrame frame) {

@@ -19,11 +19,13 @@ final class AttemptRules {
     private final MemberRoles members;
     private final long now;
     private final int charge;
+    private final FlowRules flows;
 
     /** The jobs that this batch has ended. */
     final List<LedgerJob> ended = new ArrayList<>();
 
-    AttemptRules(LedgerState state, QueueBatch batch, MemberRoles members, int charge) {
+    AttemptRules(LedgerState state, QueueBatch batch, MemberRoles members, FlowRules flows, int charge) {
+        this.flows = flows;
         this.members = members;
         this.state = state;
         this.writer = batch.writer();
@@ -54,6 +56,12 @@ final class AttemptRules {
         if (record instanceof QueueRecord.Progress progress) {
             return progress(job, progress.text());
         }
+        if (record instanceof QueueRecord.Spawn spawn) {
+            return flows.spawn(job, spawn, id);
+        }
+        if (record instanceof QueueRecord.Done && !flows.hasSpaceForResultOf(job)) {
+            return RecordVerdict.FULL;
+        }
         holder.drop(job);
         if (record instanceof QueueRecord.Done done) {
             finish(job, new RecordRef(id, state.position, done.result().file()));
@@ -63,9 +71,10 @@ final class AttemptRules {
             job.tolerance = 0;
             fail(job, fail.code(), fail.text(), fail.isFinal(), fail.due());
         } else if (record instanceof QueueRecord.Release release) {
-            job.tolerance = 0;
-            job.attempts--;
-            requeue(job, release.due());
+            release(job, release.due());
+        } else if (record instanceof QueueRecord.Wait wait) {
+            release(job, wait.due());
+            flows.beginWait(job, wait);
         } else {
             evict(job, holder);
         }
@@ -114,23 +123,47 @@ final class AttemptRules {
         }
     }
 
+    private void release(LedgerJob job, long due) {
+        job.tolerance = 0;
+        job.attempts--;
+        requeue(job, due);
+    }
+
     private void requeue(LedgerJob job, long due) {
         job.waitFor(due);
         state.serviceOf(job).offer(job);
     }
 
     private void finish(LedgerJob job, RecordRef result) {
-        end(job, LedgerJob.Status.DONE, "").doneTotal++;
         job.result = Optional.of(result);
+        end(job, LedgerJob.Status.DONE, "").doneTotal++;
         state.drop(job);
         Optional<BinaryId> key = job.key();
-        if (key.isPresent() || result.file().isPresent()) {
+        if (key.isPresent() || (result.file().isPresent() && job.origin().isEmpty())) {
             state.add(new DoneJob(job.id(), key, result.file(), state.position, now));
         }
     }
 
+    /** Cancels a waiting job or marks a running one, and so its descendants. */
+    void cancelOrMark(LedgerJob job) {
+        if (job.status == LedgerJob.Status.RUNNING) {
+            job.isCancelling = true;
+            cancelChildren(job);
+        } else {
+            cancel(job);
+        }
+    }
+
+    private void cancelChildren(LedgerJob job) {
+        if (job.flow.openChildren() > 0) {
+            for (LedgerChild child : List.copyOf(job.flow.children())) {
+                state.jobOf(child).filter(LedgerJob::isOpen).ifPresent(this::cancelOrMark);
+            }
+        }
+    }
+
     /** Ends a job that no writer holds. */
-    void cancel(LedgerJob job) {
+    private void cancel(LedgerJob job) {
         end(job, LedgerJob.Status.CANCELLED, CallException.CANCELLED).cancelledTotal++;
         state.drop(job);
     }
@@ -144,6 +177,8 @@ final class AttemptRules {
         job.ended = now;
         job.isCancelling = false;
         ended.add(job);
+        flows.report(job);
+        cancelChildren(job);
         return service;
     }
 }

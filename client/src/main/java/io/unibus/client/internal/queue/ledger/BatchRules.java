@@ -18,6 +18,7 @@ final class BatchRules {
     private final int charge;
     private final LedgerWriter writer;
     private final AttemptRules attempts;
+    private final FlowRules flows;
 
     private final RecordRights rights;
     private boolean isFull;
@@ -31,7 +32,8 @@ final class BatchRules {
         this.rights = new RecordRights(batch, members, state.link);
         this.charge = charge;
         this.writer = state.writer(batch.writer());
-        this.attempts = new AttemptRules(state, batch, members, charge);
+        this.flows = new FlowRules(state, batch, charge);
+        this.attempts = new AttemptRules(state, batch, members, flows, charge);
     }
 
     List<RecordVerdict> apply() {
@@ -65,9 +67,7 @@ final class BatchRules {
         } else if (record instanceof QueueRecord.Submit job) {
             return submit(job, id);
         } else if (record instanceof QueueRecord.Take take) {
-            LedgerService service = state.services.get(take.service());
-            return new RecordVerdict(
-                    RecordVerdict.Kind.APPLIED, service == null ? List.of() : service.take(take, writer, batch.time()));
+            return take(take);
         } else if (record instanceof QueueRecord.OfAttempt attempt) {
             return attempts.apply(attempt, id);
         } else if (record instanceof QueueRecord.Control control) {
@@ -80,9 +80,22 @@ final class BatchRules {
             return tick(tick);
         } else if (record instanceof QueueRecord.Sweep) {
             return sweep();
+        } else if (record instanceof QueueRecord.Signal signal) {
+            return state.job(signal.job())
+                    .map(job -> flows.signal(job, signal, id))
+                    .orElse(RecordVerdict.IGNORED);
+        } else if (record instanceof QueueRecord.Value value) {
+            return flows.value(value, id);
         }
         throw new IllegalStateException(
                 "the ledger has no rule for " + record.getClass().getSimpleName());
+    }
+
+    private RecordVerdict take(QueueRecord.Take take) {
+        LedgerService service = state.services.get(take.service());
+        List<BinaryId> taken = service == null ? List.of() : service.take(take, writer, batch.time());
+        taken.forEach(id -> state.setWait(state.job(id).orElseThrow(), 0, ""));
+        return new RecordVerdict(RecordVerdict.Kind.APPLIED, taken);
     }
 
     private JobSource sourceOf(QueueRecord.Submit job, BinaryId id) {
@@ -133,24 +146,28 @@ final class BatchRules {
         if (!controls(job.source())) {
             return RecordVerdict.DENIED;
         }
-        if (job.isOpen() != (record instanceof QueueRecord.Cancel)) {
+        if (job.isOpen() != (record instanceof QueueRecord.Cancel)
+                || (record instanceof QueueRecord.Retry && job.origin().isPresent())) {
             return RecordVerdict.IGNORED;
         }
         if (record instanceof QueueRecord.Forget) {
             state.drop(job);
         } else if (record instanceof QueueRecord.Retry) {
-            job.waitFor(0);
-            job.maxAttempts = job.attempts + job.terms().attempts();
-            job.tolerance = 0;
-            job.ended = 0;
-            job.code = "";
-            state.append(job);
-        } else if (job.status == LedgerJob.Status.RUNNING) {
-            job.isCancelling = true;
+            retry(job);
         } else {
-            attempts.cancel(job);
+            attempts.cancelOrMark(job);
         }
         return RecordVerdict.APPLIED;
+    }
+
+    private void retry(LedgerJob job) {
+        job.waitFor(0);
+        job.maxAttempts = job.attempts + job.terms().attempts();
+        job.tolerance = 0;
+        job.ended = 0;
+        job.code = "";
+        state.append(job);
+        flows.reopenChildren(job).forEach(this::retry);
     }
 
     private RecordVerdict schedule(QueueRecord.Schedule record, BinaryId id) {

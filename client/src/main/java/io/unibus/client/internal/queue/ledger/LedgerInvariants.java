@@ -74,6 +74,11 @@ final class LedgerInvariants {
             weight += job.wholeWeight();
             users.merge(job.source().record().position(), 1, Integer::sum);
             job.steps.forEach(step -> users.merge(step.value().position(), 1, Integer::sum));
+            job.flow.records().forEach(record -> users.merge(record.position(), 1, Integer::sum));
+        }
+        for (LedgerValue value : state.values.values()) {
+            weight += value.weight();
+            users.merge(value.record().position(), 1, Integer::sum);
         }
         for (LedgerSchedule schedule : state.schedules.values()) {
             weight += schedule.weight();
@@ -114,6 +119,17 @@ final class LedgerInvariants {
         check(!job.isCancelling || job.status == LedgerJob.Status.RUNNING, "only a running job can await its cancel");
         check(job.attempts <= job.maxAttempts && job.attempts <= job.token, "a job has too many attempts");
         check(job.status != LedgerJob.Status.WAITING || !job.hasNoAttemptLeft(), "a waiting job has no attempt left");
+        check(
+                job.flow.threshold == 0 || job.flow.arrivals() < job.flow.threshold || job.due == 0,
+                "a wake-up was lost");
+        check(
+                job.origin().isEmpty()
+                        || !job.isOpen()
+                        || job.isCancelling
+                        || state.parentOf(job)
+                                .filter(parent -> parent.isOpen() && !parent.isCancelling)
+                                .isPresent(),
+                "a child has escaped a cancel");
     }
 
     private void checkKeys() {

@@ -35,6 +35,8 @@ public final class LedgerJob {
     private final JobSource source;
     private final String schedule;
     private final long submitted;
+    private final Optional<ChildOrigin> origin;
+    final JobFlow flow = new JobFlow();
 
     final List<Step> steps = new ArrayList<>();
     final List<Failure> failures = new ArrayList<>();
@@ -61,6 +63,15 @@ public final class LedgerJob {
     Optional<RecordRef> result = Optional.empty();
 
     LedgerJob(BinaryId id, JobSource source, String schedule, long submitted) {
+        this(id, source, schedule, submitted, Optional.empty());
+    }
+
+    LedgerJob(ChildOrigin origin, JobSource source, long submitted) {
+        this(origin.idFor(source.terms().service()), source, "", submitted, Optional.of(origin));
+    }
+
+    private LedgerJob(BinaryId id, JobSource source, String schedule, long submitted, Optional<ChildOrigin> origin) {
+        this.origin = origin;
         this.id = id;
         this.source = source;
         this.schedule = schedule;
@@ -96,14 +107,17 @@ public final class LedgerJob {
         isReady = time == 0;
     }
 
-    /** Returns its weight without its steps and errors. */
+    /** Returns its weight without its steps, errors and flow. */
     int weight() {
-        return 96 + QueueSpace.weightOf(terms().key() + terms().group() + schedule + progress);
+        return 96
+                + QueueSpace.weightOf(terms().key() + terms().group() + schedule + progress)
+                + origin.map(spawn -> 32 + QueueSpace.weightOf(spawn.name())).orElse(0);
     }
 
-    /** Returns its weight with its steps and errors. */
+    /** Returns its weight with its steps, errors and flow. */
     public int wholeWeight() {
         return weight()
+                + flow.weight()
                 + steps.stream().mapToInt(Step::weight).sum()
                 + failures.stream().mapToInt(Failure::weight).sum();
     }
@@ -199,5 +213,14 @@ public final class LedgerJob {
 
     public Optional<RecordRef> result() {
         return result;
+    }
+
+    /** Returns the spawn that has made it, if it is a child. */
+    public Optional<ChildOrigin> origin() {
+        return origin;
+    }
+
+    public JobFlow flow() {
+        return flow;
     }
 }

@@ -80,6 +80,15 @@ public final class LedgerService {
         }
     }
 
+    /** Makes a waiting job due at once. */
+    void wake(LedgerJob job) {
+        boolean isEligible = backlogOf(job).setOf(job).remove(job);
+        job.waitFor(0);
+        if (isEligible) {
+            offer(job);
+        }
+    }
+
     /** Returns whether a job waits, and no other one of its group is ahead of it. */
     public boolean offers(LedgerJob job) {
         Backlog backlog = backlogs.get(job.source().submitter());

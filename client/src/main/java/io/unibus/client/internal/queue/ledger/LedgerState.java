@@ -6,12 +6,14 @@ import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.internal.queue.QueueSizes;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -36,11 +38,14 @@ public final class LedgerState {
 
     final Map<String, LedgerService> services = new TreeMap<>();
     final Map<String, LedgerSchedule> schedules = new TreeMap<>();
+    final NavigableMap<String, LedgerValue> values = new TreeMap<>();
     final Map<WriterId, LedgerWriter> writers = new LinkedHashMap<>();
     final ArrayDeque<QueueCut> cuts = new ArrayDeque<>();
 
     long position;
     long link;
+    long lastVersion;
+    private int childJobs;
     private long lastOrder;
 
     LedgerState(HistoryPolicy policy) {
@@ -66,6 +71,7 @@ public final class LedgerState {
         space.pin(job.source().record().position(), charge);
         job.key().ifPresent(key -> keys.put(key, job.id()));
         serviceOf(job).jobs++;
+        childJobs += job.origin().isPresent() ? 1 : 0;
         append(job);
     }
 
@@ -104,17 +110,63 @@ public final class LedgerState {
         }
     }
 
-    /** Removes a job that has ended. */
+    /** Adds the entry of a child, or replaces one without a result. */
+    void put(LedgerJob parent, LedgerChild child, int charge) {
+        space.add(parent.flow.child(child.name()).isEmpty() ? child.weight() : 0);
+        child.result().ifPresent(result -> space.pin(result.position(), charge));
+        parent.flow.put(child);
+    }
+
+    void add(LedgerJob job, LedgerSignal signal, int charge) {
+        job.flow.add(signal);
+        space.add(signal.weight());
+        space.pin(signal.record().position(), charge);
+    }
+
+    void add(LedgerValue value, int charge) {
+        values.put(value.name(), value);
+        space.add(value.weight());
+        space.pin(value.record().position(), charge);
+    }
+
+    void setWait(LedgerJob job, int threshold, String label) {
+        space.add(QueueSpace.weightOf(label) - QueueSpace.weightOf(job.flow.label));
+        job.flow.threshold = threshold;
+        job.flow.label = label;
+    }
+
+    /** Removes the entry of a child that has no result. */
+    void drop(LedgerJob parent, LedgerChild child) {
+        parent.flow.remove(child);
+        space.add(-child.weight());
+    }
+
+    void drop(LedgerValue value) {
+        values.remove(value.name());
+        space.add(-value.weight());
+        space.unpin(value.record().position());
+    }
+
+    /** Removes a job that has ended, and its failed children. */
     void drop(LedgerJob job) {
         jobs.remove(job.id());
         job.key().ifPresent(keys::remove);
         serviceOf(job).jobs--;
+        childJobs -= job.origin().isPresent() ? 1 : 0;
         space.add(-job.weight());
         space.unpin(job.source().record().position());
         job.failures.forEach(failure -> space.add(-failure.weight()));
         for (LedgerJob.Step step : job.steps) {
             space.add(-step.weight());
             space.unpin(step.value().position());
+        }
+        if (!job.flow.isEmpty()) {
+            space.add(-job.flow.weight());
+            job.flow.records().forEach(record -> space.unpin(record.position()));
+            job.flow
+                    .children()
+                    .forEach(
+                            child -> jobOf(child).filter(kept -> !kept.isOpen()).ifPresent(this::drop));
         }
     }
 
@@ -140,6 +192,7 @@ public final class LedgerState {
         for (LedgerJob job : jobs.values()) {
             add.accept(job.source().record().file());
             job.steps.forEach(step -> add.accept(step.value().file()));
+            job.flow.records().forEach(record -> add.accept(record.file()));
         }
         return List.copyOf(files);
     }
@@ -185,6 +238,46 @@ public final class LedgerState {
 
     public Optional<LedgerJob> job(BinaryId id) {
         return Optional.ofNullable(jobs.get(id));
+    }
+
+    /** Returns the job of a child that is open or has failed. */
+    public Optional<LedgerJob> jobOf(LedgerChild child) {
+        return job(child.id()).filter(job -> job.origin().isPresent());
+    }
+
+    /** Returns the job that has an entry for this one. */
+    public Optional<LedgerJob> parentOf(LedgerJob job) {
+        return job.origin()
+                .flatMap(origin -> job(origin.parent())
+                        .filter(parent -> parent.flow
+                                .child(origin.name())
+                                .filter(child -> child.id().equals(job.id()))
+                                .isPresent()));
+    }
+
+    /** Returns a job, its parent, and so on up to the topmost one. */
+    public List<LedgerJob> lineOf(LedgerJob job) {
+        List<LedgerJob> line = new ArrayList<>();
+        for (Optional<LedgerJob> next = Optional.of(job); next.isPresent(); next = parentOf(next.get())) {
+            line.add(next.get());
+        }
+        return line;
+    }
+
+    /** Returns the number of open and failed jobs that are children. */
+    public int childJobs() {
+        return childJobs;
+    }
+
+    public Optional<LedgerValue> value(String name) {
+        return Optional.ofNullable(values.get(name));
+    }
+
+    /** Returns the values whose names begin with a prefix, sorted by name. */
+    public List<LedgerValue> valuesWith(String prefix) {
+        return values.tailMap(prefix).values().stream()
+                .takeWhile(value -> value.name().startsWith(prefix))
+                .toList();
     }
 
     public Collection<DoneJob> doneJobs() {

@@ -1,5 +1,7 @@
 package io.unibus.client.internal.queue.ledger;
 
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.chain.MemberRights;
@@ -17,5 +19,15 @@ public interface MemberRoles {
     /** Returns whether the batches of an endpoint can count. */
     default boolean mayWrite(Endpoint endpoint, long link) {
         return roleOf(endpoint, link).isPresent() && !rightsOf(endpoint, link).equals(MemberRights.READ);
+    }
+
+    /** Returns whether a link has version 2. */
+    default boolean hasFlows(long link) {
+        return false;
+    }
+
+    /** Returns false for a batch that release 0.3.0 would read and find malformed. */
+    default boolean knowsRecordsOf(QueueBatch batch) {
+        return hasFlows(batch.link()) || batch.records().stream().noneMatch(QueueRecord.OfFlows.class::isInstance);
     }
 }

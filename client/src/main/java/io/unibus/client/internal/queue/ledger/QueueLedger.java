@@ -105,6 +105,7 @@ public final class QueueLedger {
 
     private Admission admit(QueueBatch batch) {
         if (!members.mayWrite(batch.writer().sender(), Math.max(state.link, batch.link()))
+                || !members.knowsRecordsOf(batch)
                 || batch.cut().position() < state.oldestCut().position()) {
             return Admission.REFUSED;
         }

@@ -32,6 +32,11 @@ public final class QueueSpace {
         return text.getBytes(StandardCharsets.UTF_8).length;
     }
 
+    /** Returns the weight of a signal, of a value, or of a child's entry in its parent. */
+    static int weightOfEntry(String name) {
+        return 192 + weightOf(name);
+    }
+
     boolean fits(int eighths, int added) {
         return weight + added <= sizes.stateBytes() * eighths / 8;
     }

@@ -33,6 +33,13 @@ public final class RecordRights {
             return rights.mayCall(job.terms().service());
         } else if (record instanceof QueueRecord.Take take) {
             return rights.mayServe(take.service());
+        } else if (record instanceof QueueRecord.Spawn spawn) {
+            return rights.mayCall(spawn.child().terms().service())
+                    && jobs.apply(spawn.job()).stream().allMatch(this::serves);
+        } else if (record instanceof QueueRecord.Signal signal) {
+            return jobs.apply(signal.job()).stream().allMatch(this::calls);
+        } else if (record instanceof QueueRecord.Value) {
+            return rights.maySend();
         } else if (record instanceof QueueRecord.OfAttempt attempt) {
             return attempt instanceof QueueRecord.Release
                     || jobs.apply(attempt.job()).stream()

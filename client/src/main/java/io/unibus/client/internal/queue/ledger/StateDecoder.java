@@ -1,5 +1,6 @@
 package io.unibus.client.internal.queue.ledger;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueCut;
@@ -49,7 +50,13 @@ final class StateDecoder {
         repeatWithinWeight(this::job);
         in.repeat(() ->
                 state.add(new DoneJob(in.id(), in.optional(in::id), in.optional(in::id), in.number(), in.time())));
+        if (!in.isAtEnd()) {
+            state.lastVersion = in.number();
+            require(state.lastVersion < 1L << 52, "its versions could run out");
+            repeatWithinWeight(this::value);
+        }
         in.requireEnd();
+        state.jobs.values().forEach(this::requireFamily);
         return state;
     }
 
@@ -134,7 +141,13 @@ final class StateDecoder {
     private void job() {
         JobSource source = source();
         String schedule = in.text();
-        LedgerJob job = new LedgerJob(schedule.isEmpty() ? source.record().id() : in.id(), source, schedule, in.time());
+        BinaryId id = schedule.isEmpty() ? source.record().id() : in.id();
+        long submitted = in.time();
+        int code = in.count(2 * StateEncoder.WITH_FLOW - 1);
+        boolean hasFlow = code >= StateEncoder.WITH_FLOW;
+        LedgerJob job = hasFlow && in.flag()
+                ? new LedgerJob(new ChildOrigin(in.id(), in.text(), in.number()), source, submitted)
+                : new LedgerJob(id, source, schedule, submitted);
         require(!state.jobs.containsKey(job.id()), "it has a job twice");
         require(
                 schedule.isEmpty()
@@ -143,7 +156,7 @@ final class StateDecoder {
                                                 schedule, source.record().id(), job.submitted(), 0)
                                         .job()),
                 "the job of a tick has another id");
-        job.status = StateEncoder.STATUS_CODES.get(in.count(StateEncoder.STATUS_CODES.size() - 1));
+        job.status = StateEncoder.STATUS_CODES.get(code % StateEncoder.WITH_FLOW);
         job.due = in.time();
         job.isReady = in.flag();
         job.isCancelling = in.flag();
@@ -170,5 +183,51 @@ final class StateDecoder {
         });
         repeatWithinWeight(() -> state.add(
                 job, new LedgerJob.Failure(in.count(), in.time(), MessageLimits.requireCode(in.text()), in.text())));
+        if (hasFlow) {
+            flow(job);
+        }
+    }
+
+    private void flow(LedgerJob job) {
+        state.setWait(job, in.count(QueueRecord.Wait.MAX_THRESHOLD), QueueLimits.requireProgress(in.text()));
+        repeatWithinWeight(() -> {
+            ChildOrigin origin = new ChildOrigin(job.id(), in.text(), in.number());
+            LedgerChild child = LedgerChild.open(origin, shared(services, in::text), in.count())
+                    .ended(in.count(), in.text(), in.optional(this::reference));
+            if (!child.code().isEmpty()) {
+                MessageLimits.requireCode(child.code());
+            }
+            state.put(job, child, child.result().map(this::chargeOf).orElse(0));
+        });
+        repeatWithinWeight(() -> {
+            LedgerSignal signal = new LedgerSignal(in.text(), shared(endpoints, in::endpoint), reference());
+            state.add(job, signal, chargeOf(signal.record()));
+        });
+        require(
+                job.flow.children().size() <= QueueLimits.MAX_CHILDREN
+                        && job.flow.signals().size() <= QueueLimits.MAX_SIGNALS,
+                "a job has too many children or signals");
+    }
+
+    /** Requires that the entries of a job agree with its children. Their ids are digests of its own, so they form no cycle. */
+    private void requireFamily(LedgerJob job) {
+        require(state.lineOf(job).size() <= QueueLimits.MAX_DEPTH, "a child has too many ancestors");
+        for (LedgerChild entry : job.flow.children()) {
+            require(
+                    state.jobOf(entry)
+                            .map(child -> child.isOpen() == entry.isOpen()
+                                    && entry.result().isEmpty())
+                            .orElse(!entry.isOpen()),
+                    "a child differs from its entry");
+        }
+    }
+
+    private void value() {
+        LedgerValue value = new LedgerValue(
+                QueueLimits.requireName("value", in.text()), in.number(), shared(endpoints, in::endpoint), reference());
+        require(
+                value.version() > 0 && value.version() <= state.lastVersion,
+                "a value has a version that no put has made");
+        state.add(value, chargeOf(value.record()));
     }
 }

@@ -14,6 +14,9 @@ final class StateEncoder {
     static final List<LedgerJob.Status> STATUS_CODES =
             List.of(LedgerJob.Status.WAITING, LedgerJob.Status.RUNNING, LedgerJob.Status.FAILED);
 
+    /** Added to the code of a job that has a parent or a flow. All others are encoded as in a queue without flows. */
+    static final int WITH_FLOW = 3;
+
     private final BinaryOutput out = new BinaryOutput();
     private final Map<Endpoint, Integer> endpoints = new HashMap<>();
     private final Map<String, Integer> services = new HashMap<>();
@@ -25,7 +28,7 @@ final class StateEncoder {
     }
 
     private byte[] write(LedgerState state) {
-        return out.number(state.position)
+        out.number(state.position)
                 .number(state.link)
                 .list(state.cuts, cut -> out.number(cut.position()).id(cut.id()))
                 .list(state.writers.values(), this::writer)
@@ -33,8 +36,11 @@ final class StateEncoder {
                 .list(state.space.positions(), position -> out.number(position).number(state.space.chargeOf(position)))
                 .list(state.schedules.values(), this::schedule)
                 .list(state.jobs.values(), this::job)
-                .list(state.done.values(), this::doneJob)
-                .toBytes();
+                .list(state.done.values(), this::doneJob);
+        if (state.lastVersion > 0) {
+            out.number(state.lastVersion).list(state.values.values(), this::value);
+        }
+        return out.toBytes();
     }
 
     private <T> void shared(Map<T, Integer> ranks, T value, Consumer<T> writer) {
@@ -89,7 +95,14 @@ final class StateEncoder {
         if (!job.schedule().isEmpty()) {
             out.id(job.id());
         }
-        out.number(job.submitted()).number(STATUS_CODES.indexOf(job.status)).number(job.due);
+        boolean hasFlow = job.origin().isPresent() || !job.flow.isEmpty();
+        out.number(job.submitted()).number((long) STATUS_CODES.indexOf(job.status) + (hasFlow ? WITH_FLOW : 0));
+        if (hasFlow) {
+            out.optional(
+                    job.origin(),
+                    origin -> out.id(origin.parent()).text(origin.name()).number(origin.token()));
+        }
+        out.number(job.due);
         out.flag(job.isReady).flag(job.isCancelling).flag(job.hasStepped);
         out.number(job.attempts).number(job.maxAttempts).number(job.token).number(job.tolerance);
         out.optional(job.worker, this::writerId)
@@ -106,6 +119,33 @@ final class StateEncoder {
                         .number(failure.time())
                         .text(failure.code())
                         .text(failure.text()));
+        if (hasFlow) {
+            out.number(job.flow.threshold)
+                    .text(job.flow.label)
+                    .list(job.flow.children(), this::child)
+                    .list(job.flow.signals(), this::signal);
+        }
+    }
+
+    private void child(LedgerChild child) {
+        out.text(child.name()).number(child.origin().token());
+        shared(services, child.service(), out::text);
+        out.number(child.retries())
+                .number(child.attempt())
+                .text(child.code())
+                .optional(child.result(), this::reference);
+    }
+
+    private void signal(LedgerSignal signal) {
+        out.text(signal.name());
+        shared(endpoints, signal.sender(), out::endpoint);
+        reference(signal.record());
+    }
+
+    private void value(LedgerValue value) {
+        out.text(value.name()).number(value.version());
+        shared(endpoints, value.writer(), out::endpoint);
+        reference(value.record());
     }
 
     private void doneJob(DoneJob job) {

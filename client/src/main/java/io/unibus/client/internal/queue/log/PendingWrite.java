@@ -24,6 +24,10 @@ public final class PendingWrite {
     private final CompletableFuture<List<Effect>> effects = new CompletableFuture<>();
     private int size;
     boolean pins;
+
+    /** True for a value or a signal, which may pin its frame for very long. */
+    boolean lasts;
+
     boolean isSent;
 
     public static PendingWrite of(QueueRecord record) {
@@ -50,8 +54,16 @@ public final class PendingWrite {
         size += encoded.length;
         pins |= record instanceof QueueRecord.Submit
                 || record instanceof QueueRecord.Step
-                || record instanceof QueueRecord.Schedule;
+                || record instanceof QueueRecord.Schedule
+                || record instanceof QueueRecord.Spawn;
+        lasts |= record instanceof QueueRecord.Value || record instanceof QueueRecord.Signal;
         return true;
+    }
+
+    /** Notes that its frame will be pinned although its records do not show it, as for the result of a child. */
+    public PendingWrite pinning() {
+        pins = true;
+        return this;
     }
 
     public int size() {
@@ -66,6 +78,13 @@ public final class PendingWrite {
     /** Returns whether nothing more will happen to it. */
     public boolean isOver() {
         return effects.isDone();
+    }
+
+    /** Returns whether the ledger had no space for one of its records. */
+    public boolean wasTooMuch() {
+        return !effects.isCompletedExceptionally()
+                && effects.getNow(List.of()).stream()
+                        .anyMatch(effect -> effect.verdict().kind() == RecordVerdict.Kind.FULL);
     }
 
     /** Returns the effects of its records. They are completed on the reader's thread, so only wait for them. */

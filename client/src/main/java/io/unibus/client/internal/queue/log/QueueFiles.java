@@ -118,6 +118,9 @@ public final class QueueFiles implements LedgerObserver {
         if (record instanceof QueueRecord.Schedule schedule) {
             return fileOf(schedule.job());
         }
+        if (record instanceof QueueRecord.Spawn spawn) {
+            return fileOf(spawn.child());
+        }
         return record instanceof QueueRecord.Done done ? done.result().file() : Optional.empty();
     }
 

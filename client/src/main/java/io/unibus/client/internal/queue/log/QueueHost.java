@@ -8,6 +8,7 @@ import io.unibus.client.internal.chain.RoomEpochs;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.http.HistoryPages;
 import io.unibus.client.internal.http.QueueStorage;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.receive.LaneReports;
 import io.unibus.client.internal.runtime.CheckedRuntime;
 import io.unibus.client.internal.runtime.ClientFailures;
@@ -66,6 +67,23 @@ public interface QueueHost {
     /** Returns whether this member may sweep, and upload checkpoints. */
     default boolean keepsLedger() {
         return epochs().ownRights().granted().mayServeAny();
+    }
+
+    /** Returns whether the queue is upgraded, as far as this client knows. */
+    default boolean hasFlows() {
+        return epochs().sealingState().rights().isPresent();
+    }
+
+    /** Throws {@code queue-not-upgraded}, unless the queue is upgraded or a node shows that it has just been. */
+    default void requireFlows(String what) {
+        if (!hasFlows()) {
+            boolean unused = epochs().fetchLink(
+                            epochs().sealingState().head().number() + 1,
+                            runtime().nanoTime());
+        }
+        if (!hasFlows()) {
+            throw QueueLimits.needsUpgrade(what);
+        }
     }
 
     default HistoryPolicy policy() {

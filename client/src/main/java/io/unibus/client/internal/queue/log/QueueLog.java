@@ -1,8 +1,13 @@
 package io.unibus.client.internal.queue.log;
 
+import io.unibus.client.internal.queue.ledger.ChildOrigin;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.ledger.LedgerValue;
+import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** The parts through which workers and the program's requests use the log of one queue. */
 public record QueueLog(
@@ -22,6 +27,11 @@ public record QueueLog(
                             && schedule.name().equals(job.schedule())
                     ? schedule.job()
                     : null;
+        } else if (job.origin().isPresent()) {
+            record = record instanceof QueueRecord.Spawn spawn
+                            && ChildOrigin.of(spawn).equals(job.origin().get())
+                    ? spawn.child()
+                    : null;
         }
         return record instanceof QueueRecord.Submit submit
                         && signed.sender().equals(job.source().submitter())
@@ -29,5 +39,27 @@ public record QueueLog(
                         && signed.rights().mayCall(job.terms().service())
                 ? Optional.of(submit)
                 : Optional.empty();
+    }
+
+    /** Returns the content of a value, if the record is the one that the ledger describes. */
+    public static Optional<QueueContent> contentOf(LedgerValue value, FrameCache.SignedRecord signed) {
+        return signed.record() instanceof QueueRecord.Value put
+                        && put.name().equals(value.name())
+                        && signed.sender().equals(value.writer())
+                        && signed.rights().maySend()
+                ? put.content()
+                : Optional.empty();
+    }
+
+    /** Reads the ledger once it has all that the log has now. */
+    public <T> T atEnd(Function<LedgerState, T> query) {
+        while (true) {
+            reader.awaitEnd();
+            synchronized (live) {
+                if (live.isCurrent()) {
+                    return query.apply(live.state());
+                }
+            }
+        }
     }
 }

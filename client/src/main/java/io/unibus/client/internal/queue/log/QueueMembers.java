@@ -91,6 +91,11 @@ public final class QueueMembers implements MemberRoles {
         return Objects.requireNonNull(tables.floorEntry(asMember)).getValue().of(endpoint);
     }
 
+    @Override
+    public synchronized boolean hasFlows(long link) {
+        return Objects.requireNonNull(tables.floorKey(link)) > 0;
+    }
+
     /** Returns the last name of a present or former member. */
     public synchronized Optional<MemberName> nameOf(Endpoint endpoint) {
         return names.getOrDefault(endpoint, Optional.empty());

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueueWriter implements LedgerObserver {
     private static final int BATCH_BYTES = 64 << 10;
+    private static final int LASTING_BYTES = 4 << 10;
     private static final int WRITER_BITS = 53;
 
     /** The part that adds takes. It is asked last, so that a take counts the slots that the batch's outcomes free. */
@@ -263,7 +264,8 @@ public final class QueueWriter implements LedgerObserver {
         int bytes = 0;
         int records = 0;
         for (PendingWrite next = waiting.peek(); next != null; next = waiting.peek()) {
-            limit = next.pins ? sharedBytes() : limit;
+            limit = next.pins ? Math.min(limit, sharedBytes()) : limit;
+            limit = next.lasts ? Math.min(limit, LASTING_BYTES) : limit;
             if (records > 0
                     && (bytes + next.size() > limit || records + next.records.size() > QueueBatch.MAX_RECORDS)) {
                 break;

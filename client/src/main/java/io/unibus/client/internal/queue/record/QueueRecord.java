@@ -8,6 +8,7 @@ import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.message.MessageLimits;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** A record of a queue. Times and durations are milliseconds. Constructors throw {@link MalformedException}. */
@@ -114,4 +115,58 @@ public sealed interface QueueRecord {
 
     /** Drops what has ended too long ago, and makes a cut. */
     record Sweep() implements QueueRecord {}
+
+    /** A record that is well-formed only in a frame that names a link of version 2. */
+    sealed interface OfFlows extends QueueRecord {}
+
+    record Spawn(BinaryId job, long token, String name, Submit child) implements OfAttempt, OfFlows {
+        public Spawn {
+            QueueLimits.requireName("child", name);
+            if (!child.terms().key().isEmpty()) {
+                throw new MalformedException("child", "it cannot have a key, since its name makes it unique");
+            }
+        }
+    }
+
+    record Signal(BinaryId job, String name, QueueContent content) implements OfFlows {
+        public Signal {
+            QueueLimits.requireSignal(name);
+            requireSmall(content);
+        }
+    }
+
+    /** A release that ends early, once the job's signals and ended children reach the threshold in number. 0 means never. */
+    record Wait(BinaryId job, long token, long due, int threshold, String label) implements OfAttempt, OfFlows {
+        /** The labels that this library writes. The ledger does not read them. */
+        public static final String CHILDREN = "children";
+
+        public static final String SPACE = "space";
+        public static final String SIGNAL_PREFIX = "signal ";
+
+        public static final int MAX_THRESHOLD = QueueLimits.MAX_CHILDREN + QueueLimits.MAX_SIGNALS + 1;
+
+        /** The due time of a wait without a time-out. */
+        public static final long ENDLESS = BinaryInput.LAST_TIME;
+
+        public Wait {
+            QueueLimits.requireProgress(label);
+        }
+    }
+
+    /** A put, or without a content a deletion. The expected version 0 means that the name has no value. */
+    record Value(String name, Optional<Long> expected, Optional<QueueContent> content) implements OfFlows {
+        public Value {
+            QueueLimits.requireName("value", name);
+            content.ifPresent(QueueRecord::requireSmall);
+            if (expected.filter(version -> version < 0 || version >= 1L << 53).isPresent()) {
+                throw new MalformedException("version", "give the version of a value, or 0 for a name without one");
+            }
+        }
+    }
+
+    private static void requireSmall(QueueContent content) {
+        if (content.file().isPresent() || content.bytes().length > QueueLimits.MAX_SMALL_BYTES) {
+            throw BinaryInput.malformed("a signal or a value is too large");
+        }
+    }
 }

@@ -55,6 +55,17 @@ public final class QueueRecordCodec {
                     .number(tick.next());
         } else if (record instanceof QueueRecord.Sweep) {
             out.number(15);
+        } else if (record instanceof QueueRecord.Spawn spawn) {
+            writeJob(begin(out, 16, spawn).text(spawn.name()), spawn.child());
+        } else if (record instanceof QueueRecord.Signal signal) {
+            signal.content().write(out.number(17).id(signal.job()).text(signal.name()));
+        } else if (record instanceof QueueRecord.Wait wait) {
+            begin(out, 18, wait).number(wait.due()).number(wait.threshold()).text(wait.label());
+        } else if (record instanceof QueueRecord.Value value) {
+            out.number(19)
+                    .text(value.name())
+                    .optional(value.expected(), out::number)
+                    .optional(value.content(), content -> content.write(out));
         }
         return out.toBytes();
     }
@@ -95,6 +106,13 @@ public final class QueueRecordCodec {
             case 13 -> new QueueRecord.Unschedule(in.text());
             case 14 -> new QueueRecord.Tick(in.text(), in.id(), in.time(), in.time());
             case 15 -> new QueueRecord.Sweep();
+            case 16 -> new QueueRecord.Spawn(in.id(), in.number(), in.text(), readJob(in));
+            case 17 -> new QueueRecord.Signal(in.id(), in.text(), QueueContent.read(in));
+            case 18 ->
+                new QueueRecord.Wait(
+                        in.id(), in.number(), in.time(), in.count(QueueRecord.Wait.MAX_THRESHOLD), in.text());
+            case 19 ->
+                new QueueRecord.Value(in.text(), in.optional(in::number), in.optional(() -> QueueContent.read(in)));
             default -> throw BinaryInput.malformed("it has an unknown type");
         };
     }

@@ -79,6 +79,9 @@ final class QueueAttempt {
     private Optional<PendingWrite> written = Optional.empty();
 
     @GuardedBy("live")
+    private long writtenAt;
+
+    @GuardedBy("live")
     private Optional<String> progress = Optional.empty();
 
     @GuardedBy("live")
@@ -194,9 +197,26 @@ final class QueueAttempt {
             progress = Optional.empty();
             progressAt = clock.now() + PROGRESS_INTERVAL;
         }
-        if (isEnding && isOver(written) && correctBackoff()) {
-            written = outcome.map(log.writer()::write);
+        if (isEnding && isOver(written) && correctBackoff() && isDueAfterRefusal()) {
+            PendingWrite write = PendingWrite.of(outcome.orElseThrow());
+            written = Optional.of(log.writer().write(job.origin().isPresent() ? write.pinning() : write));
+            writtenAt = clock.now();
         }
+    }
+
+    /** Paces the repeats of a child's result that did not fit into its parent. In the end, it fails the attempt instead. */
+    @GuardedBy("live")
+    private boolean isDueAfterRefusal() {
+        if (written.filter(PendingWrite::wasTooMuch).isEmpty()) {
+            return true;
+        }
+        if (clock.now() - decidedAt > BoundedWaits.TIMEOUT.toNanos()) {
+            outcome = Optional.of(failure(
+                    "queue-full",
+                    "the queue has no space for the result of this child: forget failed jobs, or use a larger queue",
+                    Optional.of(nextBackoff())));
+        }
+        return clock.isDue(writtenAt + PROGRESS_INTERVAL);
     }
 
     /** Moves the end of a backoff by a jump that a node confirms later, as after the host's sleep. Returns false while it waits for that. */

@@ -36,6 +36,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
     private final QueueLog log;
     private final LiveLedger live;
     private final StepSpace steps;
+    private final ChildSpace children;
     private final QueueOutput output;
 
     @GuardedBy("live")
@@ -58,7 +59,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
             this.offer = offer;
             this.handler = handler;
             this.withdrawal = withdrawal;
-            this.stores = new QueuedJob.Stores(steps, new ResultSpace(log, offer), output);
+            this.stores = new QueuedJob.Stores(steps, children, new ResultSpace(log, offer, children), output);
         }
 
         /** {@inheritDoc} Their outcomes are stored by then. */
@@ -85,6 +86,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
         this.log = log;
         this.live = log.live();
         this.steps = new StepSpace(log, this::slotsFor);
+        this.children = new ChildSpace(live);
     }
 
     public ServiceHandle add(ServiceOffer offer, JobHandler handler) {

@@ -1,7 +1,6 @@
 package io.unibus.client.internal.queue.worker;
 
 import io.unibus.client.CallException;
-import io.unibus.client.ClientClosedException;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.call.ServiceOffer;
@@ -10,7 +9,6 @@ import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.job.HandlerRun;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.FrameCache;
-import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.output.QueueOutput;
 import io.unibus.client.internal.queue.record.QueueContent;
@@ -18,10 +16,15 @@ import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.job.ChildJob;
+import io.unibus.client.job.ChildOutcome;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobHandler;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobSignal;
 import io.unibus.client.job.JobSleepException;
+import io.unibus.client.job.SignalWait;
 import io.unibus.client.job.StepRun;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
@@ -41,7 +44,7 @@ import java.util.function.BiConsumer;
 final class QueuedJob implements IncomingJob {
     private static final MessageType SLEEP = new MessageType("unibus/sleep");
 
-    record Stores(StepSpace steps, ResultSpace results, QueueOutput output) {}
+    record Stores(StepSpace steps, ChildSpace children, ResultSpace results, QueueOutput output) {}
 
     private final QueueLog log;
     private final Stores stores;
@@ -50,6 +53,8 @@ final class QueuedJob implements IncomingJob {
     private final QueueRecord.Submit record;
     private final BiConsumer<MessageType, byte[]> emitter;
     private final StepRun steps = new StepRun(this);
+    private final AttemptWaits waits;
+    private final ArrivalWaits arrivals;
 
     private QueuedJob(QueueLog log, QueueAttempt attempt, QueueRecord.Submit record, Stores stores) {
         this.stores = stores;
@@ -57,13 +62,15 @@ final class QueuedJob implements IncomingJob {
         this.attempt = attempt;
         this.job = attempt.job;
         this.record = record;
+        this.waits = new AttemptWaits(log, attempt);
+        this.arrivals = new ArrivalWaits(log, waits, this);
         this.emitter = stores.output().emitterOf(job.id(), attempt.token, attempt.decided());
     }
 
     /** Fetches the content of an attempt, and then runs its handler on a thread of its own. */
     static void start(QueueLog log, QueueAttempt attempt, ServiceOffer offer, JobHandler handler, Stores stores) {
         CompletableFuture<Optional<FrameCache.SignedRecord>> content =
-                catchUpIfMissing(log, log.records().readTaken(attempt.job.source()));
+                AttemptWaits.catchUpIfMissing(log, log.records().readTaken(attempt.job.source()));
         var unused = attempt.decided().thenRun(() -> content.cancel(false));
         var unusedToo = content.whenCompleteAsync(
                 (found, failure) -> {
@@ -75,15 +82,6 @@ final class QueuedJob implements IncomingJob {
                     }
                 },
                 log.host().runtime().executor(ClientRuntime.Work.CALLS));
-    }
-
-    /** Delays the answer that a record is gone until the ledger can tell whether its job has ended meanwhile. */
-    private static <T> CompletableFuture<Optional<T>> catchUpIfMissing(
-            QueueLog log, CompletableFuture<Optional<T>> read) {
-        CompletableFuture<Optional<T>> answer = read.thenCompose(
-                found -> found.isPresent() ? read : log.reader().catchUp().thenApply(done -> found));
-        var unused = answer.whenComplete((found, failure) -> read.cancel(false));
-        return answer;
     }
 
     /** Runs the handler only on what the submitter has signed, whatever a checkpoint has said about the job. */
@@ -100,7 +98,7 @@ final class QueuedJob implements IncomingJob {
             return Optional.empty();
         }
         if (record == null) {
-            CallException missing = missing("the signed record of job " + attempt.job.id());
+            CallException missing = AttemptWaits.missing("the signed record of job " + attempt.job.id());
             log.host().reports().handlerFailed(missing);
             return Optional.of(new HandlerRun.Threw(missing.code(), missing.getMessage(), missing));
         }
@@ -125,11 +123,6 @@ final class QueuedJob implements IncomingJob {
             boolean unused = Thread.interrupted(); // only a cancellation may cut the steps short
             steps.finish();
         }
-    }
-
-    private static CallException missing(String what) {
-        return new CallException(
-                QueueAttempt.CONTENT_MISSING, "the node does not show " + what + ": check the node, and retry the job");
     }
 
     @Override
@@ -206,7 +199,7 @@ final class QueuedJob implements IncomingJob {
     @Override
     public void replyWith(JobContent content) {
         if (!attempt.decided().isDone()) {
-            attempt.run.reply(stores.results().store(attempt, content, this::pause));
+            attempt.run.reply(stores.results().store(attempt, content, waits::pause));
         }
     }
 
@@ -223,12 +216,11 @@ final class QueuedJob implements IncomingJob {
     @Override
     public Optional<CallPart> findStep(String name) {
         QueueLimits.requireName("step", name);
-        return stepsSoFar().stream()
+        return waits.look(LedgerJob::steps).stream()
                 .filter(step -> step.name().equals(name))
                 .findFirst()
                 .map(step -> {
-                    QueueRecord found = await(
-                                    catchUpIfMissing(log, log.records().read(step.value())))
+                    QueueRecord found = waits.await(waits.read(step.value()))
                             .filter(signed ->
                                     signed.rights().mayServe(job.terms().service()))
                             .map(FrameCache.SignedRecord::record)
@@ -238,8 +230,7 @@ final class QueuedJob implements IncomingJob {
                             && stored.name().equals(name)) {
                         return partOf(stored.value());
                     }
-                    var unused = stepsSoFar(); // throws if the job was lost, whose steps may then be gone
-                    throw missing("a step of job " + job.id());
+                    throw waits.notShown("a step");
                 });
     }
 
@@ -249,31 +240,13 @@ final class QueuedJob implements IncomingJob {
                 log.files().contentOf(value, BoundedWaits.FOR_EVER).bytes());
     }
 
-    /** Returns the stored steps. While the ledger begins anew it waits, since an older state would have a step run twice. */
-    private List<LedgerJob.Step> stepsSoFar() {
-        LiveLedger live = log.live();
-        while (true) {
-            synchronized (live) {
-                requireUndecided();
-                if (live.isCurrent()) {
-                    return attempt.heldOrCancel()
-                            .orElseThrow(() -> cancellation().orElseThrow())
-                            .steps();
-                }
-            }
-            block(() -> log.host()
-                    .runtime()
-                    .await(() -> live.isCurrent() || attempt.decided().isDone(), BoundedWaits.TIMEOUT));
-        }
-    }
-
     @Override
     public CallPart storeStep(String name, MessageType type, byte[] bytes) {
         QueueRecord.Step step = new QueueRecord.Step(
                 job.id(), attempt.token, name, new QueueContent(type, HandlerRun.copyOfValue(bytes)));
         Optional<CallPart> stored = findStep(name);
         while (stored.isEmpty()) {
-            if (stepsSoFar().size() >= QueueLimits.MAX_STEPS) {
+            if (waits.look(LedgerJob::steps).size() >= QueueLimits.MAX_STEPS) {
                 throw attempt.space.refuse("too-many-steps", "a job has at most 1000 steps: go on in a new job");
             }
             stored = write(step) ? Optional.of(partOf(step.value())) : findStep(name);
@@ -284,7 +257,7 @@ final class QueuedJob implements IncomingJob {
     /** Returns whether the step is known to be stored. */
     private boolean write(QueueRecord.Step step) {
         try {
-            return await(stores.steps().store(attempt, step));
+            return waits.await(stores.steps().store(attempt, step));
         } catch (OutcomeUnknownException e) {
             return false;
         }
@@ -316,10 +289,7 @@ final class QueuedJob implements IncomingJob {
     @Override
     public void storeSleep(String name, Duration duration) {
         ClientRuntime runtime = log.host().runtime();
-        if (!log.host().knowsTime()) { // the host may have slept, which the next answer of a node tells
-            boolean unused = await(log.reader().catchUp());
-        }
-        long planned = runtime.millis() + QueueLimits.requireDelay(duration).toMillis();
+        long planned = waits.now() + QueueLimits.requireDelay(duration).toMillis();
         CallPart stored =
                 storeStep(name, SLEEP, new BinaryOutput().number(planned).toBytes());
         if (!stored.type().equals(SLEEP)) {
@@ -333,38 +303,39 @@ final class QueuedJob implements IncomingJob {
         }
     }
 
-    private void pause(Duration time) {
-        block(() -> log.host().runtime().await(attempt.decided(), time));
+    @Override
+    public ChildJob spawn(String name, JobRequest request) {
+        return steps.spawn(name, request);
     }
 
-    /** Waits for as long as the attempt lasts. */
-    private <T> T await(CompletableFuture<T> event) {
-        try {
-            block(() -> log.host()
-                    .runtime()
-                    .await(CompletableFuture.anyOf(event, attempt.decided()), BoundedWaits.FOR_EVER));
-            return BoundedWaits.valueOf(event);
-        } finally {
-            event.cancel(false);
-        }
+    @Override
+    public List<ChildJob> spawnAll(String name, List<JobRequest> requests) {
+        return steps.spawnAll(name, requests);
     }
 
-    /** Runs a wait, and reports the end of the attempt in place of the interrupt that it causes. */
-    private void block(Runnable wait) {
-        try {
-            wait.run();
-        } catch (ClientClosedException e) {
-            requireUndecided();
-            throw e;
-        }
-        requireUndecided();
+    @Override
+    public List<ChildJob> storeChildren(Map<String, JobRequest> children) {
+        return new ChildSpawner(log, attempt, waits, stores.children()).spawn(children);
     }
 
-    private void requireUndecided() {
-        Optional<CallException> reason = cancellation();
-        if (reason.isPresent() || attempt.decided().isDone()) {
-            throw reason.orElseGet(() -> new CallException(CallException.ENDED, "the handler of the job has returned"));
-        }
+    @Override
+    public List<ChildOutcome> joinOutcomes(List<ChildJob> children, Optional<Duration> timeout) {
+        return steps.join(children.stream().map(ChildJob::name).toList(), timeout);
+    }
+
+    @Override
+    public List<ChildOutcome> storeJoin(String name, List<String> children, Optional<Duration> timeout) {
+        return arrivals.join(name, children, timeout);
+    }
+
+    @Override
+    public Optional<JobSignal> waitForSignal(SignalWait wait) {
+        return steps.waitForSignal(wait);
+    }
+
+    @Override
+    public Optional<JobSignal> storeSignalWait(String name, SignalWait wait) {
+        return arrivals.signal(name, wait);
     }
 
     @Override

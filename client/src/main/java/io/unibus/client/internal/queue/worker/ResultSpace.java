@@ -40,6 +40,7 @@ final class ResultSpace {
     private final QueueLog log;
     private final LiveLedger live;
     private final ServiceOffer offer;
+    private final ChildSpace children;
     private final Semaphore uploads = new Semaphore(MAX_UPLOADS, true);
 
     /** The jobs whose results may give way, oldest first. */
@@ -49,7 +50,8 @@ final class ResultSpace {
     @GuardedBy("live")
     private long listAt;
 
-    ResultSpace(QueueLog log, ServiceOffer offer) {
+    ResultSpace(QueueLog log, ServiceOffer offer, ChildSpace children) {
+        this.children = children;
         this.log = log;
         this.live = log.live();
         this.offer = offer;
@@ -57,7 +59,8 @@ final class ResultSpace {
 
     /** @param pause waits for a time, and throws when the attempt has ended */
     QueueContent store(QueueAttempt attempt, JobContent content, Consumer<Duration> pause) {
-        if (content.size() <= offer.inlineLimit()) {
+        if (content.size() <= offer.inlineLimit()
+                && (attempt.job.origin().isEmpty() || children.holdsResult(content.size()))) {
             return new QueueContent(content.type(), content.bytes());
         }
         ResultName name = new ResultName(

@@ -1,7 +1,5 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.log;
 
-import io.unibus.client.internal.queue.log.HeldFiles;
-import io.unibus.client.internal.queue.log.QueueFiles;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
@@ -12,12 +10,12 @@ import java.time.Instant;
 import java.util.Map;
 
 /** Converts between a program's requests and the records of jobs. */
-final class JobRequests {
+public final class JobRequests {
     private static final Duration DEFAULT_BACKOFF = Duration.ofSeconds(1);
 
     private JobRequests() {}
 
-    static JobTerms termsOf(JobRequest request) {
+    public static JobTerms termsOf(JobRequest request) {
         return new JobTerms(
                 request.service(),
                 request.lease().toMillis(),
@@ -27,7 +25,7 @@ final class JobRequests {
                 request.group().orElse(""));
     }
 
-    static QueueRecord.Submit toRecord(JobRequest request, QueueContent content, Instant now) {
+    public static QueueRecord.Submit toRecord(JobRequest request, QueueContent content, Instant now) {
         long due = request.at()
                 .or(() -> request.delay().map(now::plus))
                 .filter(now::isBefore)
@@ -42,7 +40,7 @@ final class JobRequests {
                 content);
     }
 
-    static JobRequest fromRecord(QueueRecord.Submit record, HeldFiles files) {
+    public static JobRequest fromRecord(QueueRecord.Submit record, HeldFiles files) {
         JobTerms terms = record.terms();
         JobRequest request = JobRequest.to(terms.service())
                 .content(QueueFiles.contentOf(record.content(), files, BoundedWaits.TIMEOUT))

@@ -1,0 +1,128 @@
+package io.unibus.client.internal.queue.worker;
+
+import io.unibus.client.CallException;
+import io.unibus.client.ClientClosedException;
+import io.unibus.client.ProblemException;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.RecordRef;
+import io.unibus.client.internal.queue.log.FrameCache;
+import io.unibus.client.internal.queue.log.LiveLedger;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.runtime.BoundedWaits;
+import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobSleepException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** The blocking of one handler. Each wait lasts through an outage, and throws once the attempt has ended. Thread-safe. */
+final class AttemptWaits {
+    private final QueueLog log;
+    private final QueueAttempt attempt;
+
+    AttemptWaits(QueueLog log, QueueAttempt attempt) {
+        this.log = log;
+        this.attempt = attempt;
+    }
+
+    /** Delays the answer that a record is gone until the ledger can tell whether its job has ended meanwhile. */
+    static <T> CompletableFuture<Optional<T>> catchUpIfMissing(QueueLog log, CompletableFuture<Optional<T>> read) {
+        CompletableFuture<Optional<T>> answer = read.thenCompose(
+                found -> found.isPresent() ? read : log.reader().catchUp().thenApply(done -> found));
+        var unused = answer.whenComplete((found, failure) -> read.cancel(false));
+        return answer;
+    }
+
+    static CallException missing(String what) {
+        return new CallException(
+                QueueAttempt.CONTENT_MISSING, "the node does not show " + what + ": check the node, and retry the job");
+    }
+
+    /** Reads the job in the ledger. While that begins anew it waits, since an older state would have a step run twice. */
+    <T> T look(Function<LedgerJob, T> query) {
+        LiveLedger live = log.live();
+        while (true) {
+            synchronized (live) {
+                requireUndecided();
+                if (live.isCurrent()) {
+                    return query.apply(attempt.heldOrCancel()
+                            .orElseThrow(() -> attempt.run.cancellation().orElseThrow()));
+                }
+            }
+            block(() -> log.host()
+                    .runtime()
+                    .await(() -> live.isCurrent() || attempt.decided().isDone(), BoundedWaits.TIMEOUT));
+        }
+    }
+
+    /** Starts reading a record that the job pins. */
+    CompletableFuture<Optional<FrameCache.SignedRecord>> read(RecordRef record) {
+        return catchUpIfMissing(log, log.records().read(record));
+    }
+
+    /** Returns the error for a record that is not shown. It throws another if the job was lost, whose records may then be gone. */
+    CallException notShown(String what) {
+        return look(job -> missing(what + " of job " + job.id()));
+    }
+
+    /** Returns the time in milliseconds since 1970. */
+    long now() {
+        if (!log.host().knowsTime()) { // the host may have slept, which the next answer of a node tells
+            boolean unused = await(log.reader().catchUp());
+        }
+        return log.host().runtime().millis();
+    }
+
+    /** Ends the attempt with a wait, and returns the exception that ends its handler. */
+    JobSleepException leave(String awaited, long due, int threshold, String label) {
+        attempt.leave(
+                "the job waits for " + awaited,
+                new QueueRecord.Wait(attempt.job.id(), attempt.token, due, threshold, label));
+        return new JobSleepException(awaited);
+    }
+
+    /** Fails the job unless the queue is upgraded. */
+    void requireFlows(String what) {
+        try {
+            log.host().requireFlows(what);
+        } catch (ProblemException e) {
+            throw e.hasCode("queue-not-upgraded") ? JobFailureException.permanent(e.code(), e.detail()) : e;
+        }
+    }
+
+    void pause(Duration time) {
+        block(() -> log.host().runtime().await(attempt.decided(), time));
+    }
+
+    /** Waits for as long as the attempt lasts. */
+    <T> T await(CompletableFuture<T> event) {
+        try {
+            block(() -> log.host()
+                    .runtime()
+                    .await(CompletableFuture.anyOf(event, attempt.decided()), BoundedWaits.FOR_EVER));
+            return BoundedWaits.valueOf(event);
+        } finally {
+            event.cancel(false);
+        }
+    }
+
+    /** Runs a wait, and reports the end of the attempt in place of the interrupt that it causes. */
+    private void block(Runnable wait) {
+        try {
+            wait.run();
+        } catch (ClientClosedException e) {
+            requireUndecided();
+            throw e;
+        }
+        requireUndecided();
+    }
+
+    private void requireUndecided() {
+        Optional<CallException> reason = attempt.run.cancellation();
+        if (reason.isPresent() || attempt.decided().isDone()) {
+            throw reason.orElseGet(() -> new CallException(CallException.ENDED, "the handler of the job has returned"));
+        }
+    }
+}

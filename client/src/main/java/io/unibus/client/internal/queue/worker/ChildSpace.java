@@ -1,0 +1,142 @@
+package io.unibus.client.internal.queue.worker;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.log.LiveLedger;
+import io.unibus.client.internal.queue.log.PendingWrite;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.QueueRecordCodec;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Shares the last space of a queue among parents. If all fanned out alike, each could lack its last child. So children stop at 13
+ * sixteenths, and the rest lets the oldest family finish. This is advice for workers, and no rule of the ledger. Thread-safe.
+ */
+final class ChildSpace {
+    /** The size up to which a record holds a content in little more space than the id of a file. */
+    static final int TINY_BYTES = 256;
+
+    private static final int ANY_FAMILY = 13;
+    private static final int OLDEST_FAMILY = 14;
+
+    /** The share of a job of that family which has no open child, and so would get no space by waiting. */
+    private static final int LAST_RESORT = 15;
+
+    /** The charge that is kept free for the result of each child. It is also more than a frame adds to its records. */
+    private static final int RESULT_CHARGE = 1_024;
+
+    /** The number of results that may be on their way together. */
+    private static final int RESULTS_AT_ONCE = 16;
+
+    private static final int LAST_RANK = 3_000;
+
+    /** The space that children need. */
+    record Claim(long weight, long charge) {
+        static final Claim NONE = new Claim(0, 0);
+
+        Claim with(QueueRecord.Spawn child) {
+            int texts = (child.name() + child.name() + child.child().terms().group())
+                    .getBytes(StandardCharsets.UTF_8)
+                    .length;
+            return new Claim(weight + 320 + texts, charge + QueueRecordCodec.encode(child).length + RESULT_CHARGE);
+        }
+    }
+
+    private final LiveLedger live;
+
+    /** The children of this client that are on their way. */
+    @GuardedBy("live")
+    private Claim sent = Claim.NONE;
+
+    ChildSpace(LiveLedger live) {
+        this.live = live;
+    }
+
+    /** Returns whether a child's result should be pinned as it is, and not as a file. */
+    boolean holdsResult(long bytes) {
+        return bytes <= TINY_BYTES || fits(ANY_FAMILY, new Claim(0, RESULTS_AT_ONCE * bytes));
+    }
+
+    /** Returns whether a job may add children now. */
+    boolean admits(LedgerJob parent, Claim claim, boolean isOneChild) {
+        synchronized (live) {
+            int share = isOneChild && parent.flow().openChildren() == 0 ? LAST_RESORT : OLDEST_FAMILY;
+            return fits(ANY_FAMILY, claim) || (fits(share, claim) && leads(parent));
+        }
+    }
+
+    private boolean fits(int share, Claim claim) {
+        synchronized (live) {
+            long results = (long) live.state().childJobs() * RESULT_CHARGE;
+            return live.state()
+                    .space()
+                    .staysWithin(share, sent.weight() + claim.weight(), results + sent.charge() + claim.charge());
+        }
+    }
+
+    /** Counts a claim until its write is over. */
+    void hold(Claim claim, PendingWrite write) {
+        count(claim, 1);
+        var unused = write.effects().whenComplete((effects, failure) -> count(claim, -1));
+    }
+
+    private void count(Claim claim, int sign) {
+        synchronized (live) {
+            sent = new Claim(sent.weight() + sign * claim.weight(), sent.charge() + sign * claim.charge());
+        }
+    }
+
+    /** Returns whether no older family fans out. One that sleeps or waits for a signal gives way, since that may take days. */
+    boolean leads(LedgerJob parent) {
+        synchronized (live) {
+            LedgerJob top = topOf(parent);
+            return live.state().jobs().stream()
+                    .takeWhile(job -> !job.equals(top))
+                    .filter(job -> job.origin().isEmpty())
+                    .noneMatch(job -> job.status() == LedgerJob.Status.RUNNING
+                            ? job.terms().service().equals(top.terms().service())
+                                    || !job.flow().children().isEmpty()
+                            : waitsForJobs(job));
+        }
+    }
+
+    private LedgerJob topOf(LedgerJob job) {
+        List<LedgerJob> line = live.state().lineOf(job);
+        return line.get(line.size() - 1);
+    }
+
+    private static boolean waitsForJobs(LedgerJob job) {
+        return job.flow().label().equals(QueueRecord.Wait.SPACE)
+                || job.flow().label().equals(QueueRecord.Wait.CHILDREN);
+    }
+
+    /** Returns whether any other job can end, and so free space, without getting some first. */
+    boolean mayGrow(LedgerJob parent) {
+        synchronized (live) {
+            LedgerState state = live.state();
+            return state.jobs().stream()
+                    .anyMatch(job -> !job.equals(parent)
+                            && (job.status() == LedgerJob.Status.RUNNING
+                                    || ((job.due() == 0 || !waitsForJobs(job))
+                                            && Objects.requireNonNull(state.services()
+                                                            .get(job.terms().service()))
+                                                    .offers(job))));
+        }
+    }
+
+    /** Returns the time after which a parent tries again. It grows with the jobs ahead, so that a long line writes few frames. */
+    long pauseMillis(LedgerJob parent) {
+        synchronized (live) {
+            LedgerJob top = topOf(parent);
+            return 1_000
+                    + 20
+                            * live.state().jobs().stream()
+                                    .limit(LAST_RANK)
+                                    .takeWhile(job -> !job.equals(top))
+                                    .count();
+        }
+    }
+}

@@ -1,0 +1,215 @@
+package io.unibus.client.internal.queue.worker;
+
+import io.unibus.client.CallException;
+import io.unibus.client.OutcomeUnknownException;
+import io.unibus.client.internal.chain.OwnRights;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.RecordVerdict;
+import io.unibus.client.internal.queue.log.JobRequests;
+import io.unibus.client.internal.queue.log.PendingWrite;
+import io.unibus.client.internal.queue.log.QueueFiles;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.runtime.BoundedWaits;
+import io.unibus.client.job.ChildJob;
+import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobRequest;
+import io.unibus.protocol.MalformedException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Writes the children of one spawn that the ledger does not have yet. Used once, by the handler's thread. */
+final class ChildSpawner {
+    private final QueueLog log;
+    private final QueueAttempt attempt;
+    private final AttemptWaits waits;
+    private final ChildSpace space;
+
+    /** The children that are not known to be stored, in their order. */
+    private final Map<String, JobRequest> missing = new LinkedHashMap<>();
+
+    /** The uploaded contents of those. */
+    private final Map<String, QueueContent> files = new HashMap<>();
+
+    ChildSpawner(QueueLog log, QueueAttempt attempt, AttemptWaits waits, ChildSpace space) {
+        this.log = log;
+        this.attempt = attempt;
+        this.waits = waits;
+        this.space = space;
+    }
+
+    List<ChildJob> spawn(Map<String, JobRequest> children) {
+        waits.requireFlows("child jobs");
+        missing.putAll(children);
+        try {
+            while (waits.look(this::lacksAny)) {
+                if (!write(draft())) {
+                    makeSpace();
+                }
+            }
+        } catch (MalformedException e) {
+            throw invalid(String.valueOf(e.getMessage()));
+        }
+        return waits.look(job -> children.keySet().stream()
+                .map(name -> new ChildJob(
+                        name,
+                        job.flow()
+                                .child(name)
+                                .orElseThrow(() -> AttemptWaits.missing("the child " + name))
+                                .id()
+                                .toString()))
+                .toList());
+    }
+
+    /** Drops the children that the job has, and refuses those that it can never get. */
+    private boolean lacksAny(LedgerJob job) {
+        missing.keySet().removeIf(name -> job.flow().child(name).isPresent());
+        files.keySet().retainAll(missing.keySet());
+        if (missing.isEmpty()) {
+            return false;
+        }
+        List<LedgerJob> line = log.live().state().lineOf(job);
+        if (job.flow().children().size() + missing.size() > QueueLimits.MAX_CHILDREN
+                || line.size() >= QueueLimits.MAX_DEPTH) {
+            throw JobFailureException.permanent(
+                    "too-many-children",
+                    "a job has at most 1000 children, and a family 16 levels: split the work into fewer jobs on each level");
+        }
+        OwnRights own = log.host().epochs().ownRights();
+        missing.forEach((name, request) -> {
+            if (!own.granted().mayCall(request.service())) {
+                throw JobFailureException.permanent(
+                        CallException.NOT_ALLOWED,
+                        "the worker lacks the right call:" + request.service() + " for the child '" + name
+                                + "': grant it with `unibus room allow`, and retry the job");
+            }
+            if (request.group().isPresent()
+                    && line.stream()
+                            .map(LedgerJob::terms)
+                            .anyMatch(terms -> terms.service().equals(request.service())
+                                    && terms.group().equals(request.group().get()))) {
+                throw invalid(
+                        "the child '" + name
+                                + "' has the service and the group of an ancestor, so it could never start: give it another group");
+            }
+        });
+        return true;
+    }
+
+    private static JobFailureException invalid(String why) {
+        return JobFailureException.permanent("invalid-child", why);
+    }
+
+    /** Returns the records of the next children, about a frame of them. A large content is uploaded only once its turn has come. */
+    private List<QueueRecord.Spawn> draft() {
+        List<QueueRecord.Spawn> records = new ArrayList<>();
+        Instant now = Instant.ofEpochMilli(waits.now());
+        long left = log.writer().sharedBytes();
+        for (Map.Entry<String, JobRequest> child : missing.entrySet()) {
+            JobRequest request = child.getValue();
+            boolean isFile = QueueFiles.needsFile(request);
+            left -= request.content().size();
+            if (!records.isEmpty() && (left < 0 || isFile)) {
+                break;
+            }
+            if (isFile && !files.containsKey(child.getKey()) && !upload(child.getKey(), request)) {
+                break;
+            }
+            int priority = Math.max(
+                    -QueueLimits.MAX_PRIORITY,
+                    Math.min(QueueLimits.MAX_PRIORITY, attempt.job.terms().priority() + 1 + request.priority()));
+            QueueContent content = isFile
+                    ? Objects.requireNonNull(files.get(child.getKey()))
+                    : log.files().store(request, BoundedWaits.FOR_EVER);
+            records.add(new QueueRecord.Spawn(
+                    attempt.job.id(),
+                    attempt.token,
+                    child.getKey(),
+                    JobRequests.toRecord(request.priority(priority), content, now)));
+        }
+        return records;
+    }
+
+    /** Uploads a content, unless the queue has no space even for a record that names it. */
+    private boolean upload(String name, JobRequest request) {
+        boolean fits = waits.look(job -> space.admits(job, new ChildSpace.Claim(1_024, 2_048), true));
+        if (fits) {
+            files.put(name, log.files().store(request, BoundedWaits.FOR_EVER));
+        }
+        return fits;
+    }
+
+    /** Writes as many of the first records as fit, and returns false if space is lacking. */
+    private boolean write(List<QueueRecord.Spawn> records) {
+        Optional<PendingWrite> write = waits.look(job -> send(job, records));
+        if (write.isEmpty()) {
+            return false;
+        }
+        try {
+            RecordVerdict.Kind first =
+                    waits.await(write.get().effects().copy()).get(0).verdict().kind();
+            if (first == RecordVerdict.Kind.IGNORED || first == RecordVerdict.Kind.FORBIDDEN) {
+                waits.pause(Duration.ofSeconds(1)); // the attempt is about to end
+            }
+            return first != RecordVerdict.Kind.FULL;
+        } catch (OutcomeUnknownException e) {
+            return true; // the ledger tells
+        }
+    }
+
+    private Optional<PendingWrite> send(LedgerJob job, List<QueueRecord.Spawn> records) {
+        PendingWrite write = new PendingWrite();
+        ChildSpace.Claim claim = ChildSpace.Claim.NONE;
+        int bytes = log.writer().sharedBytes();
+        for (QueueRecord.Spawn record : records) {
+            ChildSpace.Claim more = claim.with(record);
+            if (!space.admits(job, more, write.size() == 0) || !write.offer(record, bytes)) {
+                break;
+            }
+            claim = more;
+        }
+        if (write.size() == 0) {
+            return Optional.empty();
+        }
+        space.hold(claim, log.writer().write(write));
+        return Optional.of(write);
+    }
+
+    /** Ends the attempt until there may be space. A parent that has nobody to wait for turns the next content into a file instead. */
+    private void makeSpace() {
+        Map.Entry<String, JobRequest> next = missing.entrySet().iterator().next();
+        boolean isFirst = waits.look(job -> job.flow().openChildren() == 0 && space.leads(job));
+        if (isFirst
+                && !QueueFiles.needsFile(next.getValue())
+                && next.getValue().content().size() > ChildSpace.TINY_BYTES) {
+            next.setValue(next.getValue().inlineLimit(0));
+            return;
+        }
+        files.values().forEach(log.files()::discard);
+        long now = waits.now();
+        throw waits.<RuntimeException>look(job -> {
+            if (isFirst && !space.mayGrow(job)) {
+                return JobFailureException.retryAfter(
+                        Duration.ofSeconds(10),
+                        "queue-full",
+                        "the queue has no space for the child '" + next.getKey()
+                                + "', and no job can end to free some: forget failed jobs, delete values, or use a larger queue");
+            }
+            int open = job.flow().openChildren();
+            return waits.leave(
+                    "space for its children",
+                    now + space.pauseMillis(job),
+                    open == 0 ? 0 : job.flow().arrivals() + open,
+                    QueueRecord.Wait.SPACE);
+        });
+    }
+}
