@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -31,8 +32,10 @@ public final class HttpGateway implements LoopbackServer.Handler {
 
     private static final int BODY_WAIT_SECONDS = 10;
 
-    /** The number of calls with {@code wait} and of waits for results. The other exchanges are left for requests such as handlers' answers. */
+    /** The number of calls with {@code wait} and of {@link #WAITS}. The other exchanges are left for requests such as handlers' answers. */
     private static final int WAITING_CALLS = LIMITS.exchanges() * 3 / 4;
+
+    private static final Set<String> WAITS = Set.of("jobs.wait", "jobs.output", "values.watch");
 
     private final Semaphore waitingCalls = new Semaphore(WAITING_CALLS);
     private final Gateway gateway;
@@ -130,12 +133,12 @@ public final class HttpGateway implements LoopbackServer.Handler {
         boolean isRaw = (operation.equals("call") || operation.equals("files.read"))
                 && !exchange.header("Accept").orElse("").contains(Answers.EVENT_STREAM)
                 && !params.bool("two_way").orElse(false);
-        int waiting = params.bool("wait").orElse(false) || operation.equals("jobs.wait") ? 1 : 0;
+        int waiting = params.bool("wait").orElse(false) || WAITS.contains(operation) ? 1 : 0;
         if (!waitingCalls.tryAcquire(waiting)) {
             throw new GatewayException(
                     "overloaded",
                     WAITING_CALLS
-                            + " waits for results or calls with wait are open over HTTP: make fewer at once, or use gateway --stdio");
+                            + " waits for results, output or values, or calls with wait are open over HTTP: make fewer at once, or use gateway --stdio");
         }
         try (Conversation conversation = new Conversation(gateway)) {
             exchange.onGone(conversation::giveUp);

@@ -24,6 +24,7 @@ final class JobStream implements PartSink {
     private final OpenRequest service;
     private final OpenRequest stream;
     private final Optional<StartWatch> starts;
+    private final JoinPager joins = new JoinPager();
     private final CompletableFuture<Boolean> started = new CompletableFuture<>();
 
     /** The last action of the client's handler, known once the program's handler has ended. */
@@ -85,6 +86,10 @@ final class JobStream implements PartSink {
         } catch (Exception e) {
             throw new ExecutionException(e);
         }
+    }
+
+    JoinPager joins() {
+        return joins;
     }
 
     /** Takes the program's word that its handler begins now. */

@@ -30,6 +30,7 @@ public final class Operations {
             plain("rooms.leave", RoomOperations::leave),
             plain("rooms.delete", RoomOperations::delete),
             plain("rooms.rekey", RoomOperations::rekey),
+            plain("rooms.upgrade", RoomOperations::upgrade),
             plain("members.list", RoomOperations::members),
             plain("members.invite", RoomOperations::invite),
             plain("members.allow", RoomOperations::allow),
@@ -72,6 +73,17 @@ public final class Operations {
             step("steps.find", WorkOperations::findStep),
             step("steps.store", WorkOperations::storeStep),
             step("sleep", WorkOperations::sleep),
+            entry("children.spawn", Kind.WAITING, Place.OWN_THREAD, FlowOperations::spawn),
+            entry("children.join", Kind.WAITING, Place.OWN_THREAD, FlowOperations::join),
+            entry("signals.wait", Kind.WAITING, Place.OWN_THREAD, FlowOperations::awaitSignal),
+            entry("emit", Kind.SHORT, Place.AT_ONCE, WorkOperations.onJob(FlowOperations::emit)),
+            plain("jobs.signal", FlowOperations::signal),
+            entry("jobs.output", Kind.STREAM, Place.FOLLOWS, FlowOperations::output),
+            plain("values.get", ValueOperations::get),
+            plain("values.put", ValueOperations::put),
+            plain("values.delete", ValueOperations::delete),
+            plain("values.list", ValueOperations::list),
+            entry("values.watch", Kind.STREAM, Place.FOLLOWS, ValueOperations::watch),
             entry("reply", Kind.WAITING, Place.OWN_THREAD, WorkOperations::reply),
             entry("files.put", Kind.WAITING, Place.OWN_THREAD, FileOperations::put),
             entry("files.get", Kind.WAITING, Place.OWN_THREAD, FileOperations::get),
@@ -123,6 +135,7 @@ public final class Operations {
                 .with("endpoint", request.client().endpoint().nkey())
                 .with("queues", true)
                 .with("rights", true)
+                .with("flows", true)
                 .with("waits", true)
                 .with("ports", true)
                 .with("files", true)

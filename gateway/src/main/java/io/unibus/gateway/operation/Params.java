@@ -45,6 +45,12 @@ final class Params {
                 .map(given -> params.texts(name).stream().map(Endpoint::parse).toArray(Endpoint[]::new));
     }
 
+    static void requireArray(JsonMap params, String name) {
+        if (!(params.get(name).orElse(Json.NULL) instanceof Json.Array)) {
+            throw GatewayException.invalidParams("the field " + name + " must be an array");
+        }
+    }
+
     static Endpoint endpoint(JsonMap params) {
         return Endpoint.parse(params.requiredText("endpoint"));
     }

@@ -4,8 +4,8 @@ import io.unibus.client.CallException;
 import io.unibus.client.job.JobResult;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.session.OpenRequest;
-import io.unibus.gateway.view.FileViews;
 import io.unibus.gateway.view.GatewayException;
+import io.unibus.gateway.view.JobViews;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,11 +31,7 @@ final class ResultWait {
         CompletableFuture<JobResult> result =
                 JobOperations.find(request, params).result();
         CompletableFuture<JobResult> answer = result.copy();
-        request.answerWith(
-                answer,
-                done -> FileViews.content(done.content(), takesFiles)
-                        .with("worker", done.worker().nkey())
-                        .with("attempt", done.attempt()));
+        request.answerWith(answer, done -> JobViews.result(done, takesFiles));
         request.onCutShort(() -> {
             answer.completeExceptionally(new GatewayException("cancelled", "the request has ended"));
             var unused = result.orTimeout(request.isCancelled() ? 0 : LINGER_SECONDS, TimeUnit.SECONDS);

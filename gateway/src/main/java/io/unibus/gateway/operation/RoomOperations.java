@@ -1,6 +1,7 @@
 package io.unibus.gateway.operation;
 
 import io.unibus.client.BusRoom;
+import io.unibus.client.ClientException;
 import io.unibus.client.RoomRef;
 import io.unibus.client.VerifiedChain;
 import io.unibus.gateway.json.Json;
@@ -34,18 +35,46 @@ final class RoomOperations {
 
     static JsonMap create(OpenRequest request, JsonMap params) {
         RoomPolicy policy = new RoomPolicy(params.bool("encrypted").orElse(true), history(params));
-        if (params.bool("queue").orElse(false)) {
+        boolean flows = params.bool("flows").orElse(false);
+        boolean queue = params.bool("queue").orElse(flows);
+        if (flows && !queue) {
+            throw GatewayException.invalidParams("only a queue has flows: leave out queue, or set it to true");
+        }
+        if (queue) {
             policy = policy.withQueue(
                     policy.history().orElse(new HistoryPolicy(DEFAULT_HISTORY_AGE, DEFAULT_HISTORY_BYTES)));
         }
         Optional<Subject> subject = params.text("subject").map(Subject::new);
-        return JsonViews.room(request.client()
+        BusRoom room = request.client()
                 .createRoom(
                         subject,
                         policy,
                         Params.name(params),
-                        Params.rights(params, "members_may").orElse(MemberRights.ALL))
-                .info());
+                        Params.rights(params, "members_may").orElse(MemberRights.ALL));
+        if (flows) {
+            room.upgrade();
+        }
+        return view(room);
+    }
+
+    private static JsonMap view(BusRoom room) {
+        JsonMap fields = JsonViews.room(room.info());
+        return room.info().policy().isQueue() && hasFlows(room) ? fields.with("flows", true) : fields;
+    }
+
+    /** Asks the chain first, since the first use of its jobs makes a member read the whole queue. */
+    private static boolean hasFlows(BusRoom room) {
+        try {
+            return room.verify().flatMap(chain -> chain.state().rights()).isPresent();
+        } catch (ClientException e) {
+            return room.jobs().hasFlows(); // a joined room can be named while no node answers
+        }
+    }
+
+    static JsonMap upgrade(OpenRequest request, JsonMap params) {
+        BusRoom room = request.room(params);
+        room.upgrade();
+        return view(room);
     }
 
     private static Optional<HistoryPolicy> history(JsonMap params) {
@@ -58,7 +87,7 @@ final class RoomOperations {
     }
 
     static JsonMap join(OpenRequest request, JsonMap params) {
-        return JsonViews.room(request.room(params).info());
+        return view(request.room(params));
     }
 
     /** Leaves a room without joining it first, so that one that is only offered, or is broken, can be left. */

@@ -60,7 +60,7 @@ final class WorkOperations {
         return (request, params) -> request.succeed(streamOf(request, params).use(job -> code.apply(job, params)));
     }
 
-    private static JobStream streamOf(OpenRequest request, JsonMap params) {
+    static JobStream streamOf(OpenRequest request, JsonMap params) {
         if (request.session().findIncoming(params).orElse(null) instanceof JobStream stream) {
             return stream;
         }

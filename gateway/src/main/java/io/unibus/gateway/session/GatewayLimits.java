@@ -13,13 +13,14 @@ public final class GatewayLimits {
     static final int REQUESTS = 4096;
     static final long REQUEST_BYTES = 32L << 20;
     static final int STREAMS = 1024;
+    static final int FOLLOWS = 1024;
     static final int WAITING_CALLS = 32_768;
     static final long WAITING_BYTES = 32L << 20;
     static final int WAITING_RESULTS = 16_384;
     static final int WINDOW_ITEMS = 256;
     static final int WINDOW_BYTES = 1 << 20;
 
-    /** The size of a wait for a result beyond which it counts as any other request, whose bytes are limited. */
+    /** The size of a wait for a result, or of a follow, beyond which it counts as any other request, whose bytes are limited. */
     static final int RESULT_WAIT_BYTES = 1024;
 
     /** The size of the items that wait behind the windows of all streams together. */
@@ -27,6 +28,7 @@ public final class GatewayLimits {
 
     private final AtomicLong backlogBytes = new AtomicLong();
     private final Semaphore resultWaits = new Semaphore(WAITING_RESULTS);
+    private final Semaphore follows = new Semaphore(FOLLOWS);
     private final PartBudget parts = new PartBudget();
 
     @GuardedBy("this")
@@ -107,6 +109,16 @@ public final class GatewayLimits {
                             + " results, and takes no more: wait for the others in turns");
         }
         return resultWaits::release;
+    }
+
+    /** Counts a stream of output or of values like {@link #admit}, but apart, so that such streams keep no other request out. */
+    Runnable admitFollow() {
+        if (!follows.tryAcquire()) {
+            throw new GatewayException(
+                    "overloaded",
+                    "the gateway has " + FOLLOWS + " streams of output or values, and takes no more: close some");
+        }
+        return follows::release;
     }
 
     public PartBudget parts() {

@@ -119,7 +119,7 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
         Executor place = switch (operation.place()) {
             case AT_ONCE -> Runnable::run;
             case WORKER -> gateway.workers();
-            case OWN_THREAD -> gateway.threads();
+            case OWN_THREAD, FOLLOWS -> gateway.threads();
             case IN_ORDER -> gateway.queues().forKey(new QueueKey(this, method, params.requiredText("room")));
             case CALLS -> gateway.queues().forKey(new QueueKey(this, "calls", params.requiredText("room")));
             case RESULTS ->
@@ -160,6 +160,9 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
     private Runnable admit(Operation operation, JsonMap params, int bytes) {
         if (operation.place() == Operation.Place.RESULTS && bytes <= GatewayLimits.RESULT_WAIT_BYTES) {
             return gateway.limits().admitResultWait();
+        }
+        if (operation.place() == Operation.Place.FOLLOWS && bytes <= GatewayLimits.RESULT_WAIT_BYTES) {
+            return gateway.limits().admitFollow();
         }
         return operation.place() == Operation.Place.CALLS && params.bool("wait").orElse(false)
                 ? gateway.limits().admitWaiting(bytes)

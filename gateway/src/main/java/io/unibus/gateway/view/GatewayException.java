@@ -19,6 +19,7 @@ import io.unibus.client.StateDirectoryException;
 import io.unibus.client.UnexpectedAnswerException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
+import io.unibus.client.job.JobFailureException;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.json.JsonRpc;
@@ -96,6 +97,10 @@ public final class GatewayException extends RuntimeException {
         }
         if (failure instanceof ClientException client) {
             return new GatewayException(codeOf(client), APPLICATION_ERROR, client.getMessage(), client);
+        }
+        if (failure instanceof JobFailureException job) {
+            return of(new ProblemException(409, job.code(), String.valueOf(job.getMessage())))
+                    .with("permanent", Json.of(job.delay().isEmpty()));
         }
         if (failure instanceof UncheckedIOException && failure.getCause() != null) {
             return of(failure.getCause());

@@ -4,6 +4,7 @@ import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobResult;
 import io.unibus.client.job.JobSchedule;
 import io.unibus.client.job.QueueStats;
 import io.unibus.gateway.json.Json;
@@ -74,6 +75,12 @@ public final class JobViews {
                 .with("headers", JsonViews.headers(job.headers()))
                 .with("lease_ms", job.lease().toMillis());
         return withMillis(withMillis(fields, "time_limit_ms", job.timeLimit()), "backoff_ms", job.backoff());
+    }
+
+    public static JsonMap result(JobResult result, boolean takesFiles) {
+        return FileViews.content(result.content(), takesFiles)
+                .with("worker", result.worker().nkey())
+                .with("attempt", result.attempt());
     }
 
     private static JsonMap withMillis(JsonMap fields, String name, Optional<Duration> duration) {

@@ -618,6 +618,157 @@ paths:
           description: Done.
           content: {application/json: {schema: {$ref: "#/components/schemas/Sleep"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/upgrade:
+    post:
+      operationId: rooms.upgrade
+      summary: Upgrade a queue for children, signals and values; all its members then need 0.4
+      parameters:
+        - $ref: "#/components/parameters/room"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Room"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /streams/{stream}/children:
+    post:
+      operationId: children.spawn
+      summary: Start children of an incoming job, once for each name; `asleep` is as for a sleep
+      parameters:
+        - $ref: "#/components/parameters/stream"
+      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/NewChildren"}}}}
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Spawn"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /streams/{stream}/joins/{name}:
+    post:
+      operationId: children.join
+      summary: Wait for children; while outcomes are missing, repeat it with their number so far as `offset`
+      parameters:
+        - $ref: "#/components/parameters/stream"
+        - $ref: "#/components/parameters/name"
+      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/JoinRequest"}}}}
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Join"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /streams/{stream}/signal-waits/{name}:
+    post:
+      operationId: signals.wait
+      summary: Wait for a signal; after the time-out, the answer has none
+      parameters:
+        - $ref: "#/components/parameters/stream"
+        - $ref: "#/components/parameters/name"
+        - $ref: "#/components/parameters/signal"
+        - $ref: "#/components/parameters/signal_allow"
+        - $ref: "#/components/parameters/signal_timeout_ms"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/SignalWait"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /streams/{stream}/output:
+    post:
+      operationId: emit
+      summary: Show at most 64 KiB to the followers of an incoming job
+      parameters:
+        - $ref: "#/components/parameters/stream"
+      requestBody: {$ref: "#/components/requestBodies/Content"}
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/jobs/{id}/signals/{name}:
+    post:
+      operationId: jobs.signal
+      summary: Send a signal of at most 64 KiB to a job
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/id"
+        - $ref: "#/components/parameters/name"
+      requestBody: {$ref: "#/components/requestBodies/Content"}
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Change"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/jobs/{id}/output:
+    get:
+      operationId: jobs.output
+      summary: Follow the live output of a job until it has ended
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/id"
+      responses:
+        "200":
+          description: Events.
+          content: {text/event-stream: {x-item: {$ref: "#/components/schemas/OutputPart"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/values:
+    get:
+      operationId: values.list
+      summary: List the values of a queue by name
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/prefix"
+        - $ref: "#/components/parameters/after_name"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Values"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/values/{name}:
+    get:
+      operationId: values.get
+      summary: Get a value, if the name has one
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/name"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/FoundValue"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: values.put
+      summary: Store a value of at most 64 KiB
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/name"
+        - $ref: "#/components/parameters/if_version"
+      requestBody: {$ref: "#/components/requestBodies/Content"}
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ValueVersion"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: values.delete
+      summary: Delete a value
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/name"
+        - $ref: "#/components/parameters/if_version"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Change"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/value-changes:
+    get:
+      operationId: values.watch
+      summary: Follow the present values and their changes
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/prefix"
+      responses:
+        "200":
+          description: Events.
+          content: {text/event-stream: {x-item: {$ref: "#/components/schemas/ValueChange"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /rooms/{room}/files:
     get:
       operationId: files.list
@@ -828,6 +979,12 @@ components:
     retry_after_ms: {name: retry_after_ms, in: query, schema: {type: integer, format: int64}, description: "Fails this attempt. The next one begins after this time instead of the backoff."}
     seq: {name: seq, in: query, required: true, schema: {type: integer, format: int64}, description: "That of the last message that has been handled."}
     error: {name: error, in: query, schema: {type: string}, description: "Fails an incoming call or job with this code; the body is the message."}
+    signal: {name: signal, in: query, required: true, schema: {type: string}, description: "The name of the signal."}
+    signal_allow: {name: allow, in: query, schema: {type: array, items: {type: string}}, description: "The endpoints that are heard; by default the owners and the submitter of the topmost job."}
+    signal_timeout_ms: {name: timeout_ms, in: query, schema: {type: integer, format: int64}, description: "None by default; 0 has passed at once."}
+    if_version: {name: if_version, in: query, schema: {type: integer, format: int64}, description: "Fails as `value-changed` unless the name has this version. 0 means that it has no value."}
+    prefix: {name: prefix, in: query, schema: {type: string}, description: "Only the names that begin with it."}
+    after_name: {name: after, in: query, schema: {type: string}, description: "The last name of a list that had `more`."}
   schemas:
     Empty:
       type: object
@@ -844,6 +1001,7 @@ components:
         ports: {type: boolean}
         files: {type: boolean}
         rights: {type: boolean}
+        flows: {type: boolean}
     Limits:
       type: object
       required: [line_bytes, requests, request_bytes, streams, window_items, window_bytes]
@@ -872,6 +1030,7 @@ components:
         encrypted: {type: boolean}
         history: {$ref: "#/components/schemas/History"}
         queue: {type: boolean}
+        flows: {type: boolean}
     Rooms:
       type: object
       required: [rooms]
@@ -885,6 +1044,7 @@ components:
         history: {oneOf: [{type: boolean}, {$ref: "#/components/schemas/History"}]}
         name: {type: string}
         queue: {type: boolean}
+        flows: {type: boolean}
         members_may: {type: string}
     Member:
       type: object
@@ -1087,6 +1247,11 @@ components:
         progress: {type: string}
         steps: {type: array, items: {type: string}}
         errors: {type: array, items: {$ref: "#/components/schemas/FailedAttempt"}}
+        parent: {type: string}
+        children: {type: array, items: {$ref: "#/components/schemas/ChildInfo"}}
+        signals: {type: array, items: {$ref: "#/components/schemas/SignalInfo"}}
+        waits_for: {type: string, enum: [signal, children, space]}
+        awaited_signal: {type: string}
     Jobs:
       type: object
       required: [jobs]
@@ -1255,6 +1420,163 @@ components:
       required: [asleep]
       properties:
         asleep: {type: boolean}
+    ChildRequest:
+      type: object
+      required: [name, service]
+      properties:
+        name: {type: string}
+        service: {type: string}
+        type: {type: string}
+        text: {type: string}
+        data: {type: string}
+        key: {type: string}
+        lease_ms: {type: integer, format: int64}
+        attempts: {type: integer, format: int64}
+        delay_ms: {type: integer, format: int64}
+        at: {type: string, format: date-time}
+        priority: {type: integer, format: int64}
+        group: {type: string}
+        time_limit_ms: {type: integer, format: int64}
+        backoff_ms: {type: integer, format: int64}
+        inline_limit: {type: integer, format: int64}
+        headers: {type: object, additionalProperties: {type: string}}
+    NewChildren:
+      type: object
+      required: [children]
+      properties:
+        children: {type: array, items: {$ref: "#/components/schemas/ChildRequest"}}
+    Child:
+      type: object
+      required: [name, id]
+      properties:
+        name: {type: string}
+        id: {type: string}
+    Spawn:
+      type: object
+      required: [asleep]
+      properties:
+        asleep: {type: boolean}
+        children: {type: array, items: {$ref: "#/components/schemas/Child"}}
+    JoinRequest:
+      type: object
+      required: [children]
+      properties:
+        children: {type: array, items: {type: string}}
+        timeout_ms: {type: integer, format: int64}
+        offset: {type: integer, format: int64}
+    ErrorData:
+      type: object
+      required: [code]
+      properties:
+        code: {type: string}
+        ran: {type: string, enum: ["no", "yes", unknown]}
+        status: {type: integer, format: int64}
+        accepted: {type: array, items: {$ref: "#/components/schemas/Job"}}
+        permanent: {type: boolean}
+    Error:
+      type: object
+      required: [code, message, data]
+      properties:
+        code: {type: integer, format: int64}
+        message: {type: string}
+        data: {$ref: "#/components/schemas/ErrorData"}
+    ChildOutcome:
+      type: object
+      required: [name, id]
+      properties:
+        name: {type: string}
+        id: {type: string}
+        result: {$ref: "#/components/schemas/JobResult"}
+        error: {$ref: "#/components/schemas/Error"}
+    Join:
+      type: object
+      required: [asleep]
+      properties:
+        asleep: {type: boolean}
+        outcomes: {type: array, items: {$ref: "#/components/schemas/ChildOutcome"}}
+    Signal:
+      type: object
+      required: [name, sender, type]
+      properties:
+        name: {type: string}
+        sender: {type: string}
+        sender_name: {type: string}
+        type: {type: string}
+        text: {type: string}
+        data: {type: string}
+    SignalWait:
+      type: object
+      required: [asleep]
+      properties:
+        asleep: {type: boolean}
+        signal: {$ref: "#/components/schemas/Signal"}
+    OutputPart:
+      type: object
+      required: [type, attempt, restarted, gap, seq]
+      properties:
+        type: {type: string}
+        text: {type: string}
+        data: {type: string}
+        attempt: {type: integer, format: int64}
+        restarted: {type: boolean}
+        gap: {type: boolean}
+        seq: {type: integer, format: int64}
+    ValueInfo:
+      type: object
+      required: [name, version, writer]
+      properties:
+        name: {type: string}
+        version: {type: integer, format: int64}
+        writer: {type: string}
+        writer_name: {type: string}
+    Values:
+      type: object
+      required: [values, more]
+      properties:
+        values: {type: array, items: {$ref: "#/components/schemas/ValueInfo"}}
+        more: {type: boolean}
+    SharedValue:
+      type: object
+      required: [name, version, writer, type]
+      properties:
+        name: {type: string}
+        version: {type: integer, format: int64}
+        writer: {type: string}
+        writer_name: {type: string}
+        type: {type: string}
+        text: {type: string}
+        data: {type: string}
+    FoundValue:
+      type: object
+      properties:
+        value: {$ref: "#/components/schemas/SharedValue"}
+    ValueVersion:
+      type: object
+      required: [version]
+      properties:
+        version: {type: integer, format: int64}
+    ValueChange:
+      type: object
+      required: [name, seq]
+      properties:
+        name: {type: string}
+        value: {$ref: "#/components/schemas/SharedValue"}
+        seq: {type: integer, format: int64}
+    ChildInfo:
+      type: object
+      required: [name, id, phase]
+      properties:
+        name: {type: string}
+        id: {type: string}
+        phase: {type: string, enum: [waiting, delayed, running, done, failed, cancelled]}
+        error: {type: string}
+    SignalInfo:
+      type: object
+      required: [name, sender]
+      properties:
+        name: {type: string}
+        sender: {type: string}
+        sender_name: {type: string}
     ClientEvent:
       type: object
       required: [kind, seq]
@@ -1272,3 +1594,4 @@ components:
         detail: {type: string}
         ran: {type: string, enum: ["no", "yes", unknown]}
         accepted: {type: array, items: {$ref: "#/components/schemas/Job"}}
+        permanent: {type: boolean}

@@ -7,6 +7,7 @@ import io.unibus.client.BusRoom;
 import io.unibus.client.ClientListener;
 import io.unibus.client.Identity;
 import io.unibus.client.MessageLoss;
+import io.unibus.client.Polling;
 import io.unibus.client.RefusedFrame;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnibusClientBuilder;
@@ -94,6 +95,8 @@ final class GatewayApiIT {
         useQueue(alice);
         useSchedules(alice);
         useFiles(alice, data.resolveSibling("large"));
+        useFlows(alice);
+        useValues(alice);
         useInvitationStrings(alice);
         manageRooms(alice, bob.endpoint());
         Json events = alice.open("events", "");
@@ -224,6 +227,64 @@ final class GatewayApiIT {
         alice.ask("finish", stream);
         alice.ask("jobs.wait", job + ",'takes_files':true");
         alice.error(alice.begin("jobs.wait", job));
+    }
+
+    private static void useFlows(DescribedProgram alice) throws Exception {
+        String service = QUEUE + ",'service':'parent'";
+        String job = QUEUE + "," + idOf(alice.ask("jobs.submit", service));
+        Json parents = alice.open("work", service);
+        String stream = nextJob(alice, parents);
+        Json output = alice.open("jobs.output", job);
+        alice.ask("emit", stream + ",'text':'hi'");
+        alice.ask("emit", stream + ",'data':'AA'");
+        assertThat(alice.item(output).text("text")).contains("hi");
+
+        String spawn = stream + ",'children':[{'name':'a','service':'child'},{'name':'b','service':'nobody'}]";
+        alice.error(alice.begin("children.spawn", spawn));
+        alice.ask("rooms.upgrade", QUEUE);
+        String second = QUEUE + ","
+                + idOf((JsonMap)
+                        alice.ask("children.spawn", spawn).array("children").get(1));
+        alice.ask("jobs.get", second);
+        String join = ",'name':'join a','children':['a','b']";
+        assertThat(alice.ask("children.join", stream + join).bool("asleep")).contains(true);
+        alice.ask("finish", stream);
+        alice.ask("jobs.cancel", second);
+        Json children = alice.open("work", QUEUE + ",'service':'child','inline_limit':65536");
+        alice.ask("finish", nextJob(alice, children) + ",'text':'" + "x".repeat(70_000) + "'");
+        stream = nextJob(alice, parents);
+        assertThat(alice.ask("children.join", stream + join).array("outcomes")).hasSize(2);
+
+        String wait = ",'name':'signal go','signal':'go'";
+        alice.ask("jobs.signal", job + ",'name':'other'");
+        assertThat(alice.ask("signals.wait", stream + wait).bool("asleep")).contains(true);
+        alice.ask("finish", stream);
+        Polling.everyMillis(10)
+                .await(
+                        "the wait",
+                        Duration.ofSeconds(30),
+                        () -> alice.ask("jobs.get", job).text("awaited_signal").isPresent());
+        alice.ask("jobs.signal", job + ",'name':'go','text':'yes'");
+        stream = nextJob(alice, parents);
+        assertThat(alice.ask("signals.wait", stream + wait).object("signal")).isPresent();
+        alice.ask("finish", stream);
+    }
+
+    /** Returns the param that names the stream of a worker's next job. */
+    private static String nextJob(DescribedProgram alice, Json work) throws InterruptedException {
+        return "'stream':" + alice.item(work).get("stream").orElseThrow();
+    }
+
+    private static void useValues(DescribedProgram alice) throws Exception {
+        String value = QUEUE + ",'name':'colour'";
+        alice.ask("values.put", value + ",'data':'AA'");
+        alice.error(alice.begin("values.put", value + ",'text':'red','if_version':0"));
+        alice.ask("values.get", value);
+        assertThat(alice.ask("values.list", QUEUE).array("values")).hasSize(1);
+        assertThat(alice.ask("values.list", QUEUE + ",'after':'colour'").array("values"))
+                .isEmpty();
+        alice.item(alice.open("values.watch", QUEUE));
+        alice.ask("values.delete", value);
     }
 
     private static void useInvitationStrings(DescribedProgram alice) throws Exception {

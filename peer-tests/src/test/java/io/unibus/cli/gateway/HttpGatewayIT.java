@@ -115,6 +115,50 @@ class HttpGatewayIT {
     }
 
     @Test
+    void valuesAreSharedOverHttp() throws IOException {
+        assertThat(bob.ok("POST /rooms", "{\"subject\":\"shared\",\"flows\":true}")
+                        .bool("flows"))
+                .contains(true);
+        String value = " /rooms/shared/values/a%2Fb";
+        long version = bob.ok("POST" + value + "?if_version=0", "red").requiredInteger("version");
+        assertThat(bob.refusal("DELETE" + value + "?if_version=0", "")).isEqualTo("409 value-changed");
+        assertThat(bob.ok("GET" + value).object("value").orElseThrow().text("text"))
+                .contains("red");
+        assertThat(bob.ok("GET /rooms/shared/values?prefix=a&after=a").array("values"))
+                .hasSize(1);
+        try (Events changes = bob.events("GET /rooms/shared/value-changes?prefix=a")) {
+            assertThat(changes.item().text("name")).contains("a/b");
+            bob.ok("DELETE" + value + "?if_version=" + version);
+            assertThat(changes.item().get("value")).isEmpty();
+        }
+    }
+
+    @Test
+    void flowIsRunOverHttp() throws IOException {
+        bob.ok("POST /rooms", "{\"subject\":\"flows\",\"queue\":true}");
+        String job = " /rooms/flows/jobs/"
+                + bob.ok("POST /rooms/flows/jobs?service=a").requiredText("id");
+        try (Events work = bob.events("GET /rooms/flows/work/a");
+                Events output = bob.events("GET" + job + "/output")) {
+            String stream = "POST /streams/" + work.item().requiredText("stream");
+            bob.ok(stream + "/output", "hi");
+            assertThat(output.item().text("text")).contains("hi");
+            String children = "{\"children\":[{\"name\":\"c\",\"service\":\"nobody\"}]}";
+            assertThat(bob.refusal(stream + "/children", children)).isEqualTo("409 queue-not-upgraded");
+            bob.ok("POST /rooms/flows/upgrade");
+            bob.ok(stream + "/children", children);
+            assertThat(bob.ok(stream + "/joins/j", "{\"children\":[\"c\"],\"timeout_ms\":0}")
+                            .toString())
+                    .contains("deadline");
+            bob.ok("POST" + job + "/signals/go", "yes");
+            assertThat(bob.ok(stream + "/signal-waits/w?signal=go").object("signal"))
+                    .isPresent();
+            bob.ok(stream + "/finish");
+            output.next("result");
+        }
+    }
+
+    @Test
     void roomIsRunOverHttp() throws IOException {
         String alice = Identity.load(directory.resolve("alice.seed")).endpoint().nkey();
         bob.ok("GET /hello");

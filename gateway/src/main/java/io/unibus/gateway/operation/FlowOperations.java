@@ -1,0 +1,99 @@
+package io.unibus.gateway.operation;
+
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobSleepException;
+import io.unibus.client.job.LiveOutput;
+import io.unibus.client.job.SignalWait;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.session.OpenRequest;
+import io.unibus.gateway.view.Content;
+import io.unibus.gateway.view.FlowViews;
+import io.unibus.gateway.view.GatewayException;
+import io.unibus.gateway.view.JsonViews;
+import io.unibus.protocol.frame.MessageType;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** The methods for the children, the signals and the live output of jobs. */
+final class FlowOperations {
+    private FlowOperations() {}
+
+    static void spawn(OpenRequest request, JsonMap params) {
+        Params.requireArray(params, "children");
+        Map<String, JobRequest> children = new LinkedHashMap<>();
+        for (Json child : params.array("children")) {
+            if (!(child instanceof JsonMap fields)) {
+                throw GatewayException.invalidParams("the field children must be an array of objects");
+            }
+            if (children.put(fields.requiredText("name"), JobParams.request(request, fields)) != null) {
+                throw GatewayException.invalidParams("two children have the same name: give each its own");
+            }
+        }
+        JobStream stream = WorkOperations.streamOf(request, params);
+        FileOperations.storeJobs(
+                request,
+                List.copyOf(children.values()),
+                () -> unlessAsleep(
+                        stream,
+                        job -> Json.object()
+                                .with("children", JsonViews.list(job.storeChildren(children), FlowViews::child))));
+    }
+
+    static void join(OpenRequest request, JsonMap params) {
+        JobStream stream = WorkOperations.streamOf(request, params);
+        request.succeed(unlessAsleep(
+                stream,
+                job -> Json.object().with("outcomes", Json.array(stream.joins().page(job, params)))));
+    }
+
+    static void awaitSignal(OpenRequest request, JsonMap params) {
+        String name = params.requiredText("name");
+        SignalWait wait = waitOf(params);
+        request.succeed(unlessAsleep(
+                WorkOperations.streamOf(request, params),
+                job -> job.storeSignalWait(name, wait)
+                        .map(signal -> Json.object().with("signal", FlowViews.signal(signal)))
+                        .orElse(Json.object())));
+    }
+
+    private static SignalWait waitOf(JsonMap params) {
+        SignalWait wait = SignalWait.named(params.requiredText("signal"));
+        wait = Params.endpoints(params, "allow")
+                .map(Arrays::asList)
+                .map(wait::allow)
+                .orElse(wait);
+        return Params.duration(params, "timeout_ms").map(wait::timeout).orElse(wait);
+    }
+
+    private static JsonMap unlessAsleep(JobStream stream, Function<IncomingJob, JsonMap> action) {
+        try {
+            return Json.object().with("asleep", false).withAll(stream.use(action));
+        } catch (JobSleepException e) {
+            return Json.object().with("asleep", true);
+        }
+    }
+
+    static JsonMap signal(OpenRequest request, JsonMap params) {
+        String name = params.requiredText("name");
+        Content content = Content.read(params).orElseGet(() -> new Content(MessageType.TEXT, new byte[0]));
+        return Json.object()
+                .with("changed", JobOperations.find(request, params).signal(name, content.type(), content.bytes()));
+    }
+
+    static JsonMap emit(IncomingJob job, JsonMap params) {
+        Content part = Content.required(params);
+        job.emit(part.type(), part.bytes());
+        return Json.object();
+    }
+
+    static void output(OpenRequest request, JsonMap params) {
+        var unused = request.roomUntilItEnds(params);
+        LiveOutput output = JobOperations.find(request, params).output();
+        FollowStream.pass(request, limit -> output.next(limit).map(FlowViews::part), output::close);
+    }
+}
