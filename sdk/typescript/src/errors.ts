@@ -43,7 +43,7 @@ export class RetryAfterError extends CallError {
   }
 }
 
-/** Ends a handler whose job sleeps. Let it pass: the job sleeps whatever the handler does after it. */
+/** Ends a handler whose job sleeps or waits. Let it pass: the job sleeps whatever the handler does after it. */
 export class JobSleep extends Error {
   override name = 'JobSleep';
 }

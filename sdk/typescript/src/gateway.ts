@@ -15,6 +15,7 @@ const DRAIN_MS = 10_000;
 /** Other lines are written at once: a program may exit or compute right after a `publish`, `confirm`, `progress` or `finish`. */
 const BATCHED_METHODS = new Set(['request', 'call']);
 const OFFERS = new Set(['serve', 'work']);
+const FLOW_METHODS = /^(children\.|signals\.|values\.|emit$|jobs\.(signal|output)$|rooms\.upgrade$)/;
 /** The gateway's default for `request`. Other calls have no limit by default. */
 const REQUEST_TIMEOUT_MS = 30_000;
 
@@ -34,7 +35,7 @@ export interface Receiver {
  * The budget that a request waits for. Parts have their own, so that open requests cannot hold up the answers that they wait for.
  * Endless streams wait for none: it could be for ever, and the gateway's refusal says more. Nor does a handler's answer, which
  * the gateway always takes. Calls that wait for a worker have their own, so that they keep nothing else out.
- * Waits for results are limited by {@link ResultWaits}.
+ * Waits for results are limited by {@link ResultWaits}. The output of jobs shares their lane, since the gateway counts it apart too.
  */
 export type Lane = 'request' | 'part' | 'stream' | 'endless' | 'answer' | 'waiting' | 'result';
 
@@ -46,6 +47,7 @@ export interface Hello {
   waits?: boolean;
   ports?: boolean;
   rights?: boolean;
+  flows?: boolean;
   files?: boolean;
   limits: {
     lineBytes: number;
@@ -95,6 +97,7 @@ export class Gateway {
   #hasQueues = false;
   #hasPorts = false;
   #hasRights = false;
+  #hasFlows = false;
   hasFiles = false;
   #lastId = 0;
   #refusal: GatewayError | undefined;
@@ -146,6 +149,7 @@ export class Gateway {
     this.#hasQueues = hello.queues ?? false;
     this.#hasPorts = hello.ports ?? false;
     this.#hasRights = hello.rights ?? false;
+    this.#hasFlows = hello.flows ?? false;
     this.hasFiles = hello.files ?? false;
     if (waitingResults) this.#results = new ResultWaits(waitingResults, (params) => this.request('jobs.wait', params, 'result'));
   }
@@ -205,6 +209,14 @@ export class Gateway {
     throw new GatewayError('gateway-incompatible', 'This command unibus has no instance or halfClose: install version 0.3 or newer');
   }
 
+  #checkFlows(method: string, { flows }: Abortable & { flows?: boolean }): void {
+    if (this.#hasFlows || !(flows || FLOW_METHODS.test(method))) return;
+    throw new GatewayError(
+      'gateway-incompatible',
+      'This command unibus has no children, signals, output or values: install version 0.4 or newer',
+    );
+  }
+
   /** Refuses waiting calls if the gateway would let them fail as `busy`. */
   checkWaiting(): void {
     if (this.#shares) return;
@@ -235,6 +247,7 @@ export class Gateway {
     if (this.#refusal) throw this.#refusal;
     if (lane === 'waiting') this.checkWaiting();
     this.#checkPortOptions(params);
+    this.#checkFlows(method, params);
     const id = ++this.#lastId;
     const fields = encode(params);
     let line = JSON.stringify({ jsonrpc: '2.0', id, method, params: fields });

@@ -4,6 +4,8 @@ import { inspect } from 'node:util';
 import { type Contents, withChunks } from './contents.js';
 import { CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
 import { absolute, withCopies } from './files.js';
+import { flowsOf, type JobFlows } from './flows.js';
+import { flowStoreOf } from './flowstore.js';
 import type { Gateway, Lane } from './gateway.js';
 import type { Around, Operation } from './hook.js';
 import { Inbox } from './inbox.js';
@@ -79,6 +81,9 @@ export interface QueueJob extends WithJson<IncomingJob>, JobSteps, LargeContent 
   readonly headers: Readonly<Record<string, string>>;
 }
 
+/** A {@link QueueJob} that can also spawn children, wait for signals and emit output. */
+export interface FlowJob extends QueueJob, JobFlows {}
+
 // biome-ignore lint/suspicious/noConfusingVoidType: a handler that returns nothing has the type void
 type Answer = Body | undefined | void;
 
@@ -136,10 +141,10 @@ export class IncomingStream {
   }
 
   /** Runs the handler of a job. Returns its result, unless that has been uploaded as a file. */
-  async work(handler: (job: QueueJob) => unknown, contents: Contents, errorDetails: boolean): Promise<Answer> {
+  async work(handler: (job: FlowJob) => unknown, contents: Contents, errorDetails: boolean): Promise<Answer> {
     this.#hasErrorDetails = errorDetails;
     const steps = new StepRun(this.#abort, String(this.#fields.service), this.#gateway.log);
-    const job = this.#asJob(steps);
+    const job = this.#asJob(steps, contents);
     const loaded = job.file ? await contents.load(job, { signal: job.signal }) : withChunks(job);
     await ownTurn();
     job.signal.throwIfAborted(); // a handler that begins later would miss the event
@@ -149,7 +154,7 @@ export class IncomingStream {
     await withCopies(async (copies) => this.#request('reply', await contents.encode(result, copies)));
   }
 
-  #asJob(steps: StepRun): QueueJob {
+  #asJob(steps: StepRun, contents: Contents): FlowJob {
     const queue: StepStore = {
       progress: (text) => this.#request('progress', { text }),
       find: async (name) => (await this.#request<{ value?: Content }>('steps.find', { name })).value,
@@ -160,7 +165,10 @@ export class IncomingStream {
       this.#gateway.checkFiles();
       await this.#request('reply', { path: absolute(path), type: options?.type });
     };
+    const emit = (body: Body) => this.#sayInOrder('emit', encodeBody(body));
+    const flows = flowStoreOf((method, params) => this.#request(method, params), emit, contents, this.#abort.signal);
     return Object.assign(decode<QueueJob>({ headers: {}, ...this.#fields }), stepsOf(queue, steps), {
+      ...flowsOf(flows, () => steps),
       signal: this.#abort.signal,
       replyFile,
       giveUp: () => this.cancel('The job was given up'),

@@ -3,9 +3,11 @@
 export { type Bus, type ConnectOptions, connect } from './bus.js';
 export { BulkSubmitError, CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
 export type { Files } from './files.js';
+export type { ChildOutcome, ChildResult, JobFlows, SignalOptions, WaitOptions } from './flows.js';
 export type { Hook, Operation } from './hook.js';
 export type {
   CallHandler,
+  FlowJob,
   IncomingCall,
   IncomingJob,
   JobHandler,
@@ -14,10 +16,12 @@ export type {
   QueueJob,
   QueueJobHandler,
 } from './incoming.js';
+export type { JobHandle } from './jobs.js';
 export { json, type WithJson } from './json.js';
 export type { Room } from './room.js';
 export type { InputOption, Schema } from './schema.js';
 export type { ErrorListener, Service } from './services.js';
+export type { Values } from './shared.js';
 export type { JobSteps } from './steps.js';
 export type { Call, HalfCloseCall, ReplyStream, Stream, Subscription } from './streams.js';
 export type * from './types.js';

@@ -4,8 +4,9 @@ import type { Contents } from './contents.js';
 import { BulkSubmitError, UnibusError } from './errors.js';
 import type { Copies } from './files.js';
 import type { WithJson } from './json.js';
-import type { Abortable, Job, JobContent, JobRequest, JobResult } from './types.js';
-import { decode, encode, type Fields } from './wire.js';
+import type { Stream } from './streams.js';
+import type { Abortable, Body, ChildInfo, Job, JobContent, JobRequest, JobResult, OutputPart, SignalInfo } from './types.js';
+import { decode, encode, encodeBody, type Fields } from './wire.js';
 
 const BATCH_JOBS = 1000;
 const BATCH_CHARACTERS = 1 << 20;
@@ -14,7 +15,30 @@ export type RoomRequest = <T>(method: string, params: Abortable & Fields) => Pro
 export type JobFields = Omit<Job, 'result' | 'content' | 'cancel' | 'retry' | 'forget'>;
 export type Change = { changed: boolean };
 
-export function jobOf(request: RoomRequest, contents: Contents, fields: JobFields): Job {
+/** A {@link Job} with its children, its signals and its live output. */
+export interface JobHandle extends Job {
+  /** The id of the job that has spawned it. */
+  readonly parent?: string;
+  readonly children?: readonly ChildInfo[];
+  /** The stored signals, whether or not the handler hears their senders. */
+  readonly signals?: readonly SignalInfo[];
+  /** What a delayed job waits for: `space` is that for its next children. `dueAt` is then the time-out, if the wait has one. */
+  readonly waitsFor?: 'signal' | 'children' | 'space';
+  readonly awaitedSignal?: string;
+  /** Stores a signal of at most 64 KiB in the job, which need not wait for it yet. Gives false if this member has sent that name before. */
+  signal(name: string, body?: Body, options?: Abortable): Promise<boolean>;
+  /** Follows what the handler emits, until the job has ended in any way. Output is not stored. */
+  output(options?: Abortable): Stream<WithJson<OutputPart>>;
+}
+
+/** The room of a job, as the job needs it. */
+export interface JobRoom {
+  request: RoomRequest;
+  contents: Contents;
+  follow(params: Abortable & Fields): Stream<WithJson<OutputPart>>;
+}
+
+export function jobOf({ request, contents, follow }: JobRoom, fields: JobFields): JobHandle {
   const { id } = fields;
   return {
     ...fields,
@@ -28,6 +52,8 @@ export function jobOf(request: RoomRequest, contents: Contents, fields: JobField
     cancel: async (options) => (await request<Change>('jobs.cancel', { ...options, id })).changed,
     retry: async (options) => (await request<Change>('jobs.retry', { ...options, id })).changed,
     forget: async (options) => (await request<Change>('jobs.forget', { ...options, id })).changed,
+    signal: async (name, body, options) => (await request<Change>('jobs.signal', { ...options, ...encodeBody(body), id, name })).changed,
+    output: (options) => follow({ ...options, id }),
   };
 }
 
@@ -44,16 +70,11 @@ export async function jobParams({ body, ...options }: JobRequest, contents: Cont
   return params;
 }
 
-export async function submitAll(
-  request: RoomRequest,
-  contents: Contents,
-  copies: Copies,
-  requests: Iterable<JobRequest>,
-  options?: Abortable,
-): Promise<Job[]> {
+export async function submitAll(room: JobRoom, copies: Copies, requests: Iterable<JobRequest>, options?: Abortable): Promise<JobHandle[]> {
+  const { request, contents } = room;
   const batches = await inBatches(requests, contents, copies); // first, so that a TypeError leaves nothing stored
-  const accepted: Job[] = [];
-  const accept = (jobs: JobFields[]) => accepted.push(...jobs.map((job) => jobOf(request, contents, job)));
+  const accepted: JobHandle[] = [];
+  const accept = (jobs: JobFields[]) => accepted.push(...jobs.map((job) => jobOf(room, job)));
   try {
     for (const jobs of batches) accept((await request<{ jobs: JobFields[] }>('jobs.submit_all', { ...options, jobs })).jobs);
   } catch (cause) {
@@ -65,7 +86,7 @@ export async function submitAll(
   return accepted;
 }
 
-async function inBatches(requests: Iterable<JobRequest>, contents: Contents, copies: Copies): Promise<Fields[][]> {
+export async function inBatches(requests: Iterable<JobRequest>, contents: Contents, copies: Copies): Promise<Fields[][]> {
   const batches: Fields[][] = [];
   let total = 0;
   for (const request of requests) {

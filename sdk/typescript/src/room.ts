@@ -2,11 +2,12 @@ import { Contents } from './contents.js';
 import { type Files, filesOf, withCopies } from './files.js';
 import type { Gateway } from './gateway.js';
 import { type Around, around, type Hook, type Operation } from './hook.js';
-import type { JsonCall, QueueJob } from './incoming.js';
-import { type Change, type JobFields, jobOf, jobParams, type RoomRequest, submitAll } from './jobs.js';
+import type { FlowJob, JsonCall } from './incoming.js';
+import { type Change, type JobFields, type JobHandle, type JobRoom, jobOf, jobParams, type RoomRequest, submitAll } from './jobs.js';
 import type { WithJson } from './json.js';
 import { type InputOption, withInput } from './schema.js';
 import type { ErrorListener, Service, Services } from './services.js';
+import { type Values, valuesOf } from './shared.js';
 import { SlotWatch } from './slots.js';
 import { type Call, type HalfCloseCall, type ReplyStream, RequestedStream, type Stream, type Subscription } from './streams.js';
 import type {
@@ -15,7 +16,6 @@ import type {
   CallOptions,
   Content,
   Instance,
-  Job,
   JobBody,
   JobListOptions,
   JobRequest,
@@ -54,16 +54,19 @@ export class Room {
   /** Is true if the room is a queue. */
   readonly queue: boolean;
   readonly #files: Files;
+  readonly #values: Values;
+  readonly #jobs: JobRoom;
   readonly #contents: Contents;
   readonly #gateway: Gateway;
   readonly #services: Services;
   readonly #policy: Policy;
+  #hasFlows: boolean;
 
   constructor(
     gateway: Gateway,
     services: Services,
     policy: Policy,
-    { roomId, subject, role, encrypted, history, queue = false }: RoomInfo,
+    { roomId, subject, role, encrypted, history, queue = false, flows = false }: RoomInfo,
   ) {
     this.roomId = roomId;
     this.subject = subject;
@@ -76,11 +79,34 @@ export class Room {
     this.#policy = policy;
     this.#files = filesOf(gateway, roomId);
     this.#contents = new Contents(gateway, roomId);
+    this.#values = valuesOf(gateway, roomId);
+    this.#hasFlows = flows;
+    this.#jobs = {
+      request: this.#request,
+      contents: this.#contents,
+      follow: (params) => new RequestedStream(gateway, 'jobs.output', this.#params(params), 'result'),
+    };
   }
 
   /** The stored files of this room. */
   get files(): Files {
     return this.#files;
+  }
+
+  /** The named values that the members of an upgraded queue share. */
+  get values(): Values {
+    return this.#values;
+  }
+
+  /** Is true if the room was an upgraded queue when it was joined, and after {@link upgrade}. */
+  get flows(): boolean {
+    return this.#hasFlows;
+  }
+
+  /** Gives a queue children, signals and values. Only an owner may. It cannot be undone, and all members then need 0.4 or newer. */
+  async upgrade(options?: Abortable): Promise<void> {
+    await this.#request('rooms.upgrade', { ...options });
+    this.#hasFlows = true;
   }
 
   /** Publishes a message. Messages keep the order of these calls, also if they are not awaited one by one. */
@@ -155,10 +181,10 @@ export class Room {
   }
 
   /** Stores a job, which waits for a worker. */
-  async submit(service: string, body?: JobBody, options?: SubmitOptions): Promise<Job> {
+  async submit(service: string, body?: JobBody, options?: SubmitOptions): Promise<JobHandle> {
     const { delayMs, at, priority, group, timeLimitMs, backoffMs, headers } = options ?? {};
     this.#gateway.checkQueueOptions(delayMs, at, priority, group, timeLimitMs, backoffMs, headers);
-    const store = async (sent: Fields) => jobOf(this.#request, this.#contents, await this.#request('jobs.submit', sent));
+    const store = async (sent: Fields) => jobOf(this.#jobs, await this.#request('jobs.submit', sent));
     const hooked = this.#around('submit', service, { headers: headers ?? {} });
     return await withCopies(async (copies) => {
       const params = await jobParams({ ...options, service, body }, this.#contents, copies);
@@ -167,11 +193,11 @@ export class Room {
   }
 
   /** Stores any number of jobs in their order. At the first that is refused, a `BulkSubmitError` says which were accepted. */
-  async submitAll(requests: Iterable<JobRequest>, options?: Abortable): Promise<Job[]> {
+  async submitAll(requests: Iterable<JobRequest>, options?: Abortable): Promise<JobHandle[]> {
     const jobs = Array.from(requests, (job) => ({ ...job })); // a generator may yield one object again and again
     const [service = '', ...others] = new Set(jobs.map((job) => job.service));
     const hooked = this.#around('submit', others.length === 0 ? service : '', { headers: {} });
-    const store = () => withCopies((copies) => submitAll(this.#request, this.#contents, copies, jobs, options));
+    const store = () => withCopies((copies) => submitAll(this.#jobs, copies, jobs, options));
     if (!hooked) return await store();
     return await hooked((added) => {
       if (this.queue) for (const job of jobs) job.headers = { ...job.headers, ...added };
@@ -180,16 +206,14 @@ export class Room {
   }
 
   /** Looks a job up. In a queue, the first six or more characters of its id are enough. */
-  async job(id: string, options?: Abortable): Promise<Job> {
-    return jobOf(this.#request, this.#contents, await this.#request('jobs.get', { ...options, id }));
+  async job(id: string, options?: Abortable): Promise<JobHandle> {
+    return jobOf(this.#jobs, await this.#request('jobs.get', { ...options, id }));
   }
 
   /** Lists jobs, oldest first. Done and cancelled jobs of a queue follow the others, the latest first, and take longer to find. */
-  async jobs(options?: JobListOptions): Promise<Job[]> {
+  async jobs(options?: JobListOptions): Promise<JobHandle[]> {
     this.#gateway.checkQueueOptions(options?.phases, options?.limit);
-    return (await this.#request<{ jobs: JobFields[] }>('jobs.list', { ...options })).jobs.map((job) =>
-      jobOf(this.#request, this.#contents, job),
-    );
+    return (await this.#request<{ jobs: JobFields[] }>('jobs.list', { ...options })).jobs.map((job) => jobOf(this.#jobs, job));
   }
 
   /** Counts the jobs of a queue. */
@@ -216,7 +240,7 @@ export class Room {
   /** Takes the jobs of a service. A cancelled job holds its slot and its group until its handler has ended. */
   async work<T = undefined>(
     service: string,
-    handler: (job: QueueJob, input: T) => unknown,
+    handler: (job: FlowJob, input: T) => unknown,
     options?: WorkOptions & InputOption<T>,
   ): Promise<Service> {
     const { rateLimit, input, errorDetails = false, ...offer } = options ?? {};

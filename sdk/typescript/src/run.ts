@@ -1,4 +1,4 @@
-// Names the steps and sleeps of one run of a handler, and lets those that have begun finish.
+// Names the steps, sleeps, spawns and waits of one run of a handler, and lets those that have begun finish.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
@@ -8,8 +8,11 @@ import { type Deferred, deferred, onAbort, settled } from './waiting.js';
 const FINISH_MS = 60_000;
 const MAX_LOGGED = 1000;
 
+/** What can end a handler. */
+export type PauseKind = 'sleep' | 'spawn' | 'wait';
+
 type Use = {
-  isSleep: boolean;
+  kind: 'step' | PauseKind;
   /** The names that were used inside it, each with its count before that. */
   inner: Map<string, number>;
   /** Resolves when nothing needs to wait for it any more. */
@@ -24,6 +27,10 @@ export function storedName(name: string, use: number): string {
   if (use === 1 && !/ ↻[0-9]+$/.test(name)) return name;
   const derived = `${name} ↻${use}`;
   return derived.length <= 256 ? derived : `${createHash('sha256').update(name).digest('hex')} ↻0${use}`;
+}
+
+function races(one: Use['kind'], other: Use['kind']): boolean {
+  return one === 'wait' && (other === 'wait' || other === 'sleep');
 }
 
 export class StepRun {
@@ -45,17 +52,19 @@ export class StepRun {
   async step<T>(name: string, body: (stored: string) => Promise<T>): Promise<T> {
     const outer = this.#outer();
     while (outer.length === 0 && !this.#open.has(name) && this.#unsettled(true).length > 0) await Promise.all(this.#unsettled(true));
-    return await this.#use(name, false, (stored, use) => enclosing.run([...outer, use], body, stored));
+    return await this.#use(name, 'step', (stored, use) => enclosing.run([...outer, use], body, stored));
   }
 
-  sleep(name: string, body: (stored: string) => Promise<void>): Promise<void> {
-    return this.#use(name, true, async (stored) => {
+  /** Runs something that may end the handler, after the steps that have begun. */
+  pause<T>(name: string, kind: PauseKind, body: (stored: string) => Promise<T>): Promise<T> {
+    return this.#use(name, kind, async (stored) => {
       const outer = this.#outer();
       for (const use of outer) use.settled.resolve();
       await this.#awaitSteps();
       this.#checkRunning();
-      await body(stored);
+      const value = await body(stored);
       for (const use of outer) use.settled = deferred();
+      return value;
     });
   }
 
@@ -82,17 +91,23 @@ export class StepRun {
     }
   }
 
-  async #use<T>(name: string, isSleep: boolean, body: (stored: string, use: Use) => Promise<T>): Promise<T> {
+  async #use<T>(name: string, kind: Use['kind'], body: (stored: string, use: Use) => Promise<T>): Promise<T> {
     this.#checkRunning();
     const outer = this.#outer();
     if (this.#open.has(name) || [...this.#open.values()].some((other) => other.inner.has(name) && !outer.includes(other))) {
       throw new PermanentError('step-overlap', `Two steps named '${name}' overlap, so a replay could swap them: give each its own name`);
     }
+    if ([...this.#open.values()].some((other) => races(kind, other.kind) || races(other.kind, kind))) {
+      throw new PermanentError(
+        'step-overlap',
+        `'${name}' overlaps another wait, but a job waits for one thing at a time: use a time-out, or wait in turn`,
+      );
+    }
     for (const [inner, before] of this.#failed.get(name)?.inner ?? []) this.#counts.set(inner, before);
     this.#failed.delete(name);
     const count = (this.#counts.get(name) ?? 0) + 1;
     if (count > 1) this.#logRepeated(name);
-    const use = { isSleep, inner: new Map<string, number>(), settled: deferred() };
+    const use = { kind, inner: new Map<string, number>(), settled: deferred() };
     this.#open.set(name, use);
     try {
       const value = await body(storedName(name, count), use);
@@ -131,8 +146,8 @@ export class StepRun {
     if (this.#isEnded && this.#outer().length === 0) throw new CallError('ended', 'The handler of the job has returned');
   }
 
-  #unsettled(isSleep: boolean): Promise<void>[] {
-    return [...this.#open.values()].filter((use) => use.isSleep === isSleep).map((use) => use.settled.promise);
+  #unsettled(isPause: boolean): Promise<void>[] {
+    return [...this.#open.values()].filter((use) => (use.kind !== 'step') === isPause).map((use) => use.settled.promise);
   }
 
   async #awaitSteps(): Promise<void> {

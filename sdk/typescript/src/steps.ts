@@ -70,7 +70,7 @@ export function stepsOf(queue: StepStore, steps: StepRun): JobSteps {
     },
     async sleep(name, durationMs) {
       if (!Number.isFinite(durationMs) || durationMs < 0) throw new RangeError(`The sleep '${name}' cannot last ${durationMs} ms`);
-      await steps.sleep(name, async (key) => {
+      await steps.pause(name, 'sleep', async (key) => {
         const isAsleep = await whileRunning(() => queue.beginSleep(key, Math.ceil(durationMs)));
         if (isAsleep) run.abort(new JobSleep('The job sleeps: let this error end the handler'));
         run.signal.throwIfAborted();

@@ -74,6 +74,8 @@ export interface RoomInfo {
   readonly history?: { readonly maxAgeMs: number; readonly maxBytes: number };
   /** Is true if the room is a queue. */
   readonly queue?: boolean;
+  /** Is true for an upgraded queue. Only creating, joining and upgrading a room tell it. */
+  readonly flows?: boolean;
 }
 
 export interface Member {
@@ -228,7 +230,7 @@ export interface ScheduleRequest extends Omit<JobRequest, 'key' | 'delayMs' | 'a
   zone?: string | undefined;
 }
 
-/** The state of a job in a queue. A `delayed` job waits for its delay, a backoff or a sleep. */
+/** The state of a job in a queue. A `delayed` job waits for its delay, a backoff, a sleep, or what its `waitsFor` says. */
 export type JobPhase = 'waiting' | 'delayed' | 'running' | 'done' | 'failed' | 'cancelled';
 
 export interface JobListOptions extends Abortable {
@@ -283,6 +285,64 @@ export interface Job {
   retry(options?: Abortable): Promise<boolean>;
   /** Drops a failed job and frees its key. Gives false if it is not failed. */
   forget(options?: Abortable): Promise<boolean>;
+}
+
+/** One job for `spawnAll`. Its priority is added to that of its parent, plus 1. */
+export type ChildRequest = Omit<JobRequest, 'key'>;
+
+/** A job that a handler has spawned. */
+export interface ChildJob {
+  /** The name under which its parent has stored it. */
+  readonly name: string;
+  readonly id: string;
+}
+
+export interface ChildInfo extends ChildJob {
+  readonly phase: JobPhase;
+  /** The code of a child that has failed or was cancelled. */
+  readonly error?: string;
+}
+
+export interface SignalInfo {
+  readonly name: string;
+  /** The endpoint that has signed the signal. */
+  readonly sender: string;
+  readonly senderName?: string;
+}
+
+/** A signal that a job has received. */
+export interface JobSignal extends SignalInfo, Content {}
+
+/** What a handler has emitted at once. */
+export interface OutputPart extends Content {
+  readonly attempt: number;
+  /** Is true if an attempt broke off before this part, so that the handler may emit earlier parts again. */
+  readonly restarted: boolean;
+  /** Is true if parts before this one were lost, because the follower came late or was too slow. */
+  readonly gap: boolean;
+}
+
+export interface ValueInfo {
+  readonly name: string;
+  /** Is above 0, and greater than that of each earlier put in the queue. */
+  readonly version: number;
+  /** The endpoint that has signed the value. */
+  readonly writer: string;
+  readonly writerName?: string;
+}
+
+/** One version of a named value. */
+export interface SharedValue extends ValueInfo, Content {}
+
+/** The new state of a name. It has no value if it was deleted. */
+export interface ValueChange {
+  readonly name: string;
+  readonly value?: WithJson<SharedValue>;
+}
+
+export interface ValueOptions extends Abortable {
+  /** Lets the write fail as `value-changed` unless the name has this version. 0 means that it has no value. */
+  ifVersion?: number | undefined;
 }
 
 export interface FailedAttempt {
@@ -374,6 +434,8 @@ export interface CreateRoomOptions extends Abortable {
   history?: boolean | { maxAgeMs?: number; maxBytes?: number } | undefined;
   /** Makes a queue, which keeps each job until it has ended. `history` then gives its size, and how long it keeps ended jobs. */
   queue?: boolean | undefined;
+  /** Makes an upgraded queue; see `Room.upgrade`. */
+  flows?: boolean | undefined;
   /** The rights of members who get none of their own; see `Room.allow`. */
   membersMay?: string | undefined;
   /** One's own name in the room. */

@@ -1,7 +1,7 @@
 // Translates between the values of the gateway's protocol and those of this library.
 
 import { Buffer } from 'node:buffer';
-import { CallError, UnibusError } from './errors.js';
+import { CallError, PermanentError, UnibusError } from './errors.js';
 import { withJson } from './json.js';
 import type { Body, Content } from './types.js';
 
@@ -9,7 +9,7 @@ export type Fields = Record<string, unknown>;
 
 export interface WireError {
   message: string;
-  data?: { code?: string; ran?: CallError['ran']; status?: number; accepted?: Fields[] };
+  data?: { code?: string; ran?: CallError['ran']; status?: number; accepted?: Fields[]; permanent?: boolean };
 }
 
 const utf8 = new TextEncoder();
@@ -25,12 +25,12 @@ function cached(convert: (name: string) => string): (name: string) => string {
   };
 }
 
-/** Gives params the protocol's names, and leaves out the signal. */
+/** Gives params the protocol's names, and leaves out the `AbortSignal`. The protocol's own `signal` is given as `signalName`. */
 export function encode(params: object): Fields {
   const fields: Fields = {};
   for (const [name, value] of Object.entries(params)) {
     if (name === 'signal') continue;
-    fields[snakeCase(name)] = name === 'history' && isObject(value) ? encode(value) : value;
+    fields[name === 'signalName' ? 'signal' : snakeCase(name)] = name === 'history' && isObject(value) ? encode(value) : value;
   }
   return fields;
 }
@@ -76,7 +76,8 @@ function withBytes(fields: Fields, data: Uint8Array): Omit<Content, 'type'> {
   };
 }
 
-export function decodeError({ message, data: { code = 'internal', ran, status, accepted } = {} }: WireError): UnibusError {
+export function decodeError({ message, data: { code = 'internal', ran, status, accepted, permanent } = {} }: WireError): UnibusError {
+  if (permanent) return new PermanentError(code, message);
   const error = ran ? new CallError(code, message, { ran }) : new UnibusError(code, message);
   return Object.assign(error, status && { status }, accepted && { accepted });
 }

@@ -4,6 +4,7 @@ import './calls.js';
 import './rooms.js';
 import './queues.js';
 import './steps.js';
+import './flows.js';
 import './files.js';
 import './json.js';
 import './workers.js';

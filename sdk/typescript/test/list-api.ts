@@ -12,6 +12,9 @@ function print(name: string, fact: string): void {
   // What the package gives as a `WithJson<T>`, with or without `LargeContent`, is a `T` too.
   const plain = fact.replace(/WithJson<(\w+)>( & LargeContent)?/g, '$1');
   if (plain !== fact) print(name, plain);
+  // It only gives a `JobHandle` or a `FlowJob`, and never takes one, so each keeps the promise of the type that it extends.
+  const older = fact.replace(/^(returns .*)JobHandle/, '$1Job').replace(/(^extends |\(job: )FlowJob/, '$1QueueJob');
+  if (older !== fact) print(name, older);
 }
 
 function hasModifier(node: ts.Node, word: string): boolean {

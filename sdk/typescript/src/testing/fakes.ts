@@ -3,17 +3,17 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { inPieces, LOADED_BYTES, RECORD_BYTES, withoutData } from '../contents.js';
 import { CallError, JobSleep, UnibusError } from '../errors.js';
-import { isAsyncIterable, type JsonCall, type QueueJob, readWhole } from '../incoming.js';
+import { flowsOf } from '../flows.js';
+import { type FlowJob, isAsyncIterable, type JsonCall, type QueueJob, readWhole } from '../incoming.js';
 import type { WithJson } from '../json.js';
 import { StepRun } from '../run.js';
 import { type InputOption, parseJson, type Schema, withInput } from '../schema.js';
 import { decodeStep, encodeStep, type StepStore, stepsOf } from '../steps.js';
 import type { Body, Content, FileReference, Instance, JobBody } from '../types.js';
 import { replyOf, resultOf } from '../values.js';
-import { decode, encodeBody } from '../wire.js';
+import { BYTES, contentOf, ENDPOINT, smallContentOf } from './content.js';
+import { FakeFlows, type SpawnedChild } from './flows.js';
 
-const ENDPOINT = 'UBMGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGNGPY';
-const BYTES = 'application/octet-stream';
 const MAX_STEPS = 1000;
 
 /** A call of the service `test`, without a deadline, that runs one handler without a node. */
@@ -100,8 +100,9 @@ class FakeStore implements StepStore {
 }
 
 /** A job of the service `test` that runs a handler without a node. It keeps its steps from one `run` to the next. */
-export class FakeJob implements QueueJob {
+export class FakeJob implements FlowJob {
   readonly #store = new FakeStore();
+  readonly #flows: FakeFlows;
   #reply: Body = '';
   #abort = new AbortController();
   #steps = this.#newRun();
@@ -126,11 +127,18 @@ export class FakeJob implements QueueJob {
   readonly step: QueueJob['step'] = <T>(name: string, work: () => unknown, options?: { type: Schema<T> }) =>
     stepsOf(this.#store, this.#steps).step(name, work, options);
   readonly sleep: QueueJob['sleep'] = (name, durationMs) => stepsOf(this.#store, this.#steps).sleep(name, durationMs);
+  readonly emit: FlowJob['emit'];
+  readonly spawn: FlowJob['spawn'];
+  readonly spawnAll: FlowJob['spawnAll'];
+  readonly join: FlowJob['join'];
+  readonly joinSettled: FlowJob['joinSettled'];
+  readonly waitForSignal: FlowJob['waitForSignal'];
   readonly giveUp: () => void = () => this.#abort.abort(new CallError('abandoned', 'The job was given up', { ran: 'unknown' }));
 
   /**
    * Takes the job's content. `id` is random by default, and `name` and `endpoint` are those of the submitter.
-   * `steps` are the values that earlier attempts have stored.
+   * `steps` are the values that earlier attempts have stored. `children` has a handler for each service of its children, which runs once
+   * at their join. A child of any other service stays open.
    */
   constructor(
     body: JobBody,
@@ -141,6 +149,7 @@ export class FakeJob implements QueueJob {
       endpoint?: string;
       headers?: Record<string, string>;
       steps?: Record<string, unknown>;
+      children?: Record<string, (child: FlowJob) => unknown>;
     } = {},
   ) {
     ({ type: this.type, text: this.text, data: this.data } = contentOf(body));
@@ -154,6 +163,22 @@ export class FakeJob implements QueueJob {
     this.submitterName = options.name ?? 'alice';
     this.headers = inLowerCase(options.headers ?? {});
     for (const [name, value] of Object.entries(options.steps ?? {})) this.#store.steps.set(name, contentOf(encodeStep(name, value)));
+    const { children = {} } = options;
+    this.#flows = new FakeFlows(this.submitter, (child) => {
+      const { id, service, headers } = child;
+      const handler = children[service];
+      return (
+        handler &&
+        Object.assign(new FakeJob(child, { id, children, endpoint: this.submitter, headers: { ...headers } }), { service }).run(handler)
+      );
+    });
+    const flows = flowsOf(this.#flows, () => this.#steps);
+    this.emit = flows.emit;
+    this.spawn = flows.spawn;
+    this.spawnAll = flows.spawnAll;
+    this.join = flows.join;
+    this.joinSettled = flows.joinSettled;
+    this.waitForSignal = flows.waitForSignal;
   }
 
   get signal(): AbortSignal {
@@ -171,6 +196,25 @@ export class FakeJob implements QueueJob {
     return Object.fromEntries(this.#store.sleeps);
   }
 
+  /** The children that the handler has spawned, in their order. */
+  get spawned(): SpawnedChild[] {
+    return [...this.#flows.children.values()];
+  }
+
+  /** What the handler has emitted in all its runs. */
+  get emitted(): WithJson<Content>[] {
+    return [...this.#flows.emitted];
+  }
+
+  /**
+   * Stores a signal, and returns false if its sender has sent that name before. `name` and `endpoint` are those of the sender, by default
+   * the submitter. A wait without `allow` hears only the submitter. One that finds no signal has its time-out at once.
+   */
+  sendSignal(signalName: string, body: Body = '', options: { name?: string; endpoint?: string } = {}): boolean {
+    const { name: senderName = this.submitterName, endpoint: sender = this.submitter } = options;
+    return this.#flows.addSignal(Object.assign(smallContentOf('A signal', body), { name: signalName, sender, senderName }));
+  }
+
   /** Aborts the signal, as a queue does. `run` then rejects with this code once the handler has ended. */
   cancel(code: 'cancelled' | 'time-limit' = 'cancelled'): void {
     this.#abort.abort(new CallError(code, 'The attempt was cancelled', { ran: 'unknown' }));
@@ -178,9 +222,9 @@ export class FakeJob implements QueueJob {
 
   /**
    * Runs a handler, and returns its result. Rejects with what the handler throws, or as `abandoned` if it gives up.
-   * After a sleep, it runs the handler again at once.
+   * After a sleep or a wait, it runs the handler again at once.
    */
-  async run<T = undefined>(handler: (job: QueueJob, input: T) => unknown, options?: InputOption<T>): Promise<WithJson<Content>> {
+  async run<T = undefined>(handler: (job: FlowJob, input: T) => unknown, options?: InputOption<T>): Promise<WithJson<Content>> {
     const { signal } = this;
     try {
       signal.throwIfAborted();
@@ -206,9 +250,4 @@ export class FakeJob implements QueueJob {
 
 function inLowerCase(headers: Record<string, string>): Record<string, string> {
   return Object.fromEntries(Object.entries(headers).map(([key, value]) => [key.toLowerCase(), value]));
-}
-
-function contentOf(body: JobBody): WithJson<Content> {
-  if (body instanceof URL) return contentOf(readFileSync(body));
-  return decode({ type: typeof body === 'string' ? 'text/plain' : BYTES, ...encodeBody(body) });
 }

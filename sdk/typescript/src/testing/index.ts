@@ -2,3 +2,5 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 export { TestBus } from './bus.js';
 export { FakeCall, FakeJob } from './fakes.js';
+export type { SpawnedChild } from './flows.js';
+export { FakeValues } from './values.js';

@@ -1,0 +1,111 @@
+// The children, signals and live output of one run of a job's handler.
+import { type CallError, JobSleep, PermanentError } from './errors.js';
+import type { WithJson } from './json.js';
+import type { PauseKind, StepRun } from './run.js';
+import type { Body, ChildJob, ChildRequest, JobBody, JobResult, JobSignal, LargeContent } from './types.js';
+import { ignore } from './waiting.js';
+
+export type ChildResult = WithJson<JobResult> & LargeContent;
+
+/** The result or the error of a child. An error has the child's own code, `cancelled`, or `deadline` if it was open at the time-out. */
+export type ChildOutcome = ChildJob &
+  ({ readonly result: ChildResult; readonly error?: undefined } | { readonly result?: undefined; readonly error: CallError });
+
+export interface WaitOptions {
+  /** Counts from the first run of the handler that reaches the wait. There is none by default, and 0 has passed at once. */
+  timeoutMs?: number | undefined;
+}
+
+export interface SignalOptions extends WaitOptions {
+  /** The endpoints that are heard. By default, these are the room's owners and the submitter of the topmost job. */
+  allow?: readonly string[] | undefined;
+}
+
+/**
+ * How a handler works with other jobs and with people. All methods but `emit` need an upgraded queue, and can end the handler with a
+ * {@link JobSleep}, as `sleep` does. A job waits for one thing at a time: two waits at once fail it as `step-overlap`.
+ */
+export interface JobFlows {
+  /** Shows at most 64 KiB to those who follow the job's `output`. It never waits for them, and stores nothing. */
+  emit(body: Body): Promise<void>;
+  /** Starts a child once, however often the handler runs. It is named like a step. It is cancelled when this job ends, so join it. */
+  spawn(name: string, service: string, body?: JobBody, options?: Omit<ChildRequest, 'service' | 'body'>): Promise<ChildJob>;
+  /** Starts many children with few writes. They are named `name[0]`, `name[1]` and so on. A job has at most 1,000. */
+  spawnAll(name: string, requests: Iterable<ChildRequest>): Promise<ChildJob[]>;
+  /** Frees the worker until all these children have ended. Gives their results in order, or the first error as a {@link PermanentError}. */
+  join<const C extends readonly ChildJob[]>(children: C, options?: WaitOptions): Promise<Each<C, ChildResult>>;
+  /** Joins children, and gives their errors too. Those that are open at the time-out go on. */
+  joinSettled<const C extends readonly ChildJob[]>(children: C, options?: WaitOptions): Promise<Each<C, ChildOutcome>>;
+  /** Frees the worker until a signal of this name has come. An earlier one counts. A name serves once, so number the turns of a talk. */
+  waitForSignal(name: string, options?: Omit<SignalOptions, 'timeoutMs'> & { timeoutMs?: undefined }): Promise<WithJson<JobSignal>>;
+  /** Waits for a signal, and gives `undefined` after the time-out. Each later run of the handler gets the same answer. */
+  waitForSignal(name: string, options?: SignalOptions): Promise<WithJson<JobSignal> | undefined>;
+}
+
+type Each<C, T> = { -readonly [I in keyof C]: T };
+
+export type NamedRequest = ChildRequest & { name: string };
+
+/** The queue, or a fake of it. It takes names as they are stored. */
+export interface FlowStore {
+  emit(body: Body): Promise<void>;
+  spawn(children: NamedRequest[]): Promise<ChildJob[] | 'asleep'>;
+  join(name: string, children: string[], options: WaitOptions): Promise<ChildOutcome[] | 'asleep'>;
+  waitForSignal(name: string, signalName: string, options: SignalOptions): Promise<WithJson<JobSignal> | undefined | 'asleep'>;
+}
+
+export function flowsOf(queue: FlowStore, currentRun: () => StepRun): JobFlows {
+  const pause = <T>(name: string, kind: PauseKind, action: (stored: string) => Promise<T | 'asleep'>): Promise<T> => {
+    const run = currentRun();
+    return run.pause(name, kind, async (stored) => {
+      const answer = await action(stored);
+      if (answer === 'asleep') run.abort.abort(new JobSleep('The job waits: let this error end the handler'));
+      run.abort.signal.throwIfAborted();
+      return answer as T;
+    });
+  };
+  const emit = async (body: Body) => {
+    currentRun().abort.signal.throwIfAborted();
+    await queue.emit(body);
+  };
+  const joinSettled = async (children: readonly ChildJob[], options?: WaitOptions) => {
+    const names = children.map(({ name }) => name);
+    if (names.some((name) => typeof name !== 'string')) throw new TypeError('A join takes the children that spawn gives: await each spawn');
+    const wait = checked(options);
+    return names.length === 0 ? [] : await pause(`join ${names[0]}`, 'wait', (stored) => queue.join(stored, names, wait));
+  };
+  const waitForSignal = async (name: string, options?: SignalOptions) => {
+    const wait = { ...checked(options), allow: options?.allow };
+    return await pause(`signal ${name}`, 'wait', (stored) => queue.waitForSignal(stored, name, wait));
+  };
+  return {
+    emit(body) {
+      const emitted = emit(body);
+      emitted.catch(ignore); // a callback for tokens may be unable to await it
+      return emitted;
+    },
+    async spawn(name, service, body, options) {
+      const [child] = await pause(name, 'spawn', (stored) => queue.spawn([{ ...options, service, body, name: stored }]));
+      return child as ChildJob;
+    },
+    async spawnAll(name, requests) {
+      const jobs = Array.from(requests, (job) => ({ ...job })); // a generator may yield one object again and again
+      return await pause(name, 'spawn', (stored) => queue.spawn(jobs.map((job, index) => ({ ...job, name: `${stored}[${index}]` }))));
+    },
+    join: async (children, options) => (await joinSettled(children, options)).map(resultOrThrow) as Each<typeof children, ChildResult>,
+    joinSettled: async (children, options) => (await joinSettled(children, options)) as Each<typeof children, ChildOutcome>,
+    waitForSignal: waitForSignal as JobFlows['waitForSignal'],
+  };
+}
+
+function resultOrThrow({ result, error }: ChildOutcome): ChildResult {
+  if (error) throw new PermanentError(error.code, error.message, { cause: error });
+  return result;
+}
+
+/** Refuses what JSON would turn into null, since the job would then wait for ever. */
+function checked({ timeoutMs }: WaitOptions = {}): WaitOptions {
+  if (timeoutMs === undefined) return {};
+  if (!Number.isFinite(timeoutMs) || timeoutMs < 0) throw new RangeError(`The option timeoutMs cannot be ${timeoutMs}`);
+  return { timeoutMs: Math.ceil(timeoutMs) };
+}

@@ -1,0 +1,155 @@
+import assert from 'node:assert/strict';
+import { type FlowJob, type Job, json, PermanentError, type QueueJob, type Values } from 'unibus';
+import { FakeJob, FakeValues } from 'unibus/testing';
+import { alice, bob, next, sharedRoom, test, texts, until } from './fixture.js';
+
+// Programs may implement the released interfaces, so these must not get the new methods.
+true satisfies Extract<keyof Job, 'signal' | 'output'> | Extract<keyof QueueJob, 'emit' | 'spawn' | 'join'> extends never ? true : false;
+
+function double(job: FlowJob): number {
+  if (job.text === 'odd') throw new PermanentError('no-number', 'give a number');
+  return 2 * Number(job.text);
+}
+
+/** Handlers with the result or the code that both a queue and a fake give them. Each job gets the signal `go`. */
+const cases: [string, (job: FlowJob) => Promise<unknown>][] = [
+  [
+    'n[0] 2,n[1] no-number,n ↻2 deadline',
+    async ({ spawn, spawnAll, joinSettled }) => {
+      const ended = await joinSettled(
+        await spawnAll(
+          'n',
+          ['1', 'odd'].map((body) => ({ service: 'double', body })),
+        ),
+      );
+      const open = await joinSettled([await spawn('n', 'nobody')], { timeoutMs: 20 });
+      return [...ended, ...open].map(({ name, result, error }) => `${name} ${error ? error.code : result.json()}`).join();
+    },
+  ],
+  ['[]', async ({ spawnAll, join }) => join(await spawnAll('none', []))],
+  ['no-number', async ({ spawn, join }) => join([await spawn('a', 'double', 'odd')])],
+  ['deadline', async ({ spawn, join }) => join([await spawn('a', 'nobody')], { timeoutMs: 0 })],
+  ['child-unknown', ({ join }) => join([{ name: 'a', id: '' }])],
+  ['invalid-child', ({ spawn }) => spawn('a', 'double', '', Object({ key: 'k' }))],
+  ['yes', async ({ waitForSignal }) => (await waitForSignal('go')).text],
+  ['undefined', async ({ waitForSignal }) => String(await waitForSignal('go', { allow: [bob.endpoint], timeoutMs: 20 }))],
+  ['signal-name-reused', ({ waitForSignal }) => waitForSignal('go').then(() => waitForSignal('go'))],
+  ['step-overlap', ({ waitForSignal }) => Promise.all([waitForSignal('go'), waitForSignal('stop')])],
+];
+
+function outcomeOf(result: Promise<{ text: string }>): Promise<string> {
+  return result.then(
+    ({ text }) => text,
+    ({ code }) => code,
+  );
+}
+
+test('flows: a queue joins children, hears signals, and repeats no permanent failure', async () => {
+  const queue = await alice.createRoom('flows.cases', { flows: true });
+  const jobs = await queue.submitAll(cases.map((_, index) => ({ service: 'case', body: json(index), backoffMs: 600_000 })));
+  await Promise.all(jobs.map((job) => job.signal('go', 'yes')));
+  await using _children = await queue.work('double', double);
+  await using _parents = await queue.work('case', (job) => cases[job.json<number>()]?.[1](job), { concurrency: 1 });
+
+  for (const [index, job] of jobs.entries()) assert.equal(await outcomeOf(job.result()), cases[index]?.[0]);
+});
+
+test('flows: a fake job does what a queue does', async (t) => {
+  t.mock.method(console, 'warn', () => {});
+  for (const [expected, handler] of cases) {
+    const fake = new FakeJob('', { children: { double } });
+    fake.sendSignal('go', 'yes');
+    assert.equal(await outcomeOf(fake.run(handler)), expected);
+  }
+});
+
+test('flows: a fake job shows its replays, and never hangs', async () => {
+  const fake = new FakeJob('', { children: { double } });
+  const handler = async ({ emit, spawn, join, waitForSignal }: FlowJob) => {
+    await emit('run');
+    await join([await spawn('a', 'double', '4', { priority: 2 })]);
+    await waitForSignal('go');
+  };
+
+  await assert.rejects(fake.run(handler), /sendSignal\('go'\)/);
+  assert.equal(fake.emitted.map(({ text }) => text).join(), 'run,run');
+  assert.equal(fake.spawned.map(({ name, text, priority }) => [name, text, priority]).join(), 'a,4,2');
+  await assert.rejects(new FakeJob('').run(handler), /a handler for 'double'/);
+  await assert.rejects(fake.waitForSignal('go', { timeoutMs: Number.NaN }), RangeError);
+});
+
+test('flows: output needs no upgrade, and a signal does', async () => {
+  const [queue, ofBob] = await sharedRoom('flows.upgrade', { queue: true });
+  await using _service = await queue.work('ask', async ({ emit, waitForSignal }) => {
+    for (const word of ['may', 'I']) void emit(word);
+    return (await waitForSignal('approve', { allow: [bob.endpoint] })).senderName;
+  });
+  const job = await ofBob.submit('ask', '', { backoffMs: 600_000 });
+  assert.deepEqual(await texts(job.output()), ['may', 'I']);
+  await assert.rejects(job.result(), { code: 'queue-not-upgraded' });
+  assert.equal(queue.flows, false);
+
+  await queue.upgrade();
+  assert.deepEqual([queue.flows, (await alice.room(queue.roomId)).flows], [true, true]);
+  await job.retry();
+  await until(async () => (await ofBob.job(job.id)).awaitedSignal === 'approve');
+  assert.deepEqual([await job.signal('other'), await job.signal('other'), await job.signal('approve')], [true, false, true]);
+  assert.equal((await job.result()).text, 'bob');
+});
+
+test('flows: 1,000 children come back in pages and files', async () => {
+  const queue = await alice.createRoom('flows.many', { flows: true });
+  const bodies = Array.from({ length: 1000 }, (_, index) => `${index}`.padEnd(index === 7 ? 1 << 20 : 2500));
+  await using _children = await queue.work('echo', ({ text }) => text, { concurrency: 64 });
+  await using _parents = await queue.work('split', async ({ spawnAll, join }) => {
+    const results = await join(
+      await spawnAll(
+        'part',
+        bodies.map((body) => ({ service: 'echo', body })),
+      ),
+    );
+    return [results.filter(({ text }, index) => text === bodies[index]).length, results.findIndex(({ file }) => file)];
+  });
+
+  assert.deepEqual((await (await queue.submit('split', '', { attempts: 1 })).result()).json(), [1000, 7]);
+});
+
+async function useValues(values: Values): Promise<void> {
+  const first = await values.put('a/1', json([1]), { ifVersion: 0 });
+  await using changes = await values.watch('a/');
+  assert.deepEqual((await next(changes)).value?.json(), [1]);
+  await values.put('b', Uint8Array.of(255));
+  assert.deepEqual((await values.get('b'))?.data, Uint8Array.of(255));
+  assert.equal((await values.list('a/')).map(({ name, version, writerName }) => [name, version, writerName]).join(), `a/1,${first},alice`);
+
+  await assert.rejects(values.put('a/1', '', { ifVersion: 0 }), { code: 'value-changed' });
+  await assert.rejects(values.put('a/1', '', { ifVersion: Number.NaN }), RangeError);
+  await assert.rejects(values.put('a/1', new Uint8Array(65_537)), { code: 'too-large' });
+  assert.deepEqual([await values.delete('a/1', { ifVersion: first }), await values.delete('a/1')], [true, false]);
+  assert.deepEqual([await next(changes), await values.get('a/1')], [{ name: 'a/1' }, undefined]);
+  assert((await values.put('a/1', '')) > first);
+}
+
+test('flows: the values of a queue', async () =>
+  useValues((await alice.createRoom('flows.values', { flows: true, name: 'alice' })).values));
+
+test('flows: fake values', () => useValues(new FakeValues()));
+
+test('flows: watches keep no other stream out, and free their places', async () => {
+  const queue = await alice.createRoom('flows.watches', { flows: true });
+  const watches = await Promise.all(Array.from({ length: 1024 }, () => queue.values.watch()));
+
+  await assert.rejects(queue.values.watch(), { code: 'overloaded' });
+  await using _service = await queue.work('double', double);
+  assert.equal((await (await queue.submit('double', '2')).result()).text, '4');
+  for (const watch of watches) watch.close();
+  await until(() =>
+    queue.values
+      .watch()
+      .then((watch) => watch.close())
+      .then(
+        () => true,
+        () => false,
+      ),
+  );
+});
