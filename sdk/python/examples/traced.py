@@ -28,7 +28,7 @@ def traced(operation: unibus.Operation) -> Iterator[None]:
 
 async def main() -> None:
     async with unibus.connect(hook=traced) as bus:
-        queue = await bus.room("team.reports")
+        queue = await bus.room("team.jobs")
         with tracer.start_as_current_span("weekly report"):
             job = await queue.submit("report", "week 12")
             print((await job.result()).text)

@@ -24,7 +24,7 @@ const traced: Hook = ({ kind, service, headers }, next) => {
 };
 
 const bus = await connect({ hook: traced });
-const queue = await bus.room('team.reports');
+const queue = await bus.room('team.jobs');
 await queue.work('report', (job) => {
   const span = tracer.startSpan('write');
   const report = `Report on ${job.text}, in trace ${span.spanContext().traceId}`;

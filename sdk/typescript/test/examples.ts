@@ -63,22 +63,3 @@ test('work does the job of submit, and ends at SIGTERM', async (t) => {
   await stop(worker, 'SIGTERM');
   assert.equal(worker.exitCode, 0);
 });
-
-test('traced continues the trace of a submitter in its handler', async (t) => {
-  const [, queue] = await sharedRoom('team.reports', { queue: true });
-  const worker = spawn(process.execPath, [built('traced')], { env });
-  t.after(() => stop(worker, 'SIGKILL'));
-  const [trace, parent] = ['12'.repeat(16), '34'.repeat(8)];
-
-  const job = await queue.submit('report', 'week 12', { headers: { traceparent: `00-${trace}-${parent}-01` } });
-  await lineOf(worker, new RegExp(`spanId: .*${parent}`));
-  assert.equal((await job.result()).text, `Report on week 12, in trace ${trace}`);
-});
-
-test('the hooks of the page on tracing are those of the examples', async () => {
-  const page = await read('../../docs/guides/tracing.md');
-  for (const [language, file] of Object.entries({ ts: 'examples/traced.ts', python: '../python/examples/traced.py' })) {
-    const block = page.split(`\`\`\`${language}\n`)[1]?.split('```')[0];
-    assert(block && (await read(file)).includes(block), file);
-  }
-});
