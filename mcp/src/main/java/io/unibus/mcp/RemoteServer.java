@@ -15,7 +15,7 @@ import java.util.List;
 
 /** An MCP server in a room, as its client finds it among the {@link TrustedMembers}. Thread-safe. */
 public final class RemoteServer {
-    private static final ExposeAdvice ADVICE = new ExposeAdvice("unibus mcp expose", "clients");
+    private static final ExposeAdvice ADVICE = new ExposeAdvice("unibus mcp expose", "client");
     private static final Duration POLL = Duration.ofMillis(250);
 
     private final BusRoom room;

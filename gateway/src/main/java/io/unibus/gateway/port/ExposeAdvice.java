@@ -7,9 +7,9 @@ import java.util.function.Supplier;
  * Tells a user what to do when a member's server does not take a call.
  *
  * @param command the command that exposes such a server
- * @param users what its {@code --concurrency} counts
+ * @param user what its {@code --concurrency} counts, in the singular
  */
-public record ExposeAdvice(String command, String users) {
+public record ExposeAdvice(String command, String user) {
     /** @param whyAbsent is asked if no trusted member offers the server */
     public CallException explain(CallException failure, String server, Supplier<String> whyAbsent) {
         return switch (failure.code()) {
@@ -18,14 +18,14 @@ public record ExposeAdvice(String command, String users) {
             case CallException.BUSY ->
                 new CallException(
                         failure.code(),
-                        server + " has as many " + users + " as it takes: close some, or see --concurrency of `"
+                        server + " has reached its " + user + " limit: close some, or see --concurrency of `"
                                 + command + "`");
             case CallException.NOT_ALLOWED ->
                 String.valueOf(failure.getMessage()).contains("the right call:")
                         ? failure
                         : new CallException(
                                 failure.code(),
-                                failure.getMessage() + ": ask for a place in --allow of `" + command + "`");
+                                failure.getMessage() + ": ask to be added to --allow of `" + command + "`");
             default -> failure;
         };
     }

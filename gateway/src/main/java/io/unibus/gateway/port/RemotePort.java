@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /** A port in a room, as a listener finds it among the {@link TrustedMembers}. Thread-safe. */
 public final class RemotePort {
-    private static final ExposeAdvice ADVICE = new ExposeAdvice("unibus port expose", "connections");
+    private static final ExposeAdvice ADVICE = new ExposeAdvice("unibus port expose", "connection");
 
     /** Less than a call waits for a node, so that the listener's own outage does not count against its instance. */
     private static final Duration SEARCH_LIMIT = Duration.ofSeconds(25);

@@ -121,7 +121,7 @@ public final class HttpExposure implements ExposedServer {
         if (head.listens() && !streams.tryAcquire()) {
             throw new CallException(
                     RelayErrors.TOO_MANY_STREAMS,
-                    "the server has as many listening clients as it takes: close one, or raise --concurrency of `unibus mcp expose`");
+                    "the server has reached its limit of listening clients: close one, or raise --concurrency of `unibus mcp expose`");
         }
         try {
             exchange(request, call);

@@ -233,7 +233,7 @@ final class TcpPortIT {
     @Test
     void fullExposureRefuses() throws Exception {
         var unused = connect(exposeAndListen(offer().concurrency(1)));
-        assertRefused("as many connections as it takes");
+        assertRefused("reached its connection limit");
     }
 
     @Test
