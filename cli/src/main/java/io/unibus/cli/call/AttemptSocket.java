@@ -1,6 +1,9 @@
 package io.unibus.cli.call;
 
-import io.unibus.cli.call.AttemptMessage.Kind;
+import io.unibus.cli.attempt.AttemptMessage;
+import io.unibus.cli.attempt.AttemptMessage.Kind;
+import io.unibus.cli.attempt.ScriptFlow;
+import io.unibus.cli.program.FatalException;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
 import io.unibus.client.call.CallPart;
@@ -9,6 +12,7 @@ import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobSleepException;
 import io.unibus.client.job.StepRun;
 import io.unibus.gateway.thread.DaemonThreads;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.frame.MessageType;
 import java.io.Closeable;
 import java.io.IOException;
@@ -23,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,25 +43,30 @@ public final class AttemptSocket implements Closeable {
     public static final String STEP_VARIABLE = "JOB_STEP";
 
     private static final Logger log = LoggerFactory.getLogger(AttemptSocket.class);
-    private static final AttemptMessage OK = new AttemptMessage(Kind.OK, "", "");
 
     private final IncomingJob job;
     private final StepRun steps;
+    private final ScriptFlow flow;
     private final Path directory;
     private final ServerSocketChannel listener;
     private final CompletableFuture<RuntimeException> verdict = new CompletableFuture<>();
     private final CompletableFuture<Boolean> over = new CompletableFuture<>();
 
-    private AttemptSocket(IncomingJob job, Path directory, ServerSocketChannel listener) {
+    private AttemptSocket(
+            IncomingJob job, Function<String, Endpoint> members, Path directory, ServerSocketChannel listener) {
         this.job = job;
         this.steps = new StepRun(job);
+        this.flow = new ScriptFlow(steps, members);
         this.directory = directory;
         this.listener = listener;
     }
 
-    static AttemptSocket open(IncomingJob job) throws IOException {
+    static AttemptSocket open(IncomingJob job, Function<String, Endpoint> members) throws IOException {
         AttemptSocket socket = new AttemptSocket(
-                job, OutputPipe.createPrivateDirectory(), ServerSocketChannel.open(StandardProtocolFamily.UNIX));
+                job,
+                members,
+                OutputPipe.createPrivateDirectory(),
+                ServerSocketChannel.open(StandardProtocolFamily.UNIX));
         try {
             socket.listener.bind(UnixDomainSocketAddress.of(socket.path()));
         } catch (IOException e) {
@@ -123,7 +133,7 @@ public final class AttemptSocket implements Closeable {
             over.complete(true);
             connection.read(ByteBuffer.allocate(1)); // holds the script at this line until it is ended
             throw new IOException("the attempt has ended", e);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | FatalException e) {
             return new AttemptMessage(Kind.MALFORMED, "", String.valueOf(e.getMessage()));
         } catch (ClientException | IllegalStateException e) {
             String code = e instanceof CallException call ? call.code() : CallException.FAILED;
@@ -135,16 +145,23 @@ public final class AttemptSocket implements Closeable {
         return switch (request.kind()) {
             case PROGRESS -> {
                 job.progress(request.text());
-                yield OK;
+                yield AttemptMessage.OK;
             }
             case SLEEP -> {
                 steps.sleep(request.name(), request.time());
-                yield OK;
+                yield AttemptMessage.OK;
             }
             case STEP -> valueOf(steps.step(request.name(), MessageType.BYTES, () -> outputFrom(connection)));
             case FAIL -> throw JobFailureException.permanent(request.name(), request.text());
             case RETRY_AFTER -> throw JobFailureException.retryAfter(request.time(), request.name(), request.text());
-            case INSIDE, STORE_STEP, OK, NO_VALUE, MALFORMED, ERROR ->
+            case EMIT -> {
+                job.emit(request.text());
+                yield AttemptMessage.OK;
+            }
+            case SPAWN -> flow.spawn(request, connection);
+            case JOIN -> flow.join(request, connection);
+            case WAIT -> flow.awaitSignal(request, connection);
+            case INSIDE, PIECE, STORE_STEP, OK, NO_VALUE, MALFORMED, ERROR ->
                 throw new IllegalArgumentException(request.kind() + " is no request");
         };
     }

@@ -4,6 +4,7 @@ import io.unibus.cli.terminal.ErrorTail;
 import io.unibus.client.CallException;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.gateway.thread.DaemonThreads;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,14 +37,24 @@ final class CommandBackend implements ServiceBackend {
     private final List<String> words;
     private final Duration outputTimeout;
     private final boolean hasErrorDetails;
+    private final Function<String, Endpoint> members;
     private final Set<ProcessTree> running = ConcurrentHashMap.newKeySet();
 
     CommandBackend(List<String> words) {
         this(words, OUTPUT_TIMEOUT, false);
     }
 
-    /** @param outputTimeout limits the wait for the end of the output after the command has exited */
     CommandBackend(List<String> words, Duration outputTimeout, boolean hasErrorDetails) {
+        this(words, outputTimeout, hasErrorDetails, Endpoint::parse);
+    }
+
+    /**
+     * @param outputTimeout limits the wait for the end of the output after the command has exited
+     * @param members finds a member that a script names
+     */
+    CommandBackend(
+            List<String> words, Duration outputTimeout, boolean hasErrorDetails, Function<String, Endpoint> members) {
+        this.members = members;
         this.hasErrorDetails = hasErrorDetails;
         this.words = List.copyOf(words);
         this.outputTimeout = outputTimeout;
@@ -123,9 +135,9 @@ final class CommandBackend implements ServiceBackend {
         }
     }
 
-    private static AttemptSocket openSocket(IncomingJob job) throws BackendDownException {
+    private AttemptSocket openSocket(IncomingJob job) throws BackendDownException {
         try {
-            return AttemptSocket.open(job);
+            return AttemptSocket.open(job, members);
         } catch (IOException e) {
             throw new BackendDownException("the worker cannot create a socket in its temporary directory", e);
         }

@@ -14,10 +14,13 @@ import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.call.ServiceOffer.StartRate;
 import io.unibus.gateway.forward.HttpTarget;
 import io.unibus.gateway.thread.DaemonThreads;
+import io.unibus.protocol.Endpoint;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -135,9 +138,11 @@ public final class ServeCommand extends ServingCommand {
     protected void run(Identity identity, ControlPlaneClient client) {
         ServiceOffer offer = offer();
         StderrNotices notices = notices();
-        try (ServiceBackend backend = backend()) {
+        CompletableFuture<BusRoom> joined = new CompletableFuture<>();
+        try (ServiceBackend backend = backend(name -> members(joined.join(), List.of(name))[0])) {
             BackendHandler handler = new BackendHandler(backend, notices::tell);
             serveInRoom(identity, notices, (bus, room) -> {
+                joined.complete(room);
                 ServiceOffer limited = allowed.isEmpty() ? offer : offer.allow(members(room, allowed));
                 AtomicReference<@Nullable RuntimeException> loss = new AtomicReference<>();
                 notices.onEnd((lost, reason) -> {
@@ -168,7 +173,7 @@ public final class ServeCommand extends ServingCommand {
         return rateLimit == null ? offer : offer.rateLimit(rateLimit.starts(), rateLimit.period());
     }
 
-    private ServiceBackend backend() {
+    private ServiceBackend backend(Function<String, Endpoint> members) {
         if (command.isEmpty() == (http == null)) {
             throw new ParameterException(spec.commandLine(), "say what answers: either -- COMMAND or --http URL");
         }
@@ -179,7 +184,7 @@ public final class ServeCommand extends ServingCommand {
             return new HttpBackend(http);
         }
         requireProgram(command.get(0));
-        return new CommandBackend(command, CommandBackend.OUTPUT_TIMEOUT, errorDetails);
+        return new CommandBackend(command, CommandBackend.OUTPUT_TIMEOUT, errorDetails, members);
     }
 
     /** Serves until a signal comes or the room is lost. */

@@ -1,15 +1,19 @@
 package io.unibus.cli.job;
 
-import io.unibus.cli.call.AttemptMessage;
-import io.unibus.cli.call.AttemptMessage.Kind;
+import io.unibus.cli.attempt.AttemptMessage;
+import io.unibus.cli.attempt.AttemptMessage.Kind;
 import io.unibus.cli.call.AttemptSocket;
+import io.unibus.cli.call.StandardInput;
 import io.unibus.cli.options.BaseCommand;
 import io.unibus.cli.options.TimeConverters;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.client.CallException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.URLDecoder;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -30,8 +34,25 @@ abstract class AttemptCommand extends BaseCommand {
         return ask(request, () -> request);
     }
 
-    /** Sends a request, and after the response {@code NO_VALUE} a second one. */
+    /** Sends a request, and after the response {@code NO_VALUE} a second one. Prints the pieces of the response. */
     final AttemptMessage ask(AttemptMessage request, Supplier<AttemptMessage> second) {
+        return talk(serve -> {
+            request.writeTo(serve);
+            AttemptMessage response = AttemptMessage.readPieces(serve, System.out);
+            if (response.kind() != Kind.NO_VALUE) {
+                return response;
+            }
+            second.get().writeTo(serve);
+            return AttemptMessage.readFrom(serve);
+        });
+    }
+
+    /** What a command writes and reads on one connection. It returns the last response. */
+    interface Exchange {
+        AttemptMessage over(SocketChannel serve) throws IOException;
+    }
+
+    final AttemptMessage talk(Exchange exchange) {
         String socket = System.getenv(AttemptSocket.VARIABLE);
         if (socket == null || socket.isEmpty()) {
             throw new ParameterException(
@@ -44,12 +65,7 @@ abstract class AttemptCommand extends BaseCommand {
             if (step != null) {
                 new AttemptMessage(Kind.INSIDE, URLDecoder.decode(step, StandardCharsets.UTF_8), "").writeTo(serve);
             }
-            request.writeTo(serve);
-            AttemptMessage response = AttemptMessage.readFrom(serve);
-            if (response.kind() == Kind.NO_VALUE) {
-                second.get().writeTo(serve);
-                response = AttemptMessage.readFrom(serve);
-            }
+            AttemptMessage response = exchange.over(serve);
             return switch (response.kind()) {
                 case MALFORMED -> throw new FatalException(ExitCode.USAGE, PrintableText.of(response.text()));
                 case ERROR -> throw new CallException(response.name(), response.text());
@@ -78,6 +94,42 @@ abstract class AttemptCommand extends BaseCommand {
         @Override
         public void run() {
             ask(new AttemptMessage(Kind.PROGRESS, "", String.join(" ", words)));
+        }
+    }
+
+    @Command(
+            name = "emit",
+            description = {
+                "Inside a job: show text to those who follow its output.",
+                "",
+                "It emits TEXT as a line, or else the text of standard input as it arrives. The output is not stored."
+            },
+            footer = {
+                "",
+                "Examples:",
+                "  unibus job emit Reading page 3",
+                "  ./ask-model.sh | tee draft.txt | unibus job emit"
+            })
+    static final class Emit extends AttemptCommand {
+        /** Stays below the 64 KiB of a part, at three bytes for each. */
+        private static final int PART_CHARS = 16 << 10;
+
+        @Parameters(arity = "0..*", paramLabel = "TEXT", description = "The line; words are joined by a space.")
+        private List<String> words = List.of();
+
+        @Override
+        public void run() {
+            InputStream source = words.isEmpty()
+                    ? StandardInput.open(spec.commandLine().getErr())
+                    : new ByteArrayInputStream((String.join(" ", words) + "\n").getBytes(StandardCharsets.UTF_8));
+            char[] part = new char[PART_CHARS];
+            try (InputStreamReader text = new InputStreamReader(source, StandardCharsets.UTF_8)) {
+                for (int length = text.read(part); length >= 0; length = text.read(part)) {
+                    ask(new AttemptMessage(Kind.EMIT, "", new String(part, 0, length)));
+                }
+            } catch (IOException e) {
+                throw JobOptions.unreadable(e);
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package io.unibus.cli.job;
 import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobSchedule;
 import io.unibus.gateway.view.JsonViews;
 import io.unibus.protocol.Endpoint;
@@ -19,19 +20,39 @@ final class JobCells {
     private JobCells() {}
 
     static String state(JobInfo job) {
-        return withError(JsonViews.word(job.state()), job);
+        return withError(JsonViews.word(job.state()), job.error());
     }
 
     static String state(JobDetails job) {
-        return job.isCancelling() ? "running (cancelling)" : withError(JsonViews.word(job.phase()), job.info());
+        return job.isCancelling()
+                ? "running (cancelling)"
+                : withError(JsonViews.word(job.phase()), job.info().error());
     }
 
-    private static String withError(String state, JobInfo job) {
+    private static String withError(String state, Optional<String> error) {
         return state
-                + job.error()
-                        .filter(code -> !code.equals(state))
+                + error.filter(code -> !code.equals(state))
                         .map(code -> " (" + code + ")")
                         .orElse("");
+    }
+
+    /** Returns what a delayed job waits for, other than a time. */
+    static Optional<String> awaited(JobDetails job) {
+        return job.waitsFor()
+                .map(reason -> JsonViews.word(reason)
+                        + job.awaitedSignal().map(name -> " " + name).orElse(""));
+    }
+
+    static String child(JobDetails.ChildInfo child) {
+        return child.id() + " " + withError(JsonViews.word(child.phase()), child.error()) + " " + child.name();
+    }
+
+    /** Returns how many of a job's children are done, and how many it has. */
+    static String children(JobDetails job) {
+        long done = job.children().stream()
+                .filter(child -> child.phase() == JobPhase.DONE)
+                .count();
+        return job.children().isEmpty() ? "-" : done + "/" + job.children().size();
     }
 
     static String attempts(JobInfo job) {

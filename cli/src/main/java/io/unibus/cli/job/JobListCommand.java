@@ -14,9 +14,11 @@ import io.unibus.gateway.json.Json;
 import io.unibus.gateway.view.JobViews;
 import io.unibus.gateway.view.JsonViews;
 import io.unibus.protocol.MemberRoom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,6 +45,9 @@ final class JobListCommand extends JobRoomCommand {
     private static final Set<JobPhase> USUAL_PHASES =
             Set.of(JobPhase.WAITING, JobPhase.DELAYED, JobPhase.RUNNING, JobPhase.FAILED);
     private static final int USUAL_LIMIT_OF_ENDED = 1_000;
+    private static final List<String> HEADINGS =
+            List.of("JOB", "SERVICE", "STATE", "ATTEMPTS", "SUBMITTED", "BY", "WORKER");
+    private static final List<String> FLOW_HEADINGS = List.of("PARENT", "CHILDREN", "SIGNALS", "WAITS FOR");
 
     @Option(
             names = "--phase",
@@ -70,7 +75,7 @@ final class JobListCommand extends JobRoomCommand {
             if (jobs.isQueue() || !states.isEmpty() || limit != null) {
                 listQueue(jobs);
             } else {
-                print(jobs.list(), JsonViews::job, job -> row(job, JobCells.state(job)));
+                print(jobs.list(), JsonViews::job, HEADINGS, job -> row(job, JobCells.state(job)));
             }
         });
     }
@@ -98,13 +103,22 @@ final class JobListCommand extends JobRoomCommand {
         long usual = USUAL_PHASES.containsAll(phases) ? Long.MAX_VALUE : USUAL_LIMIT_OF_ENDED;
         int most = (int) Math.min(limit == null ? usual : limit, Integer.MAX_VALUE - 1);
         List<JobDetails> found = jobs.list(phases, most + 1);
-        print(found.stream().limit(most).toList(), JobViews::job, job -> row(job.info(), JobCells.state(job)));
+        List<JobDetails> shown = found.stream().limit(most).toList();
+        if (jobs.hasFlows()) {
+            print(
+                    shown,
+                    JobViews::job,
+                    Stream.concat(HEADINGS.stream(), FLOW_HEADINGS.stream()).toList(),
+                    JobListCommand::flowRow);
+        } else {
+            print(shown, JobViews::job, HEADINGS, job -> row(job.info(), JobCells.state(job)));
+        }
         if (found.size() > most) {
             notices().tell("there are more than these " + most + " jobs: a higher --limit lists them");
         }
     }
 
-    private <T> void print(List<T> jobs, Function<T, Json> view, Function<T, List<String>> row) {
+    private <T> void print(List<T> jobs, Function<T, Json> view, List<String> headings, Function<T, List<String>> row) {
         if (json.isSet()) {
             out().print('[');
             for (int i = 0; i < jobs.size(); i++) { // one by one, since the views of a long backlog would fill the heap
@@ -113,10 +127,19 @@ final class JobListCommand extends JobRoomCommand {
             }
             out().println(']');
         } else {
-            TextTable table = new TextTable("JOB", "SERVICE", "STATE", "ATTEMPTS", "SUBMITTED", "BY", "WORKER");
+            TextTable table = new TextTable(headings.toArray(String[]::new));
             jobs.forEach(job -> table.row(row.apply(job).toArray()));
             table.print(out());
         }
+    }
+
+    private static List<String> flowRow(JobDetails job) {
+        List<String> cells = new ArrayList<>(row(job.info(), JobCells.state(job)));
+        cells.add(job.parent().orElse("-"));
+        cells.add(JobCells.children(job));
+        cells.add(job.signals().isEmpty() ? "-" : Integer.toString(job.signals().size()));
+        cells.add(JobCells.awaited(job).orElse("-"));
+        return cells;
     }
 
     private static List<String> row(JobInfo job, String state) {

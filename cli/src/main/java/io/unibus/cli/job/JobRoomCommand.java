@@ -1,19 +1,18 @@
 package io.unibus.cli.job;
 
 import io.unibus.cli.call.BusRoomCommand;
+import io.unibus.cli.call.OutputFollower;
 import io.unibus.cli.call.ReplyPrinter;
+import io.unibus.cli.options.ContentJson;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.client.Identity;
 import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobResult;
 import io.unibus.gateway.json.Json;
-import io.unibus.gateway.json.JsonMap;
-import io.unibus.gateway.view.Content;
-import io.unibus.gateway.view.FileViews;
-import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -55,16 +54,35 @@ abstract class JobRoomCommand extends BusRoomCommand {
     final void printResult(JobHandle job, @Nullable Duration timeout, boolean asJson) {
         JobResult result = await(job, timeout);
         if (asJson) {
-            // The output of a command has no type, so any valid text is shown as text.
-            JsonMap content = FileViews.reference(result.content())
-                    .orElseGet(() -> new Content(MessageType.TEXT, result.bytes()).toJson());
-            printJson(content.with("type", result.type().value())
+            printJson(ContentJson.of(result.content())
                     .with("id", job.id())
                     .with("worker", result.worker().nkey())
                     .with("attempt", result.attempt()));
         } else {
             ReplyPrinter.printWhole(result.stream());
         }
+    }
+
+    /** Prints the live output of a job to its end, and fails if the job has. */
+    final void printOutput(JobHandle job, @Nullable Duration timeout, boolean asJson) {
+        try {
+            if (!new OutputFollower(err(), asJson).follow(job, timeout)) {
+                throw new FatalException(
+                        ExitCode.UNEXPECTED, "standard output is closed; job " + job.id() + " goes on");
+            }
+        } catch (TimeoutException e) {
+            throw timedOut(job, e);
+        }
+        if (job.info().state() != JobInfo.State.DONE) {
+            JobResult unused = await(job, timeout);
+        }
+    }
+
+    private static FatalException timedOut(JobHandle job, Exception cause) {
+        return new FatalException(
+                ExitCode.TRY_AGAIN,
+                "--timeout has passed; job " + job.id() + " stays, and `unibus job list` shows its state",
+                cause);
     }
 
     /** Tells a script under {@code unibus serve} that it keeps a slot which the job that it waits for may need. */
@@ -94,10 +112,7 @@ abstract class JobRoomCommand extends BusRoomCommand {
             return result.join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof TimeoutException) {
-                throw new FatalException(
-                        ExitCode.TRY_AGAIN,
-                        "--timeout has passed; job " + job.id() + " stays, and `unibus job list` shows its state",
-                        e);
+                throw timedOut(job, e);
             }
             throw e.getCause() instanceof RuntimeException failure ? failure : e;
         }

@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
 /** {@code unibus job show}: prints all that is known of one job. */
 @Command(
         name = "show",
-        description = "Show a job with its progress, its steps and the error of each attempt.",
+        description =
+                "Show a job with its progress, its steps, children and signals, what it waits for, and the error of each attempt.",
         footer = {"", "Examples:", "  unibus job show queue 3fa9c1", "  unibus job show queue 3fa9c1 --body > page.png"
         })
 final class JobShowCommand extends JobRoomCommand {
@@ -78,10 +79,17 @@ final class JobShowCommand extends JobRoomCommand {
         table.row("PRIORITY", job.priority());
         job.group().ifPresent(group -> table.row("GROUP", group));
         job.schedule().ifPresent(schedule -> table.row("SCHEDULE", schedule));
+        job.parent().ifPresent(parent -> table.row("PARENT", parent));
+        JobCells.awaited(job).ifPresent(awaited -> table.row("WAITS FOR", awaited));
         job.due().ifPresent(due -> table.row("DUE", JobCells.time(due)));
         job.ended().ifPresent(ended -> table.row("ENDED", JobCells.time(ended)));
         job.progress().ifPresent(progress -> table.row("PROGRESS", progress));
         job.steps().forEach(step -> table.row("STEP", step));
+        job.children().forEach(child -> table.row("CHILD", JobCells.child(child)));
+        job.signals()
+                .forEach(signal -> table.row(
+                        "SIGNAL",
+                        "from " + JobCells.member(signal.sender(), signal.senderName()) + ": " + signal.name()));
         for (var error : job.errors()) {
             String first =
                     error.text().lines().findFirst().map(line -> ": " + line).orElse("");

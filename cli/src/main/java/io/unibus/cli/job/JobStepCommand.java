@@ -1,7 +1,7 @@
 package io.unibus.cli.job;
 
-import io.unibus.cli.call.AttemptMessage;
-import io.unibus.cli.call.AttemptMessage.Kind;
+import io.unibus.cli.attempt.AttemptMessage;
+import io.unibus.cli.attempt.AttemptMessage.Kind;
 import io.unibus.cli.call.AttemptSocket;
 import io.unibus.cli.call.OutputPipe;
 import io.unibus.cli.call.ReplyPrinter;

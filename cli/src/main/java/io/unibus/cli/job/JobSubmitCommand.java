@@ -57,10 +57,17 @@ final class JobSubmitCommand extends JobRoomCommand {
     private boolean wait;
 
     @Option(
+            names = "--follow",
+            description =
+                    "Print the job's live output instead of the id, like `unibus job output`. With --wait, the result comes after it.")
+    private boolean follow;
+
+    @Option(
             names = "--timeout",
             paramLabel = "TIME",
             converter = ArgumentConverters.ToTimeout.class,
-            description = "With --wait: give up the wait after this long, with exit code 75. The job stays.")
+            description =
+                    "With --wait or --follow: give up the wait after this long, with exit code 75. The job stays.")
     private @Nullable Duration timeout;
 
     @Option(
@@ -98,9 +105,10 @@ final class JobSubmitCommand extends JobRoomCommand {
 
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
-        refuseIf(timeout != null && !wait, "--timeout limits --wait: give that too");
+        refuseIf(timeout != null && !wait && !follow, "--timeout limits --wait: give that too");
         refuseIf(delay != null && at != null, "--delay and --at both say when the job starts: give one of them");
         refuseIf(lines && !words.isEmpty(), "--lines reads standard input: leave out TEXT");
+        refuseIf(lines && follow, "--follow is for one job: pass an id that --lines prints to `unibus job output`");
         refuseIf(lines && wait, "--wait is for one job: pass the ids that --lines prints to `unibus job result`");
         refuseIf(
                 lines && key != null && key.length() > LineSubmitter.LONGEST_KEY,
@@ -130,16 +138,22 @@ final class JobSubmitCommand extends JobRoomCommand {
     }
 
     private void submit(JobQueue jobs, JobRequest request) {
+        refuseIf(follow && !jobs.isQueue(), "only a queue has live output: use --wait in place of --follow");
         JobHandle job = jobs.submit(request);
         if (job.isDuplicate()) {
             notices().tell("this key belongs to an earlier job, so no new job was made" + retryAdvice(jobs, job));
         }
-        if (wait) {
-            err().println("waiting for job " + job.id());
-            err().flush();
-            printResult(job, timeout, json.isSet());
-        } else {
+        if (!wait && !follow) {
             printReceipt(job, Json.object());
+            return;
+        }
+        err().println("waiting for job " + job.id());
+        err().flush();
+        if (follow) {
+            printOutput(job, timeout, json.isSet());
+        }
+        if (wait) {
+            printResult(job, timeout, json.isSet());
         }
     }
 

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Replace the rights of a member, and give the room a new key.",
             "",
-            "Every member still reads all messages, files and jobs."
+            "Every member still reads all messages, files and jobs. In a queue, call lets a member submit and signal jobs, serve lets it work on them, and send lets it write values. The first limit upgrades a queue."
         },
         footer = {
             "",

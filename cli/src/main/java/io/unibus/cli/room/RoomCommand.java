@@ -42,6 +42,7 @@ import picocli.CommandLine.Parameters;
             RoomAllowCommand.class,
             RoomRemoveCommand.class,
             RoomRekeyCommand.class,
+            RoomUpgradeCommand.class,
             RoomKeepCommand.class,
             RoomDeleteCommand.class,
             RoomVerifyCommand.class,
@@ -85,6 +86,12 @@ public final class RoomCommand extends BaseCommand {
         private boolean queue;
 
         @Option(
+                names = "--flows",
+                description =
+                        "With --queue: allow child jobs, signals and values. Members with unibus 0.3.0 or earlier cannot use such a queue.")
+        private boolean flows;
+
+        @Option(
                 names = "--history",
                 paramLabel = "AGE",
                 converter = ArgumentConverters.ToHistoryAge.class,
@@ -117,6 +124,10 @@ public final class RoomCommand extends BaseCommand {
 
         @Override
         protected void run(Identity identity, ControlPlaneClient client) {
+            if (flows && !queue) {
+                throw new CommandLine.ParameterException(
+                        spec.commandLine(), "--flows is for a queue: give --queue too");
+            }
             if (queue && unencrypted) {
                 throw new CommandLine.ParameterException(
                         spec.commandLine(), "a queue is always encrypted: leave out --unencrypted");
@@ -131,7 +142,29 @@ public final class RoomCommand extends BaseCommand {
                     identity,
                     client,
                     rooms -> rooms.create(Optional.ofNullable(subject), policy(), memberName, membersMay));
-            print(created);
+            if (flows) {
+                upgrade(identity, client, created);
+            } else {
+                print(created);
+            }
+        }
+
+        private void upgrade(Identity identity, ControlPlaneClient client, Room created) {
+            RoomUsage usage = RoomUsage.none(created.policy());
+            usage.showFlows(true);
+            try {
+                Room upgraded = withRooms(identity, client, rooms -> {
+                    rooms.upgrade(created.roomId());
+                    return client.room(created.roomId());
+                });
+                print(upgraded, usage);
+            } catch (ClientException e) {
+                notices()
+                        .tell(
+                                "the queue was created, but its upgrade has failed: repeat that with `unibus room upgrade "
+                                        + created.subject() + "`");
+                throw e;
+            }
         }
 
         private RoomPolicy policy() {
@@ -192,7 +225,15 @@ public final class RoomCommand extends BaseCommand {
         @Override
         void run(Identity identity, ControlPlaneClient client, RoomId room) {
             Room shown = client.room(room);
-            print(shown, RoomUsage.ofRoom(client, room, shown.policy()));
+            RoomUsage usage = RoomUsage.ofRoom(client, room, shown.policy());
+            if (shown.policy().isQueue()) {
+                try {
+                    usage.showFlows(withRooms(identity, client, rooms -> hasFlows(rooms, room)));
+                } catch (ClientException e) {
+                    notices().tell("it is not shown whether the queue is upgraded: " + e.getMessage());
+                }
+            }
+            print(shown, usage);
         }
     }
 

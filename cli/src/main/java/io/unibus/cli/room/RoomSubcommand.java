@@ -92,6 +92,14 @@ abstract class RoomSubcommand extends PeerCommand {
         usage.advise(notices());
     }
 
+    static boolean hasFlows(Rooms rooms, RoomId room) {
+        return rooms.verify(room)
+                .map(VerifiedChain::state)
+                .filter(chain -> chain.policy().isQueue())
+                .flatMap(ChainState::rights)
+                .isPresent();
+    }
+
     final void printAll(List<Room> rooms, RoomUsage usage) {
         json.print(
                 out(),

@@ -35,6 +35,7 @@ final class RoomUsage {
     private final Map<String, JsonObject> byRoom = new HashMap<>();
     private final Map<RoomId, RoomUpkeep> upkeep;
     private final Set<RoomUpkeep.Need> needs = EnumSet.noneOf(RoomUpkeep.Need.class);
+    private Optional<Boolean> flows = Optional.empty();
 
     private RoomUsage(boolean hasColumns, List<RoomPolicy> policies, List<JsonObject> rooms) {
         this.hasKinds = policies.stream().anyMatch(RoomPolicy::isQueue);
@@ -80,6 +81,11 @@ final class RoomUsage {
         }
     }
 
+    /** Adds whether its only room, a queue, is upgraded. */
+    void showFlows(boolean hasFlows) {
+        flows = Optional.of(hasFlows);
+    }
+
     /** Returns whether somebody who has gone still has the key of a room. */
     boolean isRekeyDue(Room room) {
         return room.rekeyRequired()
@@ -114,7 +120,7 @@ final class RoomUsage {
         Stream<String> own = hasColumns ? Stream.of("HISTORY", "MESSAGES", "REPLICAS") : Stream.empty();
         Stream<String> kind = hasKinds ? Stream.of("KIND") : Stream.empty();
         Stream<String> need = needs.isEmpty() ? Stream.empty() : Stream.of("NEEDS");
-        return Stream.of(Stream.of(first), own, kind, need)
+        return Stream.of(Stream.of(first), own, kind, need, flows.map(known -> "FLOWS").stream())
                 .flatMap(part -> part)
                 .toArray(String[]::new);
     }
@@ -128,7 +134,7 @@ final class RoomUsage {
         Stream<String> need = needs.isEmpty()
                 ? Stream.empty()
                 : Stream.of(upkeepOf(room).map(known -> known.need().toString()).orElse("?"));
-        return Stream.of(Stream.of(first), own.stream(), kind, need)
+        return Stream.of(Stream.of(first), own.stream(), kind, need, flows.map(has -> has ? "yes" : "no").stream())
                 .flatMap(part -> part)
                 .toArray();
     }
@@ -155,6 +161,7 @@ final class RoomUsage {
     }
 
     void writeFields(RoomId room, JsonWriter json) {
+        flows.ifPresent(has -> json.field("flows", has));
         upkeepOf(room).ifPresent(known -> json.object(RoomUpkeep.FIELD, known::writeFields));
         Optional.ofNullable(byRoom.get(room.value()))
                 .ifPresent(usage -> json.object(FIELD, fields -> {

@@ -113,6 +113,11 @@ public interface JobQueue {
         throw QueueLimits.needsQueue("schedules");
     }
 
+    /** Returns the request from which a schedule makes its jobs; empty without such a schedule, or if its content is lost. Needs a queue. */
+    default Optional<JobRequest> scheduledRequest(String name) {
+        throw QueueLimits.needsQueue("schedules");
+    }
+
     /**
      * Removes a schedule, and returns false if there is none. The jobs that it has made go on. Needs a queue.
      *

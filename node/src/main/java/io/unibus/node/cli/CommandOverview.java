@@ -34,6 +34,7 @@ final class CommandOverview {
                             new Entry("serve", "Offer a command or an HTTP server as a service."),
                             new Entry("call", "Call a service, and print its reply."),
                             new Entry("job", "Submit, schedule and manage the jobs of a queue."),
+                            new Entry("value", "Read and write the named values of a queue."),
                             new Entry("port", "Reach a server, such as a database, through a room."),
                             new Entry("mcp", "Share MCP servers, or let an assistant take part in rooms."),
                             new Entry("gateway", "Let a program in any language use rooms, calls and jobs."),

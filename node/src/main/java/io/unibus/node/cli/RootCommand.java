@@ -24,6 +24,7 @@ import io.unibus.cli.port.PortCommand;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.room.RoomCommand;
+import io.unibus.cli.sharedvalue.ValueCommand;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
@@ -104,6 +105,7 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
             CallCommand.class,
             WhoCommand.class,
             JobCommand.class,
+            ValueCommand.class,
             GatewayCommand.class,
             McpCommand.class,
             PortCommand.class,

@@ -399,6 +399,18 @@ public final class RoomQueue implements JobEngine {
     }
 
     @Override
+    public Optional<JobRequest> scheduledRequest(String name) {
+        return idling.atEnd(state -> Optional.ofNullable(state.schedules().get(name)))
+                .flatMap(schedule -> BoundedWaits.awaitRead(
+                                log.host().runtime(),
+                                log.records().read(schedule.source().record()),
+                                "schedule " + name,
+                                results::isReading)
+                        .flatMap(signed -> JobRequests.fromSchedule(
+                                schedule, signed, log.host().files())));
+    }
+
+    @Override
     public boolean unschedule(String name) {
         idling.awaitStart();
         return QueueRefusals.write(log, new QueueRecord.Unschedule(name));

@@ -111,6 +111,11 @@ final class HookedJobs implements JobQueue {
     }
 
     @Override
+    public Optional<JobRequest> scheduledRequest(String name) {
+        return jobs.scheduledRequest(name);
+    }
+
+    @Override
     public boolean unschedule(String name) {
         return jobs.unschedule(name);
     }

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.queue.log;
 
+import io.unibus.client.internal.queue.ledger.LedgerSchedule;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
@@ -8,6 +9,7 @@ import io.unibus.client.job.JobRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 
 /** Converts between a program's requests and the records of jobs. */
 public final class JobRequests {
@@ -38,6 +40,23 @@ public final class JobRequests {
                 request.backoff().orElse(DEFAULT_BACKOFF).toMillis(),
                 request.headers(),
                 content);
+    }
+
+    /** Returns the request of a schedule without a time, if the record is the one that the ledger describes. */
+    public static Optional<JobRequest> fromSchedule(
+            LedgerSchedule schedule, FrameCache.SignedRecord signed, HeldFiles files) {
+        if (signed.record() instanceof QueueRecord.Schedule record
+                && record.name().equals(schedule.name())
+                && signed.sender().equals(schedule.source().submitter())
+                && record.job().terms().equals(schedule.source().terms())
+                && signed.rights().mayCall(record.job().terms().service())) {
+            QueueRecord.Submit job = record.job();
+            return Optional.of(fromRecord(
+                    new QueueRecord.Submit(
+                            job.terms(), 0, job.timeLimit(), job.backoff(), job.headers(), job.content()),
+                    files));
+        }
+        return Optional.empty();
     }
 
     public static JobRequest fromRecord(QueueRecord.Submit record, HeldFiles files) {

@@ -1,10 +1,12 @@
-package io.unibus.cli.call;
+package io.unibus.cli.attempt;
 
 import io.unibus.client.job.JobRequest;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +21,10 @@ import java.util.stream.Stream;
  */
 @SuppressWarnings("ArrayRecordComponent") // handed on, never compared
 public record AttemptMessage(Kind kind, String name, Duration time, byte[] value) {
+    public static final AttemptMessage OK = new AttemptMessage(Kind.OK, "", "");
+
+    private static final int PIECE_BYTES = 64 << 10;
+
     /** The kinds of messages. The last four are responses. */
     public enum Kind {
         PROGRESS,
@@ -30,6 +36,13 @@ public record AttemptMessage(Kind kind, String name, Duration time, byte[] value
         SLEEP,
         FAIL,
         RETRY_AFTER,
+        EMIT,
+        /** Is followed by the child's body. */
+        SPAWN,
+        JOIN,
+        WAIT,
+        /** Carries a piece of a body, or of what the command prints. The first message of another kind ends the pieces. */
+        PIECE,
         OK,
         NO_VALUE,
         MALFORMED,
@@ -56,6 +69,27 @@ public record AttemptMessage(Kind kind, String name, Duration time, byte[] value
         out.writeInt(value.length);
         out.write(value);
         out.flush();
+    }
+
+    /** Writes a stream as pieces, and closes it. */
+    public static void writePieces(InputStream content, SocketChannel channel) throws IOException {
+        try (content) {
+            for (byte[] piece = content.readNBytes(PIECE_BYTES);
+                    piece.length > 0;
+                    piece = content.readNBytes(PIECE_BYTES)) {
+                new AttemptMessage(Kind.PIECE, "", Duration.ZERO, piece).writeTo(channel);
+            }
+        }
+    }
+
+    /** Copies pieces to a stream, and returns the message after them. */
+    public static AttemptMessage readPieces(SocketChannel channel, OutputStream target) throws IOException {
+        AttemptMessage next = readFrom(channel);
+        while (next.kind == Kind.PIECE) {
+            target.write(next.value);
+            next = readFrom(channel);
+        }
+        return next;
     }
 
     /** Reads a message, and throws if it is truncated. */

@@ -1,0 +1,156 @@
+package io.unibus.cli.job;
+
+import io.unibus.cli.attempt.AttemptMessage;
+import io.unibus.cli.attempt.AttemptMessage.Kind;
+import io.unibus.cli.attempt.ScriptFlow;
+import io.unibus.cli.attempt.SpawnTerms;
+import io.unibus.cli.call.AttemptSocket;
+import io.unibus.cli.options.JsonOption;
+import io.unibus.cli.options.TimeConverters;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.PrintableText;
+import io.unibus.client.job.JobRequest;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** The commands with which the script of a job starts children, and waits for them or for a signal. */
+final class FlowCommands {
+    private static final String REPLAY =
+            "Until then, your script is stopped as by `unibus job sleep`, and later runs again from its beginning.";
+
+    private FlowCommands() {}
+
+    @Command(
+            name = "spawn",
+            description = {
+                "Inside a job: start a child job once.",
+                "",
+                "The body is TEXT, or else standard input. The child is cancelled when this job ends, so wait for it with `unibus job join`. Only --json prints its id. The queue must be upgraded."
+            },
+            footer = {"", "Examples:", "  unibus job spawn page ocr < page.png"})
+    static final class Spawn extends AttemptCommand {
+        @Parameters(
+                index = "0",
+                paramLabel = "NAME",
+                description = "The name to join it by. Each further use is a new child.")
+        private String name = "";
+
+        @Parameters(index = "1", paramLabel = "SERVICE", description = "The service whose workers do the child.")
+        private String service = "";
+
+        @Parameters(
+                index = "2..*",
+                arity = "0..*",
+                paramLabel = "TEXT",
+                description = "The body; words are joined by a space.")
+        private List<String> words = List.of();
+
+        @Mixin
+        private final JobOptions jobOptions = new JobOptions();
+
+        @Mixin
+        private final JsonOption json = new JsonOption();
+
+        @Override
+        public void run() {
+            if (System.getenv(AttemptSocket.STEP_VARIABLE) != null) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "a stored step does not run again, so a join would miss this child: spawn it outside `unibus job step`");
+            }
+            JobOptions.withBody(
+                    jobOptions.requestTo(service), words, spec.commandLine().getErr(), this::spawn);
+        }
+
+        private void spawn(JobRequest child) {
+            AttemptMessage response = talk(serve -> {
+                new AttemptMessage(Kind.SPAWN, name, SpawnTerms.encode(child)).writeTo(serve);
+                AttemptMessage.writePieces(child.content().stream(), serve);
+                AttemptMessage.OK.writeTo(serve);
+                return AttemptMessage.readFrom(serve);
+            });
+            json.print(out(), fields -> fields.field("id", response.text()), () -> {});
+        }
+    }
+
+    @Command(
+            name = "join",
+            description = {
+                "Inside a job: print the results of children when all have ended.",
+                "",
+                REPLAY + " If a child has failed, this job fails permanently with the same code."
+            },
+            footer = {"", "Examples:", "  unibus job join page > pages.txt"})
+    static final class Join extends AttemptCommand {
+        @Parameters(
+                arity = "1..*",
+                paramLabel = "NAME",
+                description = "A name from `unibus job spawn`. It stands for all its children, in their order.")
+        private List<String> names = List.of();
+
+        @Option(
+                names = "--timeout",
+                paramLabel = "TIME",
+                converter = TimeConverters.ToDuration.class,
+                description = "After this long, count the open children as failed with the code deadline.")
+        private @Nullable Duration timeout;
+
+        @Option(
+                names = "--json",
+                description =
+                        "Print a line of JSON with the result or the error of each child, and do not fail this job.")
+        private boolean json;
+
+        @Override
+        public void run() {
+            ask(ScriptFlow.request(Kind.JOIN, "", names, timeout, json));
+        }
+    }
+
+    @Command(
+            name = "wait",
+            description = {
+                "Inside a job: print a signal when it has come.",
+                "",
+                REPLAY + " A signal that came earlier counts. --json also tells its sender. The queue must be upgraded."
+            },
+            footer = {"", "Examples:", "  unibus job wait approve --allow alice --timeout 3d"})
+    static final class Wait extends AttemptCommand {
+        @Parameters(index = "0", paramLabel = "NAME", description = "The name of the signal.")
+        private String name = "";
+
+        @Option(
+                names = "--allow",
+                paramLabel = "MEMBER",
+                description =
+                        "Hear only this member, by endpoint or signed name. Can be repeated. Default: the owners, and the submitter of the topmost job.")
+        private List<String> allowed = List.of();
+
+        @Option(
+                names = "--timeout",
+                paramLabel = "TIME",
+                converter = TimeConverters.ToDuration.class,
+                description = "Give up after this long, with exit code 75. Default: never.")
+        private @Nullable Duration timeout;
+
+        @Mixin
+        private final JsonOption json = new JsonOption();
+
+        @Override
+        public void run() {
+            String sender = ask(ScriptFlow.request(Kind.WAIT, name, allowed, timeout, json.isSet()))
+                    .text();
+            if (sender.isEmpty()) {
+                throw new FatalException(
+                        ExitCode.TRY_AGAIN, "--timeout has passed without the signal '" + PrintableText.of(name) + "'");
+            }
+        }
+    }
+}

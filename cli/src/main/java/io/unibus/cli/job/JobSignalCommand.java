@@ -1,0 +1,68 @@
+package io.unibus.cli.job;
+
+import io.unibus.cli.call.StandardInput;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.PrintableText;
+import io.unibus.cli.terminal.TerminalProbe;
+import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.Identity;
+import io.unibus.client.job.JobContent;
+import io.unibus.client.job.JobDetails;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobPhase;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code unibus job signal}: stores a signal in a job. */
+@Command(
+        name = "signal",
+        description = {
+            "Send a signal to a job, such as an approval.",
+            "",
+            "Its content is TEXT, or else standard input unless that is a terminal. The job need not wait for it yet, and its handler decides whom it hears. Only your first signal of a name counts: a second one has the exit code 1. The queue must be upgraded."
+        },
+        footer = {"", "Examples:", "  unibus job signal team.jobs 3fa9c1 approve yes"})
+final class JobSignalCommand extends JobRoomCommand {
+    @Parameters(index = "1", paramLabel = "ID", description = ID_HELP)
+    private String id = "";
+
+    @Parameters(index = "2", paramLabel = "NAME", description = "The name of the signal.")
+    private String name = "";
+
+    @Parameters(
+            index = "3..*",
+            arity = "0..*",
+            paramLabel = "TEXT",
+            description = "The content; words are joined by a space.")
+    private List<String> words = List.of();
+
+    @Override
+    protected void run(Identity identity, ControlPlaneClient client) {
+        boolean isBare = words.isEmpty() && TerminalProbe.isTerminal(TerminalProbe.INPUT);
+        JobContent content = StandardInput.smallContent(isBare ? List.of("") : words, err());
+        withJobs(identity, jobs -> send(find(jobs, id), content));
+    }
+
+    private void send(JobHandle job, JobContent content) {
+        JobDetails before = job.details();
+        String signal = "signal '" + PrintableText.of(name) + "'";
+        if (!job.signal(name, content.type(), content.bytes())) {
+            throw new FatalException(
+                    ExitCode.UNEXPECTED,
+                    "nothing was sent: job " + job.id() + " has your " + signal
+                            + " already, and only the first one counts");
+        }
+        if (before.phase() == JobPhase.FAILED) {
+            throw new FatalException(
+                    ExitCode.UNEXPECTED,
+                    "the " + signal + " is stored, but the job has failed, and sees it only after "
+                            + commandText("retry", job.id()));
+        }
+        out().println("job " + job.id() + " has your " + signal);
+        before.awaitedSignal()
+                .filter(awaited -> !awaited.equals(name))
+                .ifPresent(awaited -> notices().tell("the job waits for another signal now: " + awaited));
+    }
+}
