@@ -16,10 +16,13 @@ import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSleepException;
+import io.unibus.client.job.LiveOutput;
+import io.unibus.client.job.OutputPart;
 import io.unibus.client.job.QueueStats;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.testing.TestBus;
 import java.time.Duration;
@@ -27,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -55,6 +59,11 @@ final class QueueIT {
 
     private JobQueue invite(BusRoom room, String name) {
         room.invite(bus.profile(name).identity().endpoint(), name);
+        return connect(name).room(room.id()).jobs();
+    }
+
+    private JobQueue invite(BusRoom room, String name, String rights) {
+        room.invite(bus.profile(name).identity().endpoint(), Optional.empty(), MemberRights.parse(rights));
         return connect(name).room(room.id()).jobs();
     }
 
@@ -89,6 +98,32 @@ final class QueueIT {
 
         assertAllDone(full.accepted());
         assertAllDone(room.jobs().submitAll(jobsOf(15, 200_000)));
+    }
+
+    @Test
+    void membersWithFewRightsEmitAndFollowOutput() {
+        BusRoom room = queueOf(1);
+        CountDownLatch seen = new CountDownLatch(1);
+        invite(room, "bob", "serve:talk").work("talk", job -> {
+            job.emit("first");
+            if (seen.await(SOON.toSeconds(), TimeUnit.SECONDS)) {
+                job.emit("second");
+            }
+        });
+        JobQueue reader = invite(room, "dave", "read");
+        JobHandle job = invite(room, "carol", "call:talk").submit("talk", "");
+        try (LiveOutput own = job.output();
+                LiveOutput other = reader.find(job.id()).orElseThrow().output()) {
+            assertThat(List.of(own, other))
+                    .allSatisfy(output ->
+                            assertThat(output.next(SOON).map(OutputPart::text)).contains("first"));
+            room.rekey();
+            seen.countDown();
+            for (LiveOutput output : List.of(own, other)) {
+                assertThat(output.next(SOON).map(OutputPart::text)).contains("second");
+                assertThat(output.next(SOON)).isEmpty();
+            }
+        }
     }
 
     @Test
