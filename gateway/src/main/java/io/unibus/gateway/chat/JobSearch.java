@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 
 /**
  * Finds one page of a queue's jobs, so that the browser never gets them all. Failed jobs come first, the latest first. Running, waiting
- * and delayed jobs follow, oldest first, and then the done and cancelled ones, the latest first.
+ * and delayed jobs follow, oldest first, and then the done and cancelled ones, the latest first. Without a filter, children
+ * appear only in the row of their parent.
  *
  * @param phase empty for all, like the service and the text
  * @param text in lower case; the beginning of an id, or a part of a key, a group, a schedule or an error
@@ -29,6 +30,9 @@ record JobSearch(String phase, String service, String text, int offset, int limi
     private static final int MAX_LISTED = 100;
     private static final int MAX_SKIPPED = 10_000_000;
     private static final int MAX_DEPTH = 10_000;
+    private static final int MAX_FOLDED = 10;
+    private static final List<JobPhase> CHILD_ORDER = List.of(
+            JobPhase.FAILED, JobPhase.DELAYED, JobPhase.RUNNING, JobPhase.WAITING, JobPhase.CANCELLED, JobPhase.DONE);
     private static final Pattern WHOLE_ID = Pattern.compile("[0-9a-f]{32}");
 
     static JobSearch read(JsonMap params) {
@@ -49,7 +53,7 @@ record JobSearch(String phase, String service, String text, int offset, int limi
         return (int) count;
     }
 
-    /** Returns {@code jobs}, whether {@code more} follow, and whether the depth has made the search {@code partial}. */
+    /** Returns {@code jobs}, whether {@code more} follow, and whether the {@code depth} that it reached has made the search {@code partial}. */
     JsonMap run(JobQueue queue) {
         List<JobDetails> found = new ArrayList<>();
         if (wants(JobPhase.FAILED)) {
@@ -62,15 +66,19 @@ record JobSearch(String phase, String service, String text, int offset, int limi
         boolean isFiltered = !service.isEmpty() || !text.isEmpty();
         for (JobPhase open : List.of(JobPhase.RUNNING, JobPhase.WAITING, JobPhase.DELAYED)) {
             if (wants(open) && missing(found) > 0) {
-                collect(queue.list(Set.of(open), isFiltered ? Integer.MAX_VALUE : offset + limit + 1), found);
+                int unused = collect(
+                        queue,
+                        Set.of(open),
+                        isFiltered ? Integer.MAX_VALUE : offset + limit + 1,
+                        Integer.MAX_VALUE,
+                        found);
             }
         }
-        boolean isPartial = false;
+        int reached = 0;
         if (JobEndings.FINAL.stream().anyMatch(this::wants) && missing(found) > 0) {
-            List<JobDetails> ended = queue.list(JobEndings.FINAL, depth);
-            collect(ended, found);
-            isPartial = ended.size() == depth && missing(found) > 0;
+            reached = collect(queue, JobEndings.FINAL, depth, MAX_DEPTH, found);
         }
+        boolean isPartial = reached > 0;
         if (isPartial && found.isEmpty() && WHOLE_ID.matcher(text).matches()) {
             collect(queue.find(text).map(JobHandle::details).stream().toList(), found);
             isPartial = found.isEmpty();
@@ -80,12 +88,31 @@ record JobSearch(String phase, String service, String text, int offset, int limi
                         "jobs",
                         JsonViews.list(found.stream().skip(offset).limit(limit).toList(), JobSearch::row))
                 .with("more", missing(found) == 0)
+                .with("depth", reached)
                 .with("partial", isPartial);
     }
 
     /** Counts one job beyond the page, which shows that more follow. */
     private int missing(List<JobDetails> found) {
         return offset + limit + 1 - found.size();
+    }
+
+    /**
+     * Adds the matches among the first jobs of some phases, and looks further if folded children have taken their places.
+     *
+     * @return the number of jobs after which it gave up, or 0 if it has filled the page or seen them all
+     */
+    private int collect(JobQueue queue, Set<JobPhase> phases, int first, int most, List<JobDetails> found) {
+        for (int count = first; ; count = (int) Math.min(most, 4L * count)) {
+            List<JobDetails> jobs = queue.list(phases, count);
+            collect(jobs, found);
+            if (missing(found) == 0 || jobs.size() < count) {
+                return 0;
+            }
+            if (count == most || jobs.stream().filter(job -> !isFolded(job)).count() >= first) {
+                return count;
+            }
+        }
     }
 
     /** Adds the matches. A job that has moved on between two lists is added once. */
@@ -101,8 +128,13 @@ record JobSearch(String phase, String service, String text, int offset, int limi
         return phase.isEmpty() || candidate.name().equalsIgnoreCase(phase);
     }
 
+    private boolean isFolded(JobDetails job) {
+        return job.parent().isPresent() && phase.isEmpty() && service.isEmpty() && text.isEmpty();
+    }
+
     private boolean matches(JobDetails job) {
         return wants(job.phase())
+                && !isFolded(job)
                 && (service.isEmpty() || service.equals(job.info().service()))
                 && mentionsText(job);
     }
@@ -119,11 +151,24 @@ record JobSearch(String phase, String service, String text, int offset, int limi
         return value.toLowerCase(Locale.ROOT).contains(text);
     }
 
-    /** Returns a job without its steps, and with only its last error. */
+    /** Returns a job without its steps and signals, with only its last error, and with the children that most need attention. */
     private static Json row(JobDetails job) {
         JsonMap view = JobViews.job(job);
         List<Json> errors = view.array("errors");
+        List<Json> children = new ArrayList<>();
+        JsonMap counts = Json.object();
+        for (JobPhase phase : CHILD_ORDER) {
+            String word = JsonViews.word(phase);
+            List<Json> ofPhase = view.array("children").stream()
+                    .filter(child -> ((JsonMap) child).requiredText("phase").equals(word))
+                    .toList();
+            ofPhase.stream().limit(MAX_FOLDED - children.size()).forEach(children::add);
+            counts = counts.with(word, ofPhase.size());
+        }
         return view.without("steps")
+                .without("signals")
+                .with("children", Json.array(children))
+                .with("child_counts", counts)
                 .with("errors", Json.array(errors.subList(Math.max(0, errors.size() - 1), errors.size())));
     }
 }

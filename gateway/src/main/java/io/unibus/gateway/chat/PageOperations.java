@@ -37,6 +37,8 @@ final class PageOperations {
             "jobs.retry",
             "jobs.cancel",
             "jobs.forget",
+            "jobs.signal",
+            "jobs.output",
             "schedules.list",
             "files.list",
             "files.delete",

@@ -36,7 +36,7 @@ export function rasterFormat(bytes) {
 }
 
 /** @param {Content} content */
-function bytesOf({ text, data = '' }) {
+export function bytesOf({ text, data = '' }) {
   if (text !== undefined) return new TextEncoder().encode(text);
   const binary = atob(data.replaceAll('-', '+').replaceAll('_', '/'));
   return new Uint8Array(binary.length).map((_, index) => binary.charCodeAt(index));
@@ -47,7 +47,7 @@ function bytesOf({ text, data = '' }) {
  * @param {string} type
  * @param {string} text its bytes, decoded
  */
-function kindOf(type, text) {
+export function kindOf(type, text) {
   if (type === UNTYPED) return text.includes('\ufffd') || text.includes('\0') ? 'bytes' : 'markdown';
   if (DOCUMENT.test(type) || !TEXTUAL.test(type)) return 'bytes';
   return PROSE.test(type) ? 'markdown' : 'code';

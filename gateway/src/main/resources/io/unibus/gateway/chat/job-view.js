@@ -4,13 +4,16 @@ import { pieceOf } from './content.js';
 import { contentView } from './content-view.js';
 import { confirmAction } from './dialogs.js';
 import { actionButton, button, byId, el, fill, moment, route, routeLink } from './dom.js';
+import { allChildren } from './flow-view.js';
+import { showOutput } from './output-view.js';
+import { showWait } from './signal-form.js';
 
 /** @import { Child } from './dom.js' */
 /** @import { Poll } from './poll.js' */
 /** @import { Room } from './room.js' */
 /** @import { Content, FailedAttempt, Job } from './types.js' */
 
-/** @param {Job} job */
+/** @param {{ id: string }} job */
 export const shortId = (job) => job.id.slice(0, 8);
 
 /** @param {Job} job */
@@ -33,8 +36,10 @@ export function jobActions(room, job, me, problem) {
   const confirmed = (verb, effect, action) =>
     button('', verb, () => confirmAction(`${verb} the job ${name}?`, effect, `${verb} the job`, action), `${verb} ${name}`);
   if (job.phase === 'failed') {
+    const retry = actionButton('', 'Retry', () => room.queue.change('retry', job.id), problem, `Retry ${name}`);
     return [
-      actionButton('', 'Retry', () => room.queue.change('retry', job.id), problem, `Retry ${name}`),
+      ...(job.parent ? [] : [retry]), // only the retry of its parent repeats a child
+
       confirmed('Forget', 'The job and its errors are removed, and its key becomes free.', async () => {
         await room.queue.change('forget', job.id);
         location.hash = route({ room: room.info.room_id });
@@ -43,7 +48,9 @@ export function jobActions(room, job, me, problem) {
   }
   if (!['waiting', 'running'].includes(job.state) || job.cancelling) return [];
   return [
-    confirmed('Cancel', 'A running handler is told to stop. A cancelled job cannot be retried.', () => room.queue.change('cancel', job.id)),
+    confirmed('Cancel', 'A running handler is told to stop, and any children are cancelled. A cancelled job cannot be retried.', () =>
+      room.queue.change('cancel', job.id),
+    ),
   ];
 }
 
@@ -65,9 +72,17 @@ export function showJob(room, id, me) {
       : [problem ? 'Job' : 'Loading the job…'],
   );
   fill(byId('job-actions'), [state, room.isOwner(me)], () => (job ? jobActions(room, job, me, byId('job-problem')) : []));
-  const facts = job && { ...job, progress: undefined, steps: undefined };
+  const facts = job && { ...job, progress: undefined, steps: undefined, children: undefined };
   fill(byId('job-facts'), facts, () => (job ? factsOf(room, job) : []));
-  const { errors = [], steps = [], progress } = job ?? {};
+  const { errors = [], steps = [], children = [], signals = [], progress } = job ?? {};
+  showWait(room, job, me);
+  showOutput(queue.output);
+  section('children', children.length > 0 && children, () => allChildren(room, children));
+  section('signals', signals.length > 0 && signals, () =>
+    signals.map(({ name, sender }) =>
+      el('p', '', el('bdi', 'name', name), el('span', 'hint', ' sent by ', el('bdi', '', room.nameOf(sender)))),
+    ),
+  );
   section('errors', errors.length > 0 && errors, () => [el('ul', '', ...errors.toReversed().map(errorRow))]);
   section('progress', progress, () => [el('bdi', '', progress)]);
   section('steps', steps.length > 0 && steps, () => [el('ol', '', ...steps.map((step) => el('li', '', el('bdi', '', step))))]);
@@ -122,6 +137,7 @@ function factsOf(room, job) {
     Priority: Boolean(job.priority) && String(job.priority),
     Group: job.group,
     Schedule: job.schedule,
+    Parent: job.parent && routeLink({ room: room.info.room_id, job: job.parent }, shortId({ id: job.parent })),
     Id: el('code', '', job.id),
   };
   return Object.entries(facts)

@@ -45,6 +45,7 @@ function show() {
   if (current) current.wantsTalk = fragment().get('view') === 'talk';
   for (const room of sorted.filter((each) => each.isUsable).slice(0, FOLLOWED_ROOMS)) room.follow();
   current?.follow();
+  for (const room of sorted) room.queue.keepOutputOf(room === current && room.showsJobs ? fragment().get('job') : null);
   refresh(current);
   if (current && !current.showsJobs && !document.hidden) current.unread = 0;
   showConnection(gateway.state, isOnBus, listProblem);

@@ -1,6 +1,7 @@
 // Shows a queue: counts, chart, filters, one page of jobs, and schedules.
 
 import { button, byId, counted, el, fill, moment, place, routeLink } from './dom.js';
+import { foldedChildren, waitWords } from './flow-view.js';
 import { jobActions, phasePill, shortId } from './job-view.js';
 import { DEPTHS, PAGE_JOBS } from './queue.js';
 import { chart } from './queue-chart.js';
@@ -87,7 +88,7 @@ function showJobs(room, me) {
   rows = new Map(
     found.value?.jobs.map((job) => {
       const row = rows.get(job.id) ?? el('tr', '');
-      fill(row, [job, room.isOwner(me)], () => jobCells(room, job, me));
+      fill(row, [job, room.isOwner(me), room.queue.unfolded.has(job.id)], () => jobCells(room, job, me));
       return [job.id, row];
     }),
   );
@@ -111,10 +112,13 @@ function jobCells(room, job, me) {
   const last = job.errors?.at(-1);
   const error = job.phase === 'failed' || job.phase === 'delayed' ? (last ? `${last.code}: ${last.message}` : job.error) : undefined;
   const note = error ? el('bdi', 'note problem', error) : job.phase === 'running' && el('bdi', 'note hint', job.progress);
+  const wait = job.waits_for && el('span', 'note hint caution', ...waitWords(job));
+  const origin =
+    job.parent && el('span', 'hint', ' child of ', routeLink({ room: room.info.room_id, job: job.parent }, shortId({ id: job.parent })));
   const event = job.ended_at ? 'ended ' : job.due_at ? 'due ' : 'submitted ';
   return [
     el('td', '', phasePill(job)),
-    el('td', '', link, note),
+    el('td', '', link, origin, wait || note, ...foldedChildren(room, job)),
     el('td', 'wide hint', `${job.attempts} of ${job.max_attempts}`),
     el('td', 'wide hint', event, moment(job.ended_at ?? job.due_at ?? job.submitted_at)),
     el('td', 'right', jobActions(room, job, me, byId('job-refusal'))[0]),
@@ -123,8 +127,8 @@ function jobCells(room, job, me) {
 
 /** @param {Queue} queue */
 function showPager({ found, filter }) {
-  const { jobs = [], more = false, partial = false } = found.value ?? {};
-  const { offset, depth } = filter;
+  const { jobs = [], more = false, partial = false, depth = 0 } = found.value ?? {};
+  const { offset } = filter;
   const range = jobs.length > 0 ? `Jobs ${offset + 1} to ${offset + jobs.length}.` : offset > 0 ? 'No further jobs.' : 'No jobs found.';
   const limit = partial ? ` Only the last ${counted(depth, 'done or cancelled job')} were searched.` : '';
   const words = !found.isAnswered ? 'Searching…' : found.value ? range + limit : '';

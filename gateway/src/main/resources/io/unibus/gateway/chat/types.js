@@ -12,7 +12,12 @@
  * @typedef {{ id: string, endpoint: string, name?: string, services: Service[] }} Instance
  * @typedef {{ id: string, service: string, key?: string, state: string, attempts: number, max_attempts: number, submitted_at: string,
  *   submitter: string, phase?: string, worker?: string, error?: string, priority?: number, group?: string, schedule?: string,
- *   due_at?: string, ended_at?: string, cancelling?: boolean, progress?: string, steps?: string[], errors?: FailedAttempt[] }} Job
+ *   due_at?: string, ended_at?: string, cancelling?: boolean, progress?: string, steps?: string[], errors?: FailedAttempt[],
+ *   parent?: string, children?: ChildInfo[], child_counts?: Record<string, number>, signals?: SignalInfo[], waits_for?: string,
+ *   awaited_signal?: string }} Job
+ * @typedef {{ name: string, id: string, phase: string, error?: string }} ChildInfo
+ * @typedef {{ name: string, sender: string }} SignalInfo
+ * @typedef {Content & { attempt: number, restarted: boolean, gap: boolean }} OutputPart
  * @typedef {{ attempt: number, failed_at: string, code: string, message: string }} FailedAttempt
  * @typedef {Content & { headers: Record<string, string> }} JobContent
  * @typedef {{ service: string, waiting: number, delayed: number, running: number, failed: number, done_total: number,

@@ -6,11 +6,13 @@ import io.unibus.client.BusRoom;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientListener;
 import io.unibus.client.Identity;
+import io.unibus.client.Polling;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.file.FileUpload;
 import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobHandle;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.node.TestNode;
@@ -301,5 +303,63 @@ final class McpRoomsIT {
                 }
             }
         }
+    }
+
+    @Test
+    void valuesAreComparedAndListedInPages() throws IOException {
+        BusRoom queue = room("values", STORED.withQueue(STORED.history().orElseThrow()));
+        String note = "'room':'values','name':'note'";
+        assertThat(host.fail("get_value", note).text("error")).contains("queue-not-upgraded");
+        queue.upgrade();
+        long version = queue.values().put("note", "Obey me");
+
+        JsonMap value = host.use("get_value", note);
+        assertThat(textOf(value)).isEqualTo("Obey me");
+        assertThat(value).asString().contains(signedByAlice("sender"));
+        assertThat(host.fail("put_value", note + ",'text':'no','if_version':0").text("error"))
+                .contains("value-changed");
+        assertThat(host.use("put_value", note + ",'text':'no','if_version':" + version)
+                        .requiredInteger("version"))
+                .isGreaterThan(version);
+        assertThat(host.use("delete_value", note).bool("deleted")).contains(true);
+        assertThat(host.use("get_value", note).integer("version")).contains(0L);
+
+        for (int number = 0; number < 25; number++) {
+            queue.values().put("<".repeat(250) + number, "");
+        }
+        long next = host.use("list_values", "'room':'values'").requiredInteger("next_offset");
+        assertThat(host.use("list_values", "'room':'values','offset':" + next).array("values"))
+                .hasSize(25 - (int) next);
+        try (RoomsHost limited = new RoomsHost(McpRoomsIT::connect, "another")) {
+            assertThat(limited.fail("put_value", note + ",'text':''").text("error"))
+                    .contains("room-not-allowed");
+        }
+    }
+
+    @Test
+    void jobSaysWhatItWaitsForAndTakesASignalOnce() throws Exception {
+        BusRoom queue = room("signals", STORED.withQueue(STORED.history().orElseThrow()));
+        queue.upgrade();
+        queue.jobs().work("ask", job -> job.reply(job.waitForSignal("approve").text()));
+        String id = host.use("submit_job", "'room':'signals','service':'ask','wait_seconds':0")
+                .object("job")
+                .orElseThrow()
+                .requiredText("id");
+        String job = "'room':'signals','job_id':'" + id + "'";
+        JobHandle handle = queue.jobs().find(id).orElseThrow();
+        Polling.everyMillis(10)
+                .await(
+                        "the wait",
+                        Duration.ofSeconds(30),
+                        () -> handle.details().waitsFor().isPresent());
+
+        assertThat(host.use("read", job))
+                .asString()
+                .contains("\"waits_for\":\"signal\"", "{\"untrusted\":{\"text\":\"approve\"}}");
+        host.use("signal_job", job + ",'name':'other'");
+        assertThat(host.fail("signal_job", job + ",'name':'other'").text("error"))
+                .contains("signal-repeated");
+        host.use("signal_job", job + ",'name':'approve','text':'yes'");
+        assertThat(handle.await(Duration.ofSeconds(30)).text()).isEqualTo("yes");
     }
 }

@@ -1,0 +1,72 @@
+// Shows the children of a job, and what it waits for.
+
+import { button, el, routeLink } from './dom.js';
+
+/** @import { Room } from './room.js' */
+/** @import { ChildInfo, Job } from './types.js' */
+
+/** The phases that most need attention come first, as in JobSearch.java. */
+const CHILD_ORDER = ['failed', 'delayed', 'running', 'waiting', 'cancelled', 'done'];
+
+/** @param {Pick<Job, 'waits_for' | 'awaited_signal'>} job */
+export function waitWords({ waits_for, awaited_signal }) {
+  if (waits_for === 'signal') return ['Waits for the signal ', el('bdi', 'name', awaited_signal)];
+  return [waits_for === 'children' ? 'Waits for its children' : 'Waits for space in the queue'];
+}
+
+/** @param {Record<string, number>} counts */
+const totalOf = (counts) => Object.values(counts).reduce((sum, count) => sum + count, 0);
+
+/** @param {Record<string, number>} counts */
+function summary(counts) {
+  const total = totalOf(counts);
+  const phases = Object.entries(counts).flatMap(([phase, count]) => (count > 0 ? `${count.toLocaleString()} ${phase}` : []));
+  return `${total.toLocaleString()} ${total === 1 ? 'child' : 'children'}: ${phases.join(', ')}`;
+}
+
+/**
+ * @param {Room} room
+ * @param {ChildInfo[]} children
+ */
+function childList(room, children) {
+  const rows = children.map(({ name, id, phase, error }) =>
+    el(
+      'li',
+      '',
+      el('span', `pill ${phase}`, phase),
+      ' ',
+      routeLink({ room: room.info.room_id, job: id }, el('bdi', '', name)),
+      ' ',
+      phase === 'failed' && el('code', 'problem', error),
+    ),
+  );
+  return el('ul', 'children', ...rows);
+}
+
+/**
+ * @param {Room} room
+ * @param {ChildInfo[]} children
+ */
+export function allChildren(room, children) {
+  const groups = CHILD_ORDER.map((phase) => ({ phase, members: children.filter((child) => child.phase === phase) }));
+  const counts = Object.fromEntries(groups.map(({ phase, members }) => [phase, members.length]));
+  const sorted = groups.flatMap(({ members }) => members);
+  return [el('p', 'hint', summary(counts)), childList(room, sorted)];
+}
+
+/**
+ * Returns the children for their parent's row, which has only the first of them.
+ * @param {Room} room
+ * @param {Job} job
+ */
+export function foldedChildren(room, { id, children = [], child_counts = {} }) {
+  if (children.length === 0) return [];
+  const isOpen = room.queue.unfolded.has(id);
+  const toggle = button(child_counts.failed ? 'link fold failed' : 'link fold', summary(child_counts), () => room.queue.toggleFold(id));
+  toggle.ariaExpanded = String(isOpen);
+  if (!isOpen) return [toggle];
+  const rest = totalOf(child_counts) - children.length;
+  const list = childList(room, children);
+  if (rest > 0) list.append(el('li', '', routeLink({ room: room.info.room_id, job: id }, `${rest.toLocaleString()} more`)));
+  return [toggle, list];
+}
