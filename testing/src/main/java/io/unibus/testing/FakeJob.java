@@ -89,7 +89,7 @@ public final class FakeJob implements IncomingJob {
     @GuardedBy("this")
     private final List<CallPart> emitted = new ArrayList<>();
 
-    /** The waits for signals, and the joins with a time-out. */
+    /** The steps in which a queue would store the deadlines and the decisions of waits. */
     @GuardedBy("this")
     private final Set<String> waits = new HashSet<>();
 
@@ -445,6 +445,7 @@ public final class FakeJob implements IncomingJob {
     public synchronized Optional<JobSignal> storeSignalWait(String name, SignalWait wait) {
         String awaited = "the signal '" + wait.name() + "'";
         boolean isNew = !waits.contains(name);
+        wait.timeout().ifPresent(limit -> countAsStep("deadline of " + name));
         countAsStep(name);
         Optional<JobSignal> answer = signals.answer(name, wait, submitter);
         if (answer.isEmpty() && wait.timeout().isEmpty()) {

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.unibus.client.BusRoom;
 import io.unibus.client.call.IncomingCall;
+import io.unibus.client.job.ChildJob;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +34,13 @@ final class EchoBotIT {
     }
 
     @Test
+    void publishesAfterApproval() throws Exception {
+        FakeJob job = new FakeJob("tides").signal("approve", "yes");
+        job.childHandler("read", child -> child.reply("All about " + child.text()));
+        assertEquals("All about tides", job.run(Bot::publish).text());
+    }
+
+    @Test
     void manualShowsOnlyThisCode() throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/unibus/testing/EchoBotIT.java"))
                 .indent(-4);
@@ -44,6 +54,12 @@ final class EchoBotIT {
     private static final class Bot {
         static void echo(IncomingCall call) {
             call.reply(call.text());
+        }
+
+        static void publish(IncomingJob job) {
+            ChildJob page = job.spawn("page", JobRequest.to("read").text(job.text()));
+            String text = job.join(List.of(page)).get(0).text();
+            job.reply(job.waitForSignal("approve").text().equals("yes") ? text : "declined");
         }
     }
 }
