@@ -1,0 +1,244 @@
+package io.unibus.cli.job;
+
+import static io.unibus.cli.call.ServiceScene.SOON;
+import static io.unibus.cli.call.ServiceScene.exitCode;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.cli.call.ServiceScene;
+import io.unibus.client.BusRoom;
+import io.unibus.client.Polling;
+import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobSchedule;
+import io.unibus.client.job.SharedValue;
+import io.unibus.node.cli.CommandRun;
+import io.unibus.protocol.chain.RightsTable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Runs the commands that upgrade and move a queue, and those for children, signals, output and values. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@SuppressWarnings("NullAway.Init")
+@Tag("long")
+final class FlowCommandsIT {
+    private static final String PRELUDE = """
+            set -e; java=$0 classes=$1
+            unibus() { "$java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$classes" io.unibus.node.cli.Main "$@"; }
+            """;
+    private static final ZoneId TOKYO = ZoneId.of("Asia/Tokyo");
+
+    private static ServiceScene scene;
+    private static JobQueue jobs;
+
+    @BeforeAll
+    static void start() {
+        scene = new ServiceScene();
+        BusRoom queue = scene.queue("flows", 8 << 20);
+        queue.upgrade();
+        jobs = queue.jobs();
+    }
+
+    @AfterAll
+    static void stop() {
+        scene.close();
+    }
+
+    @Test
+    void ownerUpgradesAQueueOnce() {
+        BusRoom queue = scene.queue("plain", 8 << 20);
+        assertThat(succeed("room show plain --json")).contains("\"flows\":false");
+        assertFails("alice", "value list plain", 1, "unibus room upgrade");
+        assertFails("bob", "room upgrade plain", 1, "(owner-only)");
+        assertFails("alice", "room upgrade team", 1, "(room-not-a-queue)");
+        assertFails("alice", "room create other --flows", 2, "--queue");
+        assertFails("alice", "room allow plain Bob call", 2, "0.3.0");
+
+        assertThat(scene.run("alice", "room upgrade plain").err()).contains("0.3.0");
+        queue.upgrade();
+
+        assertThat(queue.jobs().hasFlows()).isTrue();
+        assertThat(queue.rights()).isEqualTo(RightsTable.UNLIMITED);
+        assertThat(succeed("room upgrade plain")).contains("already");
+        assertThat(succeed("room show plain --json")).contains("\"flows\":true", "\"epoch\":2");
+        succeed("room create fresh --queue --flows --history-bytes 8M");
+        assertThat(succeed("room show fresh")).contains("FLOWS").endsWith("yes");
+    }
+
+    @Test
+    void scriptJoinsAllChildrenOfANameAndHearsOnlyWhomItAllows() throws Exception {
+        jobs.work("echo", job -> job.reply(job.text().length() + job.headers().getOrDefault("unit", ",")));
+        serve("report", """
+                unibus job spawn page echo one
+                head -c 1000000 /dev/zero | unibus job spawn page echo -H unit:B
+                unibus job join page
+                unibus job wait approve --allow Bob --json
+                """);
+        JobHandle job = jobs.submit(JobRequest.to("report").attempts(1));
+        String signal = "job signal flows " + job.id() + " approve ";
+        succeed(signal + "no");
+        assertFails("alice", signal + "yes", 1, "only the first one counts");
+        Polling.everyMillis(50)
+                .await(
+                        "the wait",
+                        SOON.multipliedBy(2),
+                        () -> job.details().awaitedSignal().isPresent());
+
+        String child = job.details().children().get(0).id();
+        assertThat(succeed("job show flows " + job.id()).lines())
+                .contains("WAITS FOR signal approve", "CHILD " + child + " done page", "SIGNAL from Alice: approve");
+        assertThat(succeed("job show flows " + child)).contains("PARENT " + job.id());
+        assertThat(succeed("job list flows")).contains("2/2 1 signal approve");
+        assertThat(succeed("job list flows --json")).contains(child, "\"waits_for\":\"signal\"");
+        assertThat(scene.run("bob", signal + "yes").exitCode()).isZero();
+
+        assertThat(job.await(SOON).text())
+                .startsWith("3,1000000B{")
+                .contains("\"text\":\"yes\"", "\"sender_name\":\"Bob\"");
+        assertFails("alice", "job signal flows " + job.id() + " late x", 1, "(job-ended)");
+    }
+
+    @Test
+    void scriptSeesATimeOutAndTheErrorOfAChild() throws Exception {
+        jobs.work("broken", job -> {
+            throw JobFailureException.permanent("no-page", "gone");
+        });
+        serve("careful", """
+                unibus job spawn page broken x
+                unibus job wait approve --timeout 1ms && exit 3 || [ $? = 75 ]
+                unibus job join page --json | unibus job emit
+                unibus job join page
+                """);
+
+        Process follow = scene.start("alice", "job submit flows careful --follow --attempts 1 x");
+
+        assertThat(follow.inputReader(UTF_8).readLine()).contains("\"name\":\"page\"", "\"error\":\"no-page\"");
+        assertThat(exitCode(follow)).isEqualTo(1);
+        assertThat(follow.errorReader(UTF_8).lines()).anyMatch(line -> line.endsWith("(no-page)"));
+    }
+
+    @Test
+    void outputMarksARestartOnStandardError() throws Exception {
+        Semaphore seen = new Semaphore(0);
+        jobs.work("write", job -> {
+            job.emit("draft " + job.attempt() + "\n");
+            seen.acquire();
+            if (job.attempt() == 1) {
+                throw JobFailureException.retryAfter(Duration.ofMillis(1), "again", "once more");
+            }
+        });
+        Process follow = scene.start(
+                "bob", "job output flows " + jobs.submit("write", "").id());
+
+        for (String line : List.of("draft 1", "draft 2")) {
+            assertThat(follow.inputReader(UTF_8).readLine()).isEqualTo(line);
+            seen.release();
+        }
+
+        assertThat(exitCode(follow)).isZero();
+        assertThat(follow.errorReader(UTF_8).lines()).anyMatch(line -> line.contains("restarted in attempt 2"));
+        assertFails("alice", "job submit flows nobody --follow --timeout 1 x", 75, "--timeout has passed");
+        assertFails("alice", "job submit team nobody --follow x", 2, "only a queue");
+    }
+
+    @Test
+    void valueChangesOnlyAtItsVersionAndIsWatched() throws Exception {
+        assertThat(succeed("value get flows a/n --json")).isEqualTo("{\"name\":\"a/n\",\"version\":0}");
+        String version = succeed("value put flows a/n --if-version 0 one\u001b");
+        succeed("value put flows b other");
+        Process watch = scene.start("bob", "value watch flows a/");
+        assertThat(watch.inputReader(UTF_8).readLine()).isEqualTo("a/n = one\\u001b");
+
+        assertFails("bob", "value put flows a/n two --if-version 0", 75, "(value-changed)");
+        assertFails("bob", "value delete flows a/n --if-version 1", 75, "(value-changed)");
+        assertThat(succeed("value get flows a/n --json")).contains("\"version\":" + version, "\"text\":\"one");
+        assertThat(succeed("value list flows a/").lines())
+                .containsExactly("NAME VERSION BY", "a/n " + version + " Alice");
+        succeed("value delete flows a/n --if-version " + version);
+
+        assertThat(watch.inputReader(UTF_8).readLine()).isEqualTo("a/n is deleted");
+        assertFails("bob", "value get flows a/n", 1, "no value");
+        assertFails("bob", "value delete flows a/n", 1, "no value");
+        watch.destroy();
+    }
+
+    @Test
+    void moveResumesOverwritesNothingAndLetsOpenJobsDrain() throws Exception {
+        BusRoom old = scene.queue("small", 8 << 20);
+        BusRoom larger = scene.queue("large", 16 << 20);
+        old.upgrade();
+        JobHandle open = old.jobs().submit("mail", "open");
+        JobRequest request =
+                JobRequest.to("tick").text("sales").header("unit", "B").inlineLimit(0);
+        old.jobs().schedule("often", "* * * * * *", TOKYO, request);
+        List.of("half", "clash").forEach(name -> old.jobs().schedule(name, "0 9 29 2 *", TOKYO, request));
+        List.of("half", "newer", "rest").forEach(name -> old.values().put(name, "old"));
+        String move = "job move small large --yes";
+        assertFails("bob", move, 1, "(owner-only)");
+        assertFails("alice", "job move small small --yes", 2, "another queue");
+        assertFails("alice", move, 1, "unibus room upgrade large");
+        larger.upgrade();
+        larger.values().put("half", "old"); // as an interrupted move leaves them
+        larger.jobs().schedule("half", "0 9 29 2 *", TOKYO, request);
+        larger.values().put("newer", "new");
+        larger.jobs().schedule("clash", "0 9 29 2 *", TOKYO, request.text("costs"));
+
+        CommandRun first = scene.run("alice", move);
+
+        assertThat(first.exitCode()).isEqualTo(1);
+        assertThat(first.err()).contains("value 'newer' differs", "schedule 'clash' stays");
+        assertThat(first.out().replaceAll(" +", " ")).contains("values 1 1 1", "schedules 1 1 1", "small: 1");
+        assertThat(old.jobs().schedules()).extracting(JobSchedule::name).containsExactly("clash");
+        succeed("job unschedule small clash");
+        old.jobs().work("mail", job -> job.reply("sent"));
+        assertThat(open.await(SOON).text()).isEqualTo("sent");
+        assertThat(succeed(move)).contains("values 0 2 1", "schedules 0 0 0", "small: 0");
+        succeed("room delete small --yes");
+
+        assertThat(larger.values().get("newer").map(SharedValue::text)).contains("new");
+        assertThat(larger.values().get("rest").map(SharedValue::text)).contains("old");
+        assertThat(larger.jobs().schedules()).extracting(JobSchedule::zone).containsOnly(TOKYO.getId());
+        CompletableFuture<String> tick = new CompletableFuture<>();
+        larger.jobs().work("tick", job -> tick.complete(job.text() + job.headers()));
+        assertThat(tick).succeedsWithin(SOON).isEqualTo("sales{unit=B}");
+        succeed("job unschedule large often");
+    }
+
+    private static void serve(String service, String script) throws IOException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Process serve = scene.start(
+                "bob",
+                "serve flows " + service + " --jobs",
+                "--",
+                "sh",
+                "-c",
+                PRELUDE + script,
+                java,
+                System.getProperty("java.class.path"));
+        assertThat(serve.errorReader(UTF_8).readLine()).startsWith("serving");
+    }
+
+    private static String succeed(String words, String... more) {
+        CommandRun run = scene.run("alice", words, more);
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        return run.out().strip().replaceAll(" +", " ");
+    }
+
+    private static void assertFails(String person, String words, int exitCode, String reason) {
+        CommandRun run = scene.run(person, words);
+        assertThat(run.err()).contains(reason);
+        assertThat(run.exitCode()).isEqualTo(exitCode);
+    }
+}
