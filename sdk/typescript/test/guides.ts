@@ -60,6 +60,14 @@ test('the guides to jobs', async () => {
   await until(async () => (await room.job(id)).steps?.includes('cool-off') === true);
 });
 
+test('the guides to flows, output and values', async () => {
+  const room = await alice.createRoom('guide.flows', { flows: true });
+
+  assert.equal(await run('job-flows.md', 'job.spawn', { room }), 'HIGH TIDE');
+  assert.equal(await run('job-output.md', 'job.emit', { room }), 'high tide ');
+  assert.equal(await run('values.md', 'values.put', { room }), 'large');
+});
+
 test('the guides to files and large jobs', async (t) => {
   const room = await alice.createRoom('guide.files', { queue: true });
   const before = process.cwd();

@@ -45,8 +45,8 @@ interface GuideExample {
                 boolean bankIsBusy() { return false; }
                 String askModel(String prompt) { return prompt; }
 
-                public void run(UnibusClient bus, BusRoom room, java.io.PrintStream output) throws Exception {
-                    out = output;
+                public void run(UnibusClient bus, BusRoom room, java.io.PrintStream out) throws Exception {
+                    this.out = out;
                     jobs = bus.room("team.jobs").jobs();
                     BLOCK
                 }

@@ -105,6 +105,14 @@ final class GuidesIT {
         assertThat(Files.mismatch(directory.resolve("copy.csv"), data)).isEqualTo(-1);
     }
 
+    @Test
+    void flowsOutputAndValues() throws Exception {
+        run("job-output.md", "job.emit", "high tide ");
+        client.room("team.jobs").upgrade();
+        run("job-flows.md", "job.spawn", "HIGH TIDE\n");
+        run("values.md", "values.put", "large\n");
+    }
+
     private void run(String page, String text, String expectedOutput) throws Exception {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         GuideExample.compile(page, text, directory).run(client, room, new PrintStream(output, true, UTF_8));
