@@ -22,7 +22,7 @@ final class SourceErrorCodes {
             + "|(?:Call|Gateway|InvalidValue|Permanent|Unibus)Error|(?:Http)?Problem(?:\\.of)?|permanent|refuse)"
             + "\\(\\s*(?:(?:\\d{3}|StatusCodes\\.\\w+),\\s*)?(?:" + LITERAL + "|(?:(\\w+)\\.)?([A-Z_]+)),");
 
-    /** What precedes the codes in the files that list them, or that pass them on in another way. */
+    /** The text before the codes in the files that list them, or that pass them on in another way. */
     private static final Map<String, String> OTHER_FORMS = Map.of(
             "CallException.java", "String [A-Z_]+ = ",
             "BridgeErrors.java", "String [A-Z_]+ = ",
