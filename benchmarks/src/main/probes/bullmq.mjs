@@ -7,7 +7,7 @@ import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 
 const [prefix, port, certificate] = process.argv.slice(2);
-const { Queue, QueueEvents, Worker } = createRequire(resolve(prefix, 'package.json'))('bullmq');
+const { FlowProducer, Queue, QueueEvents, Worker } = createRequire(resolve(prefix, 'package.json'))('bullmq');
 const connection = { host: '127.0.0.1', port: Number(port), tls: { ca: readFileSync(certificate) } };
 const CONTENT = 'x'.repeat(1024);
 
@@ -39,9 +39,43 @@ async function run(name, inFlight, millis) {
   return perSecond;
 }
 
+/**
+ * Returns the milliseconds until a parent of that many children has its result, or as many plain jobs have theirs.
+ *
+ * @param {string} name
+ * @param {number} count
+ * @param {boolean} hasParent
+ * @returns {Promise<number>}
+ */
+async function time(name, count, hasParent) {
+  const awaited = hasParent ? `${name}-parents` : name;
+  const producer = hasParent ? new FlowProducer({ connection }) : new Queue(name, { connection });
+  const events = new QueueEvents(awaited, { connection, lastEventId: `${Date.now()}-0` });
+  let left = hasParent ? 1 : count;
+  const ended = new Promise((done) => events.on('completed', () => --left === 0 && done(undefined)));
+  const children = Array.from({ length: count }, () => ({ name: 'nothing', queueName: name, data: CONTENT }));
+  await Promise.all([producer.waitUntilReady(), events.waitUntilReady()]);
+  const begin = performance.now();
+  await (hasParent ? producer.add({ name: 'parent', queueName: awaited, children }) : producer.addBulk(children));
+  await ended;
+  const millis = performance.now() - begin;
+  await Promise.all([producer.close(), events.close()]);
+  return millis;
+}
+
+/**
+ * @param {{ getChildrenValues(): Promise<object> }} parent
+ * @returns {Promise<number>}
+ */
+async function join(parent) {
+  return Object.keys(await parent.getChildrenValues()).length;
+}
+
 let name = '';
 /** @type {{ waitUntilReady(): Promise<unknown>, close(): Promise<void> } | undefined} */
 let worker;
+/** @type {{ waitUntilReady(): Promise<unknown>, close(): Promise<void> } | undefined} */
+let parents;
 for await (const line of createInterface(process.stdin)) {
   const [command, first, second] = line.split(' ');
   let answer = 0;
@@ -52,6 +86,11 @@ for await (const line of createInterface(process.stdin)) {
   } else if (command === 'work') {
     worker = new Worker(name, async () => '', { connection, concurrency: Number(first) });
     await worker?.waitUntilReady();
+  } else if (command === 'parents') {
+    parents = new Worker(`${name}-parents`, join, { connection });
+    await parents?.waitUntilReady();
+  } else if (command === 'flow' || command === 'batch') {
+    answer = await time(name, Number(first), command === 'flow');
   } else if (command === 'stop') {
     await worker?.close();
   } else {
@@ -60,3 +99,4 @@ for await (const line of createInterface(process.stdin)) {
   console.log(answer);
 }
 await worker?.close();
+await parents?.close();

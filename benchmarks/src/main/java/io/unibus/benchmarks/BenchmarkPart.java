@@ -29,6 +29,7 @@ enum BenchmarkPart {
     FILE_MEMORY,
     JOB_RATES,
     JOB_BACKLOG,
+    JOB_FLOWS,
     JOB_SIZE,
     JOB_CLUSTER;
 
@@ -85,6 +86,7 @@ enum BenchmarkPart {
             case GATEWAY -> new GatewayBenchmark(run).run();
             case JOB_RATES -> new JobSpeedBenchmark(run).measureRates();
             case JOB_BACKLOG -> new JobSpeedBenchmark(run).measureBacklogs();
+            case JOB_FLOWS -> JobFlowBenchmark.run(run);
             case JOB_SIZE -> new JobSizeBenchmark(run).run();
             case JOB_CLUSTER -> new JobSpeedBenchmark(run).measureCluster();
         }

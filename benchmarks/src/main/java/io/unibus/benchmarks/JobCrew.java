@@ -50,6 +50,13 @@ record JobCrew(String use, LineProcess submitter, List<LineProcess> workers) {
         return count * 1e9 / (System.nanoTime() - begin);
     }
 
+    /** Lets the workers take parents and other jobs, until their processes end. */
+    void workOnFlows(int slots) throws Exception {
+        enter();
+        work(workers, slots);
+        askAll(workers, "parents");
+    }
+
     private void enter() throws Exception {
         submitter.ask(use);
         askAll(workers, use);

@@ -34,6 +34,9 @@ import java.util.stream.Stream;
  * hold                       begins to work with one slot, and a handler that lasts until stop
  * handled                    answers the number of handlers that have begun since then
  * stop                       ends the work, when its outcomes are stored
+ * parents                    begins to work on parents too, for good
+ * flow COUNT                 submits a parent of that many children, and answers the milliseconds until its result
+ * batch COUNT                submits that many jobs at once, and answers the milliseconds until their last result
  * heap                       answers the MiB of live heap
  * </pre>
  */
@@ -93,6 +96,13 @@ public final class JobProbe {
                 System.gc();
                 return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / (double) (1 << 20);
             }
+            case "flow" -> {
+                return ((LibraryJobs) room).timeFlow(numbers[0]);
+            }
+            case "batch" -> {
+                return ((LibraryJobs) room).timeBatch(numbers[0], MessagePath.randomBytes(BYTES));
+            }
+            case "parents" -> ((LibraryJobs) room).workOnParents(MessagePath.randomBytes(BYTES));
             case "fill" -> fill(room, numbers[0], MessagePath.randomBytes(numbers[1]));
             case "open" -> room.awaitOpen(numbers[0]);
             case "work" -> work = room.work(numbers[0], numbers[1], numbers[2], handled::incrementAndGet);

@@ -75,6 +75,13 @@ final class JobSetup implements AutoCloseable {
         return JobCrew.of("use jobs " + newRoom(policy), some);
     }
 
+    /** Returns such a crew in an upgraded queue. */
+    JobCrew flowCrew(List<LineProcess> some) {
+        String room = newRoom(QUEUE);
+        rooms.upgrade(new RoomId(room));
+        return JobCrew.of("use jobs " + room, some);
+    }
+
     /** Returns such a crew for the {@link JobFloor}. */
     JobCrew floor(List<LineProcess> some) {
         return JobCrew.of("use floor " + newRoom(HISTORY), some);

@@ -8,6 +8,7 @@ import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.frame.MessageType;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
  */
 record LibraryJobs(JobQueue jobs, Executor submitters) implements JobBackend {
     static final String SERVICE = "nothing";
+    private static final String PARENT = "parent";
 
     private static JobRequest request(byte[] content) {
         return JobRequest.to(SERVICE).bytes(MessageType.BYTES, content);
@@ -62,5 +64,32 @@ record LibraryJobs(JobQueue jobs, Executor submitters) implements JobBackend {
                 throw new TimeoutException("the worker does not become idle");
             }
         };
+    }
+
+    /** Works on parents until the client closes. Each has as many children as its text says. */
+    void workOnParents(byte[] content) {
+        jobs.work(PARENT, job -> {
+            List<JobRequest> children = Collections.nCopies(Integer.parseInt(job.text()), request(content));
+            job.reply(String.valueOf(job.join(job.spawnAll("child", children)).size()));
+        });
+    }
+
+    /** Returns the milliseconds from the submission of a parent to its result. */
+    double timeFlow(int children) {
+        long begin = System.nanoTime();
+        String joined = jobs.submit(PARENT, String.valueOf(children))
+                .await(MessagePath.LIMIT)
+                .text();
+        if (Integer.parseInt(joined) != children) {
+            throw new IllegalStateException("the parent has " + joined + " results, not " + children);
+        }
+        return (System.nanoTime() - begin) / 1e6;
+    }
+
+    /** Returns the milliseconds from the submission of many jobs to their last result. */
+    double timeBatch(int count, byte[] content) {
+        long begin = System.nanoTime();
+        jobs.submitAll(Collections.nCopies(count, request(content))).forEach(job -> job.await(MessagePath.LIMIT));
+        return (System.nanoTime() - begin) / 1e6;
     }
 }
