@@ -304,4 +304,38 @@ final class EvilQueueTest {
         Epoch epoch = room.header(lastFrame().bytes()).orElseThrow().epoch();
         assertThat(room.control().key(epoch, carol.endpoint())).isEmpty();
     }
+
+    @Test
+    @Threat("invent an approval or a value in a checkpoint")
+    void inventedSignalAndValueAreNotBelieved() {
+        alice.in(room).upgrade();
+        JobHandle job = scene.submit(JOB.attempts(1));
+        alice.stop();
+        QueueLedger ledger = replay.emptyLedger();
+        room.history()
+                .entries()
+                .forEach(entry -> ledger.apply(entry.frame().bytes(), Optional.of(replay.batchOf(entry))));
+        QueueRecord[] records = {
+            new QueueRecord.Signal(BinaryId.parse(job.id()), "approve", FORGED.content()),
+            new QueueRecord.Value("name", Optional.empty(), Optional.of(FORGED.content())),
+            new QueueRecord.Sweep()
+        };
+        append(frameOf(carol, records));
+        QueueBatch signed =
+                replay.batchOf(room.history().entries().get((int) room.history().last() - 1));
+        QueueBatch claimed = new QueueBatch(
+                new WriterId(alice.endpoint(), 1),
+                1,
+                signed.cut(),
+                ledger.state().link(),
+                signed.time(),
+                signed.records(),
+                signed.ids());
+        upload(ledger.apply(lastFrame().bytes(), Optional.of(claimed)).cut().orElseThrow(), carol);
+
+        scene.work(bob, parent -> parent.waitForSignal("approve"));
+
+        QueueScene.assertFails("content-missing", scene.jobs(bob).find(job.id()).orElseThrow());
+        assertThatThrownBy(() -> scene.jobs(bob).values().get("name")).hasMessageContaining("does not show the value");
+    }
 }

@@ -2,6 +2,7 @@ package io.unibus.client;
 
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.ledger.MemberRoles;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.protocol.Endpoint;
@@ -9,6 +10,8 @@ import io.unibus.protocol.Epoch;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.chain.LinkAction;
+import io.unibus.protocol.chain.MemberRights;
+import io.unibus.protocol.chain.RightsTable;
 import io.unibus.protocol.chain.RoomLink;
 import io.unibus.protocol.frame.EpochFrameKey;
 import io.unibus.protocol.frame.FrameHeader;
@@ -21,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reads the whole log of a simulated queue with its owner's keys, also the part that was trimmed. */
-final class QueueReplay {
+final class QueueReplay implements MemberRoles {
     /** Sees each batch that counts, just after the ledger has applied it. */
     interface Observer {
         void counted(StoredFrame frame, QueueBatch batch, QueueLedger.FrameEffect effect);
@@ -49,10 +52,27 @@ final class QueueReplay {
     }
 
     QueueLedger emptyLedger() {
-        return QueueLedger.empty(room.policy().history().orElseThrow(), this::roleOf);
+        return QueueLedger.empty(room.policy().history().orElseThrow(), this);
     }
 
-    private Optional<MemberRole> roleOf(Endpoint endpoint, long link) {
+    @Override
+    public boolean hasFlows(long link) {
+        return tableOf(link).isPresent();
+    }
+
+    @Override
+    public MemberRights rightsOf(Endpoint endpoint, long link) {
+        return link > 1 && roleOf(endpoint, link).isEmpty()
+                ? rightsOf(endpoint, link - 1)
+                : tableOf(link).orElse(RightsTable.UNLIMITED).of(endpoint);
+    }
+
+    private Optional<RightsTable> tableOf(long link) {
+        return room.control().links().get((int) link - 1).content().rights();
+    }
+
+    @Override
+    public Optional<MemberRole> roleOf(Endpoint endpoint, long link) {
         return room.control().links().stream()
                 .limit(link)
                 .flatMap(one -> one.content().actions().stream())

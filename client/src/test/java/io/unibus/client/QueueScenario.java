@@ -8,19 +8,16 @@ import io.unibus.client.job.JobRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /** The faults that one seed chooses for a queue under a {@link QueueWorkload}, and the judgement of what its programs saw. Used once. */
 final class QueueScenario implements SeededScenario {
     private static final int STEPS = 50;
     private static final Duration MOMENT = Duration.ofMillis(20);
-    private static final Duration LONGEST_FAULT = Duration.ofSeconds(60);
+    private static final Duration LONGEST_FAULT = QueueFaults.LONGEST_FAULT;
 
     /** Short, so that sweeps make a cut every half minute. */
     private static final Duration MAX_AGE = Duration.ofMinutes(2);
@@ -32,17 +29,10 @@ final class QueueScenario implements SeededScenario {
     private final QueueWorkload load;
     private final List<String> broken = new ArrayList<>();
     private final QueueJudge judge = new QueueJudge(MAX_AGE, broken);
-    private final Map<String, Consumer<SimulatedPeer>> faults = new LinkedHashMap<>();
+    private final QueueFaults faults;
 
     /** True if no fault can cost a lease or delay a take, so that each job must follow its plan. */
     private final boolean isMild;
-
-    /** The runs whose handlers could not be stopped in time, and those that had a reason to stop them. */
-    private final Set<SimulatedProcess> frozen = new HashSet<>();
-
-    private final Set<SimulatedProcess> stopped = new HashSet<>();
-    private long copiedAt;
-    private long restoredAt;
 
     /** The oldest position of the log when all waits had ended. */
     private long firstKept;
@@ -54,7 +44,8 @@ final class QueueScenario implements SeededScenario {
         this.storage = world.node.queue(room);
         this.load = new QueueWorkload(time, room);
         this.isMild = seed % 4 == 0;
-        chooseFaults(seed % 4 == 3);
+        this.faults = new QueueFaults(world, room, load::work);
+        faults.choose(isMild, seed % 4 == 3);
     }
 
     @Override
@@ -67,40 +58,16 @@ final class QueueScenario implements SeededScenario {
         return judge.covered;
     }
 
-    private void chooseFaults(boolean restores) {
-        faults.put("trim", peer -> storage.trim(time.random().nextInt(2)));
-        faults.put("rekey", peer -> world.rekey(room));
-        faults.put("replay", peer -> replay());
-        faults.put("stop", this::stop);
-        faults.put("newcomer", peer -> {
-            if (world.peers.size() == 3) {
-                start(world.invite(room, "dave"));
-            }
-        });
-        if (!isMild) {
-            faults.put("kill", this::kill);
-            faults.put("freeze", this::freeze);
-            faults.put("outage", this::isolate);
-            faults.put("bad network", this::disturb);
-            faults.put("lag", this::lag);
-            faults.put("removal", peer -> remove(world.carol));
-            faults.put("wrong clock", this::jump);
-        }
-        if (restores) {
-            faults.put("restore", peer -> restoreLater());
-        }
-    }
-
     @Override
     public List<String> play() {
         try (SimulatedThreads threads = time.useThreads()) {
-            world.peers.forEach(this::start);
+            world.peers.forEach(faults::start);
             String patient = queueOf(world.carol)
                     .submit(JobRequest.to("limited").text("next month").delay(Duration.ofDays(30)))
                     .id();
             load.schedule(world.bob);
             for (int step = 0; step < STEPS; step++) {
-                act(time.oneOf(members()));
+                act(time.oneOf(faults.members()));
                 time.pass(time.upTo(time.oneOf(List.of(MOMENT, MOMENT, Duration.ofSeconds(1), QueueWorkload.LEASE))));
             }
             settle();
@@ -115,24 +82,15 @@ final class QueueScenario implements SeededScenario {
         }
     }
 
-    private List<SimulatedPeer> members() {
-        return world.peers.stream()
-                .filter(peer -> room.hasMember(peer.endpoint()))
-                .toList();
-    }
-
     private JobQueue queueOf(SimulatedPeer peer) {
         return peer.in(room).jobs();
     }
 
     private void act(SimulatedPeer peer) {
         if (!peer.isStarted()) {
-            start(peer);
+            faults.start(peer);
         } else if (time.chance(0.45)) {
-            Map.Entry<String, Consumer<SimulatedPeer>> fault = time.oneOf(List.copyOf(faults.entrySet()));
-            peer.note("draws the fault: " + fault.getKey());
-            covered().add(fault.getKey());
-            fault.getValue().accept(peer);
+            covered().add(faults.strike(peer));
         } else if (time.chance(0.6)) {
             load.submit(peer);
         } else if (time.chance(0.8)) {
@@ -144,95 +102,9 @@ final class QueueScenario implements SeededScenario {
         }
     }
 
-    private void start(SimulatedPeer peer) {
-        peer.network.heal();
-        peer.start();
-        check(time.passUntil(() -> peer.canUse(room), LONGEST_FAULT), peer.name + " cannot open the queue");
-        load.work(peer);
-    }
-
-    private void stop(SimulatedPeer peer) {
-        stopped.add(peer.process());
-        peer.stop();
-        start(peer);
-    }
-
-    private void kill(SimulatedPeer peer) {
-        frozen.add(peer.process());
-        peer.kill();
-    }
-
-    private void freeze(SimulatedPeer peer) {
-        frozen.add(peer.process());
-        peer.process().pause();
-        time.after(time.upTo(LONGEST_FAULT), peer.process()::resume);
-    }
-
-    private void jump(SimulatedPeer peer) {
-        SimulatedProcess process = peer.process();
-        Duration most = time.oneOf(List.of(Duration.ofMinutes(1), Duration.ofDays(1), Duration.ofDays(400)));
-        process.setClockError(time.upTo(most.multipliedBy(2)).minus(most));
-        time.after(time.upTo(LONGEST_FAULT.multipliedBy(2)), () -> process.setClockError(Duration.ZERO));
-    }
-
-    private void isolate(SimulatedPeer peer) {
-        world.cut(peer);
-        peer.network.reachesBus = false;
-        peer.network.requestFailure = time.oneOf(List.of(0.0, 1.0));
-        time.after(time.upTo(LONGEST_FAULT), peer.network::heal);
-    }
-
-    private void disturb(SimulatedPeer peer) {
-        List<Double> shares = List.of(0.0, 0.3, 1.0);
-        peer.network.storageLoss = time.oneOf(shares);
-        peer.network.deliveryLoss = time.oneOf(shares);
-        peer.network.repetition = time.oneOf(shares);
-        peer.network.requestFailure = time.oneOf(shares);
-        peer.network.longestDelay = time.upTo(time.chance(0.3) ? Duration.ofSeconds(1) : MOMENT);
-        time.after(time.upTo(LONGEST_FAULT), peer.network::heal);
-    }
-
-    /** Lets a peer write but not read, until the log is trimmed ahead of it. */
-    private void lag(SimulatedPeer peer) {
-        peer.network.deliveryLoss = 1;
-        peer.network.requestFailure = 1;
-        time.after(time.upTo(LONGEST_FAULT), () -> {
-            storage.trim(0);
-            peer.network.heal();
-        });
-    }
-
-    private void replay() {
-        world.node
-                .bus()
-                .store(
-                        room,
-                        "replay-" + time.nanos(),
-                        time.oneOf(room.history().entries()).frame().bytes());
-    }
-
-    private void remove(SimulatedPeer peer) {
-        if (room.hasMember(peer.endpoint())) {
-            stopped.add(peer.process());
-            world.remove(room, peer);
-        }
-    }
-
-    private void restoreLater() {
-        if (copiedAt == 0) {
-            copiedAt = time.nanos();
-            storage.copy();
-            time.after(time.upTo(LONGEST_FAULT), () -> {
-                world.node.bus().restart();
-                storage.restore();
-                restoredAt = time.nanos();
-            });
-        }
-    }
-
     private void settle() {
         time.pass(LONGEST_FAULT);
-        members().stream().filter(peer -> !peer.isStarted()).forEach(this::start);
+        faults.members().stream().filter(peer -> !peer.isStarted()).forEach(faults::start);
         world.settle();
         queueOf(world.alice).unschedule("clock");
         for (int round = 0; round < 20 && openJobsOf(world.alice).size() > 1; round++) {
@@ -254,8 +126,9 @@ final class QueueScenario implements SeededScenario {
         storage.trim(0);
         world.rekey(room);
         SimulatedPeer newcomer = world.invite(room, "erin");
-        start(newcomer);
-        members().forEach(peer -> check(openJobsOf(peer).equals(List.of(patient)), peer.name + " has other open jobs"));
+        faults.start(newcomer);
+        faults.members()
+                .forEach(peer -> check(openJobsOf(peer).equals(List.of(patient)), peer.name + " has other open jobs"));
         check(
                 queueOf(newcomer).find(patient).flatMap(JobHandle::request).isPresent(),
                 "the waiting job has lost its content");
@@ -269,15 +142,17 @@ final class QueueScenario implements SeededScenario {
         String id = accepted.job().id();
         check(accepted.outcome().isDone() || !accepted.run().isRunning(), id + " is still awaited");
         // A client may learn of the restore only when its own fault has ended.
-        boolean mayPrecedeRestore = restoredAt > 0 && accepted.at() < restoredAt + LONGEST_FAULT.toNanos();
+        boolean mayPrecedeRestore =
+                faults.restoredAt > 0 && accepted.at() < faults.restoredAt + LONGEST_FAULT.toNanos();
         QueueJudge.Course course = judge.courses.get(BinaryId.parse(id));
         if (course == null) {
-            check(mayPrecedeRestore && accepted.at() >= copiedAt, id + " was accepted and is lost");
+            check(mayPrecedeRestore && accepted.at() >= faults.copiedAt, id + " was accepted and is lost");
             return;
         }
         String seen = accepted.outcome().getNow("");
         boolean isExcused = switch (seen) {
-            case "" -> stopped.contains(accepted.run()) || !accepted.run().isRunning();
+            case "" ->
+                faults.stopped.contains(accepted.run()) || !accepted.run().isRunning();
             case CallException.EXPIRED -> course.endPosition < firstKept;
             default -> false;
         };
@@ -287,12 +162,12 @@ final class QueueScenario implements SeededScenario {
     }
 
     private void judgeHandlers() {
-        if (restoredAt > 0) {
+        if (faults.restoredAt > 0) {
             return; // a restored queue runs again what it has lost
         }
         load.stepValues.forEach((id, values) -> check(values.size() == 1, "a step of " + id + " has two values"));
         load.interrupted.forEach(start -> check(
-                stopped.contains(start.run())
+                faults.stopped.contains(start.run())
                         || start.plan() == QueueWorkload.Plan.STUCK
                         || load.controlled.contains(start.job().id())
                         || courseOf(start).wasEvicted
@@ -301,7 +176,7 @@ final class QueueScenario implements SeededScenario {
         Map<String, QueueWorkload.Start> latest = new HashMap<>();
         for (QueueWorkload.Start start : load.starts) {
             start.group()
-                    .filter(group -> !frozen.contains(start.run()))
+                    .filter(group -> !faults.frozen.contains(start.run()))
                     .map(group -> latest.put(group, start))
                     .ifPresent(before -> check(
                             before.end().getNow(0L) <= start.at(), start.job() + " ran beside another of its group"));

@@ -33,9 +33,12 @@ final class QueueSimulationTest {
         }
     }
 
+    /** Returns the records of a queue that is not upgraded. {@link FlowSimulationTest} covers the others. */
     private static Stream<String> recordsOf(Class<?> type) {
         return type.isSealed()
-                ? Stream.of(type.getPermittedSubclasses()).flatMap(QueueSimulationTest::recordsOf)
+                ? Stream.of(type.getPermittedSubclasses())
+                        .filter(kind -> !QueueRecord.OfFlows.class.isAssignableFrom(kind))
+                        .flatMap(QueueSimulationTest::recordsOf)
                 : Stream.of(type.getSimpleName());
     }
 

@@ -34,7 +34,7 @@ final class TestingBotsIT {
         writeExamples("python", project.resolve("bot.py"), project.resolve("test_bot.py"));
 
         assertThat(tools.run(project, "env", "PYTHONPATH=" + build.resolve("site"), pytest.toString()))
-                .contains(" 4 passed in ");
+                .contains(" 6 passed in ");
     }
 
     @Test

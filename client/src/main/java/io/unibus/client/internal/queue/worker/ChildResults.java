@@ -103,7 +103,7 @@ final class ChildResults {
     }
 
     private CallException errorOf(LedgerChild child, boolean isLate) {
-        String which = "the child '" + child.name() + "' (job " + child.id() + ")";
+        String which = "the child '" + child.name() + "'";
         if (isLate) {
             return new CallException(CallException.DEADLINE, which + " has not ended within the time-out of the join");
         }

@@ -2,6 +2,7 @@ package io.unibus.client.internal.queue.worker;
 
 import io.unibus.client.CallException;
 import io.unibus.client.OutcomeUnknownException;
+import io.unibus.client.ProblemException;
 import io.unibus.client.internal.chain.OwnRights;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
@@ -21,11 +22,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /** Writes the children of one spawn that the ledger does not have yet. Used once, by the handler's thread. */
 final class ChildSpawner {
@@ -39,6 +42,9 @@ final class ChildSpawner {
 
     /** The uploaded contents of those. */
     private final Map<String, QueueContent> files = new HashMap<>();
+
+    /** Those that become files only for lack of space in the queue, and can wait if the node takes no file. */
+    private final Set<String> displaced = new HashSet<>();
 
     ChildSpawner(QueueLog log, QueueAttempt attempt, AttemptWaits waits, ChildSpace space) {
         this.log = log;
@@ -116,7 +122,7 @@ final class ChildSpawner {
         long left = log.writer().sharedBytes();
         for (Map.Entry<String, JobRequest> child : missing.entrySet()) {
             JobRequest request = child.getValue();
-            boolean isFile = QueueFiles.needsFile(request);
+            boolean isFile = QueueFiles.needsFile(request) || displaced.contains(child.getKey());
             left -= request.content().size();
             if (!records.isEmpty() && (left < 0 || isFile)) {
                 break;
@@ -142,10 +148,17 @@ final class ChildSpawner {
     /** Uploads a content, unless the queue has no space even for a record that names it. */
     private boolean upload(String name, JobRequest request) {
         boolean fits = waits.look(job -> space.admits(job, new ChildSpace.Claim(1_024, 2_048), true));
-        if (fits) {
-            files.put(name, log.files().store(request, BoundedWaits.FOR_EVER));
+        try {
+            if (fits) {
+                files.put(name, log.files().store(request.inlineLimit(0), BoundedWaits.FOR_EVER));
+            }
+            return fits;
+        } catch (ProblemException e) {
+            if (!displaced.contains(name)) {
+                throw e;
+            }
+            return false;
         }
-        return fits;
     }
 
     /** Writes as many of the first records as fit, and returns false if space is lacking. */
@@ -190,8 +203,8 @@ final class ChildSpawner {
         boolean isFirst = waits.look(job -> job.flow().openChildren() == 0 && space.leads(job));
         if (isFirst
                 && !QueueFiles.needsFile(next.getValue())
-                && next.getValue().content().size() > ChildSpace.TINY_BYTES) {
-            next.setValue(next.getValue().inlineLimit(0));
+                && next.getValue().content().size() > ChildSpace.TINY_BYTES
+                && displaced.add(next.getKey())) {
             return;
         }
         files.values().forEach(log.files()::discard);

@@ -59,10 +59,21 @@ final class ResultSpace {
 
     /** @param pause waits for a time, and throws when the attempt has ended */
     QueueContent store(QueueAttempt attempt, JobContent content, Consumer<Duration> pause) {
-        if (content.size() <= offer.inlineLimit()
-                && (attempt.job.origin().isEmpty() || children.holdsResult(content.size()))) {
-            return new QueueContent(content.type(), content.bytes());
+        if (content.size() > offer.inlineLimit()) {
+            return upload(attempt, content, pause, true);
         }
+        if (attempt.job.origin().isPresent() && !children.holdsResult(content.size())) {
+            try {
+                return upload(attempt, content, pause, false);
+            } catch (ProblemException e) {
+                ClientLog.debug("the result of a child stays in the queue: {0}", e.getMessage());
+            }
+        }
+        return new QueueContent(content.type(), content.bytes());
+    }
+
+    private QueueContent upload(
+            QueueAttempt attempt, JobContent content, Consumer<Duration> pause, boolean waitsForSpace) {
         ResultName name = new ResultName(
                 offer.name(),
                 attempt.job.id(),
@@ -70,8 +81,13 @@ final class ResultSpace {
                 attempt.job.source().submitter());
         try (Upload upload = new Upload(attempt, pause)) {
             upload.awaitTurn();
+            HeldFiles.SpaceWait whenFull = waitsForSpace
+                    ? upload
+                    : refusal -> {
+                        throw refusal;
+                    };
             return QueueFiles.referenceTo(
-                    log.host().files().holdResult(name.text(), content, upload), content.type(), content.size());
+                    log.host().files().holdResult(name.text(), content, whenFull), content.type(), content.size());
         }
     }
 

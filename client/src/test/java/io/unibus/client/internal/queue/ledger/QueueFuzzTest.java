@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.protocol.DamagedBytes;
 import io.unibus.protocol.FuzzCases;
 import io.unibus.protocol.MalformedException;
@@ -54,6 +55,30 @@ final class QueueFuzzTest {
         assertThat(accepted).isBetween(cases / 20, cases / 2);
     }
 
+    @Test
+    void madeUpStateWithFlowsIsRefusedOrTheRulesWorkOnIt() {
+        TestLog author = new TestLog();
+        author.link = TestLog.FLOWS;
+        RandomBatches batches = new RandomBatches(author, new Random(1));
+        while (author.state().childJobs() < 4 || author.state().valuesWith("").isEmpty()) {
+            author.apply(batches.next());
+        }
+        byte[] state = author.sweep().state();
+
+        int cases = FuzzCases.run(
+                PROPERTY,
+                CASES,
+                random -> parse(state, random, TestLog::decode).ifPresent(ledger -> {
+                    TestLog log = new TestLog();
+                    log.ledger = ledger;
+                    log.link = TestLog.FLOWS;
+                    log.batches = author.batches;
+                    goOn(log, random);
+                }));
+
+        assertThat(accepted).isBetween(cases / 20, cases / 2);
+    }
+
     /** Damages bytes and parses them. Half of the cases get one small number, which often leaves them well-formed. */
     private <T> Optional<T> parse(byte[] bytes, Random random, Function<byte[], T> parser) {
         byte[] changed = bytes.clone();
@@ -73,8 +98,9 @@ final class QueueFuzzTest {
         for (int batch = 0; batch < 15; batch++) {
             log.apply(batches.next());
         }
-        LedgerSnapshot cut =
-                log.write(TestLog.BOB, new QueueRecord.Sweep()).cut().orElseThrow();
+        LedgerSnapshot cut = log.write(new WriterId(TestLog.BOB.sender(), 1L << 50), new QueueRecord.Sweep())
+                .cut()
+                .orElseThrow();
         assertThat(TestLog.decode(cut.state()).state().space.weight())
                 .isEqualTo(log.state().space.weight());
     }

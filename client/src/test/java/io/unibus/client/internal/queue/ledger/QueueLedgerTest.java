@@ -102,7 +102,7 @@ final class QueueLedgerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void decodedLedgerBehavesAsItsAuthor(long seed) {
         Random random = new Random(seed);
         RandomBatches batches = new RandomBatches(log, random);
@@ -110,6 +110,7 @@ final class QueueLedgerTest {
         for (int position = 1; position <= 2_000; position++) {
             log.frame = new byte[random.nextInt(50_000)];
             log.link = position < 1_500 ? 1 : 1 + random.nextInt(2);
+            log.link = seed > 4 && position > 300 ? TestLog.FLOWS : log.link;
             QueueBatch batch = batches.next();
             QueueLedger.FrameEffect effect = log.apply(batch);
             QueueLedger.FrameEffect twinEffect = twin.apply(log.frame, Optional.of(batch));

@@ -50,6 +50,9 @@ final class RandomBatches {
         List<LedgerJob> held = jobs.stream()
                 .filter(log.state().writer(writer).held()::contains)
                 .toList();
+        if (log.link >= TestLog.FLOWS && !jobs.isEmpty() && oneIn(3)) {
+            return ofFlows(oneOf(held.isEmpty() || oneIn(4) ? jobs : held));
+        }
         return switch (jobs.isEmpty() ? 0 : random.nextInt(10)) {
             case 0 -> submit(oneIn(2) ? "key " + random.nextInt(20) : "");
             case 1, 2 ->
@@ -62,6 +65,25 @@ final class RandomBatches {
             case 3, 4, 5 -> ofAttempt(oneOf(held.isEmpty() ? jobs : held));
             case 6, 7, 8 -> ofAnybody(oneOf(jobs));
             default -> oneIn(10) ? new QueueRecord.Sweep() : ofSchedule(oneOf(NAMES));
+        };
+    }
+
+    private QueueRecord ofFlows(LedgerJob job) {
+        String name = oneOf(NAMES);
+        long version = log.state()
+                .value(oneIn(4) ? oneOf(NAMES) : name)
+                .map(LedgerValue::version)
+                .orElse(0L);
+        return switch (random.nextInt(6)) {
+            case 0 -> new QueueRecord.Signal(job.id(), name, TestLog.CONTENT);
+            case 1 ->
+                new QueueRecord.Wait(job.id(), job.token(), due(), job.flow().arrivals() + random.nextInt(3), name);
+            case 2 ->
+                new QueueRecord.Value(
+                        name,
+                        oneIn(2) ? Optional.of(version) : Optional.empty(),
+                        oneIn(4) ? Optional.empty() : Optional.of(TestLog.CONTENT));
+            default -> new QueueRecord.Spawn(job.id(), job.token(), name, submit(""));
         };
     }
 

@@ -13,6 +13,7 @@ import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.chain.MemberRights;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,6 +29,11 @@ final class RecordRightsTest {
             @Override
             public Optional<MemberRole> roleOf(Endpoint endpoint, long link) {
                 return Optional.of(endpoint.equals(ALICE.sender()) ? MemberRole.OWNER : MemberRole.MEMBER);
+            }
+
+            @Override
+            public boolean hasFlows(long link) {
+                return true;
             }
 
             @Override
@@ -49,6 +55,19 @@ final class RecordRightsTest {
         assertThat(log.verdict(CAROL, new QueueRecord.Schedule("s", "* * * * *", "UTC", job(1))))
                 .isEqualTo(Kind.FORBIDDEN);
         assertThat(log.take(2)).containsExactly(job);
+    }
+
+    @Test
+    void childrenAndSignalsNeedCallAndValuesNeedSend() {
+        BinaryId job = log.run(job(1));
+        QueueRecord signal = new QueueRecord.Signal(job, "go", CONTENT);
+
+        assertThat(List.of(
+                        log.verdict(CAROL, new QueueRecord.Spawn(job, 1, "child", job(1))),
+                        log.verdict(CAROL, signal),
+                        log.verdict(BOB, new QueueRecord.Value("name", Optional.empty(), Optional.of(CONTENT)))))
+                .containsOnly(Kind.FORBIDDEN);
+        assertThat(log.verdict(BOB, signal)).isEqualTo(Kind.APPLIED);
     }
 
     @Test

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A ledger with its writers, without cryptography. Alice owns the room, and link 2 removes Carol. Each batch passes through its encoding. */
+/** A ledger with its writers, without cryptography. Alice owns the room, and Carol is no member after link 2 alone. Each batch passes through its encoding. */
 final class TestLog {
     static final HistoryPolicy POLICY = new HistoryPolicy(Duration.ofHours(1), HistoryPolicy.LEAST_BYTES);
     static final long MAX_AGE = POLICY.maxAge().toMillis();
@@ -30,23 +30,38 @@ final class TestLog {
     static final WriterId CAROL = new WriterId(new TestPeer("carol").endpoint, 3);
     static final QueueContent CONTENT = new QueueContent(MessageType.TEXT, new byte[] {'h', 'i'});
 
-    QueueLedger ledger = QueueLedger.empty(POLICY, TestLog::roleOf);
+    /** The first link of version 2. */
+    static final long FLOWS = 3;
+
+    private static final MemberRoles ROLES = new MemberRoles() {
+        @Override
+        public Optional<MemberRole> roleOf(Endpoint endpoint, long link) {
+            return TestLog.roleOf(endpoint, link);
+        }
+
+        @Override
+        public boolean hasFlows(long link) {
+            return link >= FLOWS;
+        }
+    };
+
+    QueueLedger ledger = QueueLedger.empty(POLICY, ROLES);
     long now = 1_800_000_000_000L;
     long link = 1;
 
     /** The stand-in for the next frames, whose length decides their charge. */
     byte[] frame = new byte[256];
 
-    private long batches;
+    long batches;
 
     private static Optional<MemberRole> roleOf(Endpoint endpoint, long link) {
-        return link > 1 && endpoint.equals(CAROL.sender())
+        return link == 2 && endpoint.equals(CAROL.sender())
                 ? Optional.empty()
                 : Optional.of(endpoint.equals(ALICE.sender()) ? MemberRole.OWNER : MemberRole.MEMBER);
     }
 
     static QueueLedger decode(byte[] state) {
-        return QueueLedger.decode(POLICY, TestLog::roleOf, state);
+        return QueueLedger.decode(POLICY, ROLES, state);
     }
 
     static QueueRecord.Submit job(int attempts, int priority, String key, String group, long due) {

@@ -1,0 +1,274 @@
+package io.unibus.client;
+
+import static io.unibus.client.QueueScene.JOB;
+import static io.unibus.client.QueueScene.LONG;
+import static io.unibus.client.QueueScene.MOMENT;
+import static io.unibus.client.QueueScene.assertFails;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.job.BulkSubmitException;
+import io.unibus.client.job.ChildJob;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobHandler;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobResult;
+import io.unibus.client.job.RoomValues;
+import io.unibus.client.job.SharedValue;
+import io.unibus.client.job.SignalWait;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests children, signals and values in simulated time. */
+@Tag("thorough")
+final class FlowPromisesTest {
+    private static final JobRequest CHILD = JobRequest.to("child");
+
+    private final QueueScene scene = new QueueScene();
+    private final SimulatedWorld world = scene.world;
+    private final List<String> worked = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        scene.close();
+    }
+
+    private void upgradeAndWork(JobHandler parent) {
+        world.alice.in(scene.room).upgrade();
+        scene.jobs(world.carol).work("child", job -> {
+            worked.add(job.text().strip());
+            if (job.text().equals("bad") && job.attempt() == 1) {
+                throw JobFailureException.permanent("no-page", "the page is gone");
+            }
+            job.reply(job.text().strip());
+        });
+        scene.work(world.bob, parent);
+    }
+
+    private static void joinAll(IncomingJob job, List<JobRequest> children) {
+        job.reply(job.join(job.spawnAll("part", children)).stream()
+                .map(JobResult::text)
+                .collect(Collectors.joining(",")));
+    }
+
+    private JobHandle seenBy(SimulatedPeer peer, String id) {
+        return scene.jobs(peer).find(id).orElseThrow();
+    }
+
+    private static void assertRefused(String code, Runnable request) {
+        assertThat(assertThrows(ProblemException.class, request::run).code()).isEqualTo(code);
+    }
+
+    @Test
+    void queueThatIsNotUpgradedNamesTheCommand() {
+        scene.work(world.bob, job -> job.spawn("one", CHILD));
+        JobHandle job = scene.submit(JOB);
+
+        assertFails("queue-not-upgraded", job);
+        assertThat(job.details().errors()).singleElement().asString().contains("unibus room upgrade");
+        assertRefused("queue-not-upgraded", () -> job.signal("go", ""));
+        assertRefused("queue-not-upgraded", () -> scene.jobs(world.bob).values().get("name"));
+    }
+
+    @Test
+    void resultOfAChildOutlastsASleepAndATrim() {
+        upgradeAndWork(job -> {
+            ChildJob child = job.spawn("one", CHILD.text("kept"));
+            job.sleep("nap", Duration.ofMinutes(45));
+            job.reply(job.join(List.of(child)).get(0).text());
+        });
+        JobHandle job = scene.submit(JOB);
+        world.time.pass(MOMENT);
+        scene.trim();
+        world.bob.stop();
+        scene.work(
+                scene.started(world.invite(scene.room, "dave")),
+                later -> later.reply(
+                        later.join(List.of(later.spawn("one", CHILD))).get(0).text()));
+
+        assertThat(job.await(Duration.ofHours(1)).text()).isEqualTo("kept");
+        assertThat(worked).containsExactly("kept");
+    }
+
+    @Test
+    void retryRepeatsOnlyTheFailedGrandchild() {
+        upgradeAndWork(job -> joinAll(
+                job,
+                job.text().isEmpty()
+                        ? List.of(JOB.text("inner"), CHILD.text("a"))
+                        : List.of(CHILD.text("b"), CHILD.text("bad"))));
+        JobHandle job = scene.submit(JOB);
+        assertFails("no-page", job);
+        assertThat(job.details().errors().get(0).text()).contains("part[0]", "part[1]", "the page is gone");
+        assertRefused(
+                "job-is-child",
+                seenBy(world.alice, job.details().children().get(0).id())::retry);
+
+        job.retry();
+
+        assertThat(job.await(LONG).text()).isEqualTo("b,bad,a");
+        assertThat(worked).containsExactlyInAnyOrder("a", "b", "bad", "bad");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60000, 1", "60000, 20", "200000, 4"})
+    void queueThatIsFullOfParentsDrains(int bytes, int children) {
+        List<JobHandle> jobs = assertThrows(
+                        BulkSubmitException.class,
+                        () -> scene.jobs(world.alice)
+                                .submitAll(Collections.nCopies(
+                                        20, JOB.text(" ".repeat(bytes)).attempts(1))))
+                .accepted();
+
+        upgradeAndWork(job -> joinAll(job, Collections.nCopies(children, CHILD.text(" ".repeat(bytes / children)))));
+
+        jobs.forEach(job -> assertThat(job.await(LONG).attempt()).isOne());
+        assertThat(worked).hasSize(jobs.size() * children);
+    }
+
+    @Test
+    void childThatCanNeverRunFailsItsParent() {
+        Map<String, List<JobRequest>> plans = Map.of(
+                "many",
+                Collections.nCopies(1_001, CHILD),
+                "deep",
+                List.of(JOB.text("deep")),
+                "key",
+                List.of(CHILD.key("k")),
+                "group",
+                List.of(JOB.group("g")),
+                "large",
+                List.of(CHILD.text("x".repeat(600_000))));
+        upgradeAndWork(
+                job -> joinAll(job, Objects.requireNonNull(plans.get(job.text().strip()))));
+
+        assertFails("too-many-children", scene.submit(JOB.text("many")));
+        assertFails("too-many-children", scene.submit(JOB.text("deep")));
+        assertFails("invalid-child", scene.submit(JOB.text("key")));
+        assertFails("invalid-child", scene.submit(JOB.text("group").group("g")));
+        assertFails("queue-full", scene.submit(JOB.text("large" + " ".repeat(600_000))));
+    }
+
+    @Test
+    void resultThatNeverFitsFailsItsChild() {
+        upgradeAndWork(job -> {
+            if (job.text().isEmpty()) {
+                job.reply("x".repeat(400_000));
+            } else {
+                joinAll(job, List.of(JOB.attempts(1)));
+            }
+        });
+
+        assertFails("queue-full", scene.submit(JOB.text("x".repeat(700_000))));
+    }
+
+    @Test
+    void childHearsTheSubmitterOfTheTopmostJobAndNotItsWorker() {
+        upgradeAndWork(job -> {
+            if (job.text().isEmpty()) {
+                joinAll(job, List.of(JOB.text("inner")));
+            } else {
+                job.reply(job.waitForSignal("go").text());
+            }
+        });
+        JobHandle top = scene.jobs(world.carol).submit(JOB);
+        world.time.pass(MOMENT);
+        JobHandle child = seenBy(world.bob, top.details().children().get(0).id());
+
+        assertThat(child.signal("go", "bob")).isTrue();
+        assertThat(child.signal("go", "again")).isFalse();
+        world.time.pass(MOMENT);
+        assertThat(child.details().awaitedSignal()).contains("go");
+        assertThat(child.details().due()).isEmpty();
+        seenBy(world.carol, child.id()).signal("go", "carol");
+
+        assertThat(top.await(MOMENT).text()).isEqualTo("carol");
+        assertRefused("job-ended", () -> top.signal("go", ""));
+    }
+
+    @Test
+    void nameServesAfterATimeOutButNotAfterItsSignal() {
+        upgradeAndWork(job -> {
+            while (job.waitForSignal(SignalWait.named("go").timeout(MOMENT)).isEmpty()) {
+                job.progress("reminded");
+            }
+            job.waitForSignal("go");
+        });
+        JobHandle job = scene.submit(JOB);
+        world.time.pass(MOMENT.multipliedBy(3));
+
+        job.signal("go", "");
+
+        assertFails("signal-name-reused", job);
+        assertThat(job.details().progress()).contains("reminded");
+    }
+
+    @Test
+    void waitingJobsWriteNoFrameForAnHour() {
+        world.alice.in(scene.room).upgrade();
+        List<JobHandle> jobs = scene.jobs(world.alice).submitAll(Collections.nCopies(500, JOB));
+        scene.jobs(world.bob)
+                .work(
+                        ServiceOffer.named("work").concurrency(64),
+                        job -> job.reply(job.waitForSignal("go").text()));
+        world.time.pass(LONG);
+        long frames = scene.room.history().last();
+
+        world.time.pass(Duration.ofHours(1));
+
+        assertThat(scene.room.history().last()).isEqualTo(frames);
+        assertThat(scene.jobs(world.alice).stats().services().get(0).delayed()).isEqualTo(500);
+        jobs.get(7).signal("go", "now");
+        assertThat(jobs.get(7).await(MOMENT).text()).isEqualTo("now");
+    }
+
+    @Test
+    void versionOfADeletedValueNeverMatchesAgain() {
+        world.alice.in(scene.room).upgrade();
+        RoomValues values = scene.jobs(world.bob).values();
+        long first = values.put("a/1", "x", RoomValues.ABSENT);
+        values.put("b", "y");
+
+        assertThat(values.delete("a/1")).isTrue();
+        assertThat(values.delete("a/1")).isFalse();
+        assertThat(values.put("a/1", "x")).isGreaterThan(first);
+        assertRefused("value-changed", () -> values.put("a/1", "z", first));
+        assertRefused("value-changed", () -> values.put("a/1", "z", RoomValues.ABSENT));
+        assertRefused("value-changed", () -> values.delete("a/1", OptionalLong.of(first)));
+        assertThat(values.list("a/")).extracting(RoomValues.ValueInfo::name).containsExactly("a/1");
+    }
+
+    @Test
+    void valuesGoOnWithoutAWorkerWhenTheyHaveFilledTheQueue() {
+        world.alice.in(scene.room).upgrade();
+        RoomValues values = scene.jobs(world.bob).values();
+        String text = "x".repeat(60_000);
+        assertRefused("queue-full", () -> IntStream.range(0, 20).forEach(i -> values.put("v" + i, text)));
+
+        IntStream.range(0, 150).forEach(i -> values.put("v1", text));
+
+        assertThat(scene.room.history().first())
+                .as("the beginning of the trimmed log")
+                .isGreaterThan(20);
+        assertThat(scene.jobs(scene.started(world.invite(scene.room, "dave")))
+                        .values()
+                        .get("v0")
+                        .map(SharedValue::text))
+                .contains(text);
+    }
+}
