@@ -243,7 +243,7 @@ public final class Rooms {
      * Gives a queue children, signals and values, in a {@link #rekey}. Its jobs and everybody's rights stay. It cannot be undone: peers
      * of 0.3.0 and earlier can no longer use the queue. Nothing happens if the queue is upgraded already, which its first limit does too.
      *
-     * @throws ProblemException {@code owner-only}; {@code room-not-a-queue}; another code while a node is outdated
+     * @throws ProblemException {@code owner-only}; {@code room-not-a-queue}; {@code nodes-outdated}
      */
     public void upgrade(RoomId room) {
         changes.upgrade(room);

@@ -223,7 +223,17 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
                     "Only an owner may upgrade " + state.subject() + ". Ask one to run `unibus room upgrade " + room
                             + "`.");
         }
-        Room unused = rekey(room, Optional.empty(), true, (before, draft) -> draft.upgrade());
+        try {
+            Room unused = rekey(room, Optional.empty(), true, (before, draft) -> draft.upgrade());
+        } catch (ProblemException e) {
+            if (!e.hasCode("malformed-room-link")) {
+                throw e;
+            }
+            throw new ProblemException(
+                    409,
+                    "nodes-outdated",
+                    "The node cannot read the link that upgrades a queue. Update all nodes to unibus 0.4 or later, and try again.");
+        }
     }
 
     private static Endpoint requireLimitable(Endpoint member, ChainState state) {

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "salvage",
         description = {
-            "Copy the open jobs and the schedules of a damaged queue into another queue.",
+            "Copy the open jobs, the schedules and the values of a damaged queue into another queue.",
             "",
             "It first shows what it has found and what is lost, and asks for confirmation. A copy has another id, has you as its"
                     + " submitter, and repeats its steps. The damaged queue is not changed. If you run the command again, it copies"
@@ -82,6 +82,11 @@ final class JobSalvageCommand extends JobRoomCommand {
         table.print(err());
         printNames("Schedules: ", found.schedules());
         printNames("Lost schedules: ", found.lostSchedules());
+        if (!found.values().isEmpty()) {
+            err().println("Values, which are copied where their names are free: "
+                    + found.values().size());
+        }
+        printNames("Lost values: ", found.lostValues());
         err().println("Lost frames: " + found.lostFrames());
         if (found.lostFrames() > 0) {
             err().println("The jobs that were submitted in lost frames are gone. A job that ended in one runs again.");
@@ -114,6 +119,12 @@ final class JobSalvageCommand extends JobRoomCommand {
     private void printJson(JobSalvage found, Map<String, JobHandle> copies, Set<String> taken) {
         JsonMap head = Json.object()
                 .with("lost_frames", found.lostFrames())
+                .with(
+                        "values",
+                        JsonViews.list(found.values(), name -> Json.object().with("name", name)))
+                .with(
+                        "lost_values",
+                        JsonViews.list(found.lostValues(), name -> Json.object().with("name", name)))
                 .with(
                         "schedules",
                         JsonViews.list(
