@@ -229,6 +229,11 @@ public final class BusRoom {
         return operations.jobs(room);
     }
 
+    /** Returns whether this is an upgraded queue, as far as this client knows. It makes no request. */
+    public boolean hasFlows() {
+        return info().policy().isQueue() && room.rights().isPresent();
+    }
+
     /**
      * Returns the named values that the members of an upgraded queue share.
      *

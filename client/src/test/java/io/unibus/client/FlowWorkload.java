@@ -31,7 +31,7 @@ final class FlowWorkload {
     private static final Duration LEASE = QueueWorkload.LEASE;
     private static final Duration MOMENT = Duration.ofMillis(20);
 
-    /** What a parent does. */
+    /** The behaviour of a parent. */
     enum Plan {
         FAN_OUT,
         NESTED,
@@ -49,7 +49,7 @@ final class FlowWorkload {
     /** The answers that the runs of a handler have got from each wait. */
     final Map<String, Set<String>> answers = new HashMap<>();
 
-    /** What the watch of each run has seen last. */
+    /** The versions that the watch of each run has seen last. */
     final Map<SimulatedProcess, Map<String, Long>> watched = new HashMap<>();
 
     int staleReads;

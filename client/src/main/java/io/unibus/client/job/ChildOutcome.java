@@ -4,7 +4,7 @@ import io.unibus.client.CallException;
 import java.util.Optional;
 
 /**
- * What a join has found of one child. It has either a result or an error.
+ * The state of one child at the end of a join. It has either a result or an error.
  *
  * @param error has the child's own code, {@code cancelled}, or {@code deadline} if the child was still open at the join's time-out
  */

@@ -25,7 +25,7 @@ public interface JobDetails {
     /** A signal that is stored in the job, whether or not its handler hears that sender. */
     record SignalInfo(String name, Endpoint sender, Optional<MemberName> senderName) {}
 
-    /** What a delayed job can wait for, other than a time. */
+    /** The things that a delayed job can wait for, other than a time. */
     enum WaitReason {
         SIGNAL,
         CHILDREN,

@@ -3,7 +3,7 @@ package io.unibus.client.job;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What a handler has emitted at once.
+ * The bytes that a handler has emitted at once.
  *
  * @param attempt the number of the attempt that has emitted it, from 1
  * @param restarted whether an attempt broke off before this part, so that the handler may emit earlier parts again

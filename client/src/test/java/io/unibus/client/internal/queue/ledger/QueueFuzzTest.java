@@ -3,6 +3,7 @@ package io.unibus.client.internal.queue.ledger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.queue.record.QueueRecord;
@@ -59,10 +60,17 @@ final class QueueFuzzTest {
     void madeUpStateWithFlowsIsRefusedOrTheRulesWorkOnIt() {
         TestLog author = new TestLog();
         author.link = TestLog.FLOWS;
-        RandomBatches batches = new RandomBatches(author, new Random(1));
-        while (author.state().childJobs() < 4 || author.state().valuesWith("").isEmpty()) {
-            author.apply(batches.next());
-        }
+        BinaryId parent = author.run(TestLog.job(1));
+        List.of("done", "failed", "running", "waiting")
+                .forEach(name -> author.write(TestLog.CAROL, new QueueRecord.Spawn(parent, 1, name, TestLog.job(1))));
+        List<BinaryId> children = author.take(3);
+        author.finish(children.get(0));
+        author.fail(children.get(1), 0);
+        author.write(
+                TestLog.CAROL,
+                new QueueRecord.Signal(parent, "a", TestLog.CONTENT),
+                new QueueRecord.Wait(parent, 1, author.now, 4, "label"),
+                new QueueRecord.Value("a", Optional.empty(), Optional.of(TestLog.CONTENT)));
         byte[] state = author.sweep().state();
 
         int cases = FuzzCases.run(
