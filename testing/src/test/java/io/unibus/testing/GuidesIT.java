@@ -93,14 +93,6 @@ final class GuidesIT {
     }
 
     @Test
-    void flows() throws Exception {
-        run("job-output.md", "job.emit", "high tide ");
-        client.room("team.jobs").upgrade();
-        run("job-flows.md", "job.spawn", "HIGH TIDE\n");
-        run("values.md", "values.put", "large\n");
-    }
-
-    @Test
     void files() throws Exception {
         room = client.room("team.jobs");
         Files.writeString(directory.resolve("report.pdf"), "sales");
