@@ -1,7 +1,6 @@
 package io.unibus.gateway.operation;
 
 import io.unibus.client.BusRoom;
-import io.unibus.client.ClientException;
 import io.unibus.client.RoomRef;
 import io.unibus.client.VerifiedChain;
 import io.unibus.gateway.json.Json;
@@ -59,16 +58,7 @@ final class RoomOperations {
 
     private static JsonMap view(BusRoom room) {
         JsonMap fields = JsonViews.room(room.info());
-        return room.info().policy().isQueue() && hasFlows(room) ? fields.with("flows", true) : fields;
-    }
-
-    /** Asks the chain first, since the first use of its jobs makes a member read the whole queue. */
-    private static boolean hasFlows(BusRoom room) {
-        try {
-            return room.verify().flatMap(chain -> chain.state().rights()).isPresent();
-        } catch (ClientException e) {
-            return room.jobs().hasFlows(); // a joined room can be named while no node answers
-        }
+        return room.hasFlows() ? fields.with("flows", true) : fields;
     }
 
     static JsonMap upgrade(OpenRequest request, JsonMap params) {
