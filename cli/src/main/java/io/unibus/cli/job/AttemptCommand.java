@@ -47,7 +47,7 @@ abstract class AttemptCommand extends BaseCommand {
         });
     }
 
-    /** What a command writes and reads on one connection. It returns the last response. */
+    /** The writes and reads of a command on one connection. It returns the last response. */
     interface Exchange {
         AttemptMessage over(SocketChannel serve) throws IOException;
     }
