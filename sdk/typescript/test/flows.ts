@@ -78,6 +78,30 @@ test('flows: a fake job shows its replays, and never hangs', async () => {
   await assert.rejects(fake.waitForSignal('go', { timeoutMs: Number.NaN }), RangeError);
 });
 
+test('flows: a fake job ends a handler that waits again after each time-out', async (t) => {
+  t.mock.method(console, 'warn', () => {});
+  const steps = Object.fromEntries(Array.from({ length: 990 }, (_, index) => [index, '']));
+  const remind = async ({ waitForSignal }: FlowJob) => {
+    for (let turn = 0; turn < 20; turn++) await waitForSignal('go', { timeoutMs: 1 });
+  };
+  const poll = async ({ spawn, joinSettled }: FlowJob) => {
+    const child = await spawn('a', 'nobody');
+    for (let turn = 0; turn < 20; turn++) await joinSettled([child], { timeoutMs: 1 });
+  };
+
+  for (const handler of [remind, poll]) await assert.rejects(new FakeJob('', { steps }).run(handler), { code: 'too-many-steps' });
+});
+
+test('flows: a fake child that waits stays open', async (t) => {
+  const ask = t.mock.fn((child: FlowJob) => child.waitForSignal('go'));
+  const fake = new FakeJob('', { children: { ask } });
+  const joining = (timeoutMs?: number) => fake.run(async ({ spawn, join }) => join([await spawn('a', 'ask')], { timeoutMs }));
+
+  await assert.rejects(joining(), /would wait for ever/);
+  await assert.rejects(joining(1), { code: 'deadline' });
+  assert.equal(ask.mock.callCount(), 1);
+});
+
 test('flows: output needs no upgrade, and a signal does', async () => {
   const [queue, ofBob] = await sharedRoom('flows.upgrade', { queue: true });
   await using _service = await queue.work('ask', async ({ emit, waitForSignal }) => {

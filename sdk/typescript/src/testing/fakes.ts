@@ -72,6 +72,7 @@ class FakeStore implements StepStore {
   readonly steps = new Map<string, WithJson<Content>>();
   readonly sleeps = new Map<string, number>();
   readonly reports: string[] = [];
+  readonly #waits = new Set<string>();
 
   async progress(text: string): Promise<void> {
     if (Buffer.byteLength(text) > 256) throw new UnibusError('invalid-params', 'A progress has at most 256 bytes');
@@ -84,7 +85,7 @@ class FakeStore implements StepStore {
   }
 
   async store(name: string, value: Body): Promise<WithJson<Content>> {
-    if (this.steps.size >= MAX_STEPS) throw new CallError('too-many-steps', `A job has at most ${MAX_STEPS} steps`);
+    this.#requireFreeStep();
     const stored = this.steps.get(name) ?? contentOf(value);
     this.steps.set(name, stored);
     return stored;
@@ -96,6 +97,15 @@ class FakeStore implements StepStore {
     await this.store(name, '');
     this.sleeps.set(name, durationMs);
     return true;
+  }
+
+  countAsStep(wait: string): void {
+    if (!this.#waits.has(wait)) this.#requireFreeStep();
+    this.#waits.add(wait);
+  }
+
+  #requireFreeStep(): void {
+    if (this.steps.size + this.#waits.size >= MAX_STEPS) throw new CallError('too-many-steps', `A job has at most ${MAX_STEPS} steps`);
   }
 }
 
@@ -164,7 +174,7 @@ export class FakeJob implements FlowJob {
     this.headers = inLowerCase(options.headers ?? {});
     for (const [name, value] of Object.entries(options.steps ?? {})) this.#store.steps.set(name, contentOf(encodeStep(name, value)));
     const { children = {} } = options;
-    this.#flows = new FakeFlows(this.submitter, (child) => {
+    this.#flows = new FakeFlows(this.submitter, this.#store, (child) => {
       const { id, service, headers } = child;
       const handler = children[service];
       return (

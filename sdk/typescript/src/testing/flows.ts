@@ -14,18 +14,27 @@ export type SpawnedChild = ChildJob & Omit<ChildRequest, 'body'> & WithJson<Cont
 /** Gives the result of a child, or nothing if its service has no handler. */
 type ChildRunner = (child: SpawnedChild) => Promise<WithJson<Content>> | undefined;
 
+/** A queue stores the deadlines and decisions of waits as steps. Their limit ends a handler that waits again after each time-out. */
+type StepBudget = { countAsStep(wait: string): void };
+
+/** Ends a run whose handler waits for something that the test has not provided. */
+class EndlessWait extends Error {}
+
 /** Keeps the children, signals and output of a fake job. Each wait ends the handler once, so that a test sees what a replay repeats. */
 export class FakeFlows implements FlowStore {
   readonly children = new Map<string, SpawnedChild>();
   readonly emitted: WithJson<Content>[] = [];
   readonly #signals: WithJson<JobSignal>[] = [];
   readonly #outcomes = new Map<string, ChildOutcome>();
+  readonly #open = new Set<string>();
   readonly #joins = new Set<string>();
   readonly #answers = new Map<string, WithJson<JobSignal> | undefined>();
   readonly #submitter: string;
+  readonly #budget: StepBudget;
   readonly #run: ChildRunner;
 
-  constructor(submitter: string, run: ChildRunner) {
+  constructor(submitter: string, budget: StepBudget, run: ChildRunner) {
+    this.#budget = budget;
     this.#submitter = submitter;
     this.#run = run;
   }
@@ -50,6 +59,7 @@ export class FakeFlows implements FlowStore {
     const outcomes: ChildOutcome[] = [];
     for (const child of children) outcomes.push(this.#outcomes.get(child) ?? (await this.#settle(child, options)));
     if (this.#joins.has(name)) return outcomes;
+    if (options.timeoutMs !== undefined) this.#budget.countAsStep(name);
     this.#joins.add(name);
     return 'asleep';
   }
@@ -58,20 +68,24 @@ export class FakeFlows implements FlowStore {
     const child = this.children.get(name);
     if (!child) throw new PermanentError('child-unknown', `This job has not spawned a child named '${name}'`);
     const { id, service } = child;
-    const running = this.#run(child);
-    if (!running) {
-      if (timeoutMs === undefined) throw new Error(`The job would wait for ever: give the option children a handler for '${service}'`);
-      return { name, id, error: new CallError('deadline', `The child '${name}' was open at the time-out`, { ran: 'unknown' }) };
-    }
-    const outcome = await running.then(
+    const running = this.#open.has(name) ? undefined : this.#run(child);
+    const outcome = await running?.then(
       (content) => ({ name, id, result: withChunks(Object.assign(content, { worker: ENDPOINT, attempt: 1 })) }),
       (cause) => {
+        if (cause instanceof EndlessWait) return undefined;
         const code = cause instanceof CallError ? cause.code : 'failed';
         return { name, id, error: new CallError(code, `The child '${name}' has failed as ${code}`, { cause }) };
       },
     );
-    this.#outcomes.set(name, outcome);
-    return outcome;
+    if (outcome) {
+      this.#outcomes.set(name, outcome);
+      return outcome;
+    }
+    this.#open.add(name);
+    if (timeoutMs === undefined) {
+      throw new EndlessWait(`The job would wait for ever: give the option children a handler for '${service}' that ends`);
+    }
+    return { name, id, error: new CallError('deadline', `The child '${name}' was open at the time-out`, { ran: 'unknown' }) };
   }
 
   addSignal(signal: WithJson<JobSignal>): boolean {
@@ -86,11 +100,13 @@ export class FakeFlows implements FlowStore {
     if (this.#answers.has(name)) return this.#answers.get(name);
     const heard = this.#signals.find((signal) => signal.name === signalName && allow.includes(signal.sender));
     if (!heard && timeoutMs === undefined) {
-      throw new Error(`The job would wait for ever: call sendSignal('${signalName}') before run, for a sender that it hears`);
+      throw new EndlessWait(`The job would wait for ever: call sendSignal('${signalName}') before run, for a sender that it hears`);
     }
     if (heard && [...this.#answers.values()].includes(heard)) {
       throw new PermanentError('signal-name-reused', `An earlier wait has got the signal '${signalName}': give each turn its own name`);
     }
+    if (!heard) this.#budget.countAsStep(`deadline of ${name}`);
+    this.#budget.countAsStep(name);
     this.#answers.set(name, heard);
     return 'asleep';
   }
