@@ -1,29 +1,29 @@
 // Asks the gateway for the children and signals of a job, in parts that fit into its lines.
-import type { Contents } from './contents.js';
 import { withCopies } from './files.js';
 import type { ChildOutcome, FlowStore } from './flows.js';
-import { inBatches } from './jobs.js';
+import { inBatches, type JobRoom } from './jobs.js';
 import type { WithJson } from './json.js';
 import type { ChildJob, JobSignal } from './types.js';
 import type { Fields } from './wire.js';
 
 type Request = <T>(method: string, params: Fields) => Promise<{ asleep: true } | ({ asleep: false } & T)>;
 
-export function flowStoreOf(request: Request, emit: FlowStore['emit'], contents: Contents, signal: AbortSignal): FlowStore {
+export function flowStoreOf(request: Request, emit: FlowStore['emit'], { contents, submitting }: JobRoom, signal: AbortSignal): FlowStore {
   const load = async (outcome: ChildOutcome) =>
     outcome.result ? { ...outcome, result: await contents.load(outcome.result, { signal }) } : outcome;
+  const spawn: FlowStore['spawn'] = (requests) =>
+    withCopies(async (copies) => {
+      const spawned: ChildJob[] = [];
+      for (const children of await inBatches(requests, contents, copies)) {
+        const answer = await request<{ children: ChildJob[] }>('children.spawn', { children });
+        if (answer.asleep) return 'asleep';
+        spawned.push(...answer.children);
+      }
+      return spawned;
+    });
   return {
     emit,
-    spawn: (requests) =>
-      withCopies(async (copies) => {
-        const spawned: ChildJob[] = [];
-        for (const children of await inBatches(requests, contents, copies)) {
-          const answer = await request<{ children: ChildJob[] }>('children.spawn', { children });
-          if (answer.asleep) return 'asleep';
-          spawned.push(...answer.children);
-        }
-        return spawned;
-      }),
+    spawn: async (requests) => (requests.length === 0 ? [] : await submitting(requests, () => spawn(requests))),
     async join(name, children, options) {
       const outcomes: ChildOutcome[] = [];
       while (outcomes.length < children.length) {

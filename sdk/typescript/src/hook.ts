@@ -2,15 +2,15 @@ import { ignore } from './waiting.js';
 
 /** A call or job as a {@link Hook} sees it. */
 export interface Operation {
-  /** `call` and `submit` are outgoing. `serve` and `work` run a handler. */
+  /** `call` and `submit` are outgoing, and a spawn is a `submit`. `serve` and `work` run a handler. */
   readonly kind: 'call' | 'serve' | 'submit' | 'work';
   /** The subject of the room. */
   readonly room: string;
-  /** Is empty for a `submitAll` to several services. */
+  /** Is empty for a `submitAll` or `spawnAll` to several services. */
   readonly service: string;
   /**
-   * A hook may change those of a `call` or `submit` before it calls `next`. Those of a `submitAll` begin empty, and are set on each job.
-   * Outside a queue, a job ignores the changes.
+   * A hook may change those of a `call` or `submit` before it calls `next`. Those of a `submitAll` or a spawn begin empty, and are set on
+   * each job. Outside a queue, a job ignores the changes.
    */
   readonly headers: Record<string, string>;
   /** The verified endpoint of the caller or submitter, for `serve` and `work`. */

@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { setImmediate } from 'node:timers';
 import { inspect } from 'node:util';
-import { type Contents, withChunks } from './contents.js';
+import { withChunks } from './contents.js';
 import { CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
 import { absolute, withCopies } from './files.js';
 import { flowsOf, type JobFlows } from './flows.js';
@@ -9,6 +9,7 @@ import { flowStoreOf } from './flowstore.js';
 import type { Gateway, Lane } from './gateway.js';
 import type { Around, Operation } from './hook.js';
 import { Inbox } from './inbox.js';
+import type { JobRoom } from './jobs.js';
 import type { WithJson } from './json.js';
 import { StepRun } from './run.js';
 import { type JobSteps, type StepStore, stepsOf } from './steps.js';
@@ -141,10 +142,11 @@ export class IncomingStream {
   }
 
   /** Runs the handler of a job. Returns its result, unless that has been uploaded as a file. */
-  async work(handler: (job: FlowJob) => unknown, contents: Contents, errorDetails: boolean): Promise<Answer> {
+  async work(handler: (job: FlowJob) => unknown, room: JobRoom, errorDetails: boolean): Promise<Answer> {
+    const { contents } = room;
     this.#hasErrorDetails = errorDetails;
     const steps = new StepRun(this.#abort, String(this.#fields.service), this.#gateway.log);
-    const job = this.#asJob(steps, contents);
+    const job = this.#asJob(steps, room);
     const loaded = job.file ? await contents.load(job, { signal: job.signal }) : withChunks(job);
     await ownTurn();
     job.signal.throwIfAborted(); // a handler that begins later would miss the event
@@ -154,7 +156,7 @@ export class IncomingStream {
     await withCopies(async (copies) => this.#request('reply', await contents.encode(result, copies)));
   }
 
-  #asJob(steps: StepRun, contents: Contents): FlowJob {
+  #asJob(steps: StepRun, room: JobRoom): FlowJob {
     const queue: StepStore = {
       progress: (text) => this.#request('progress', { text }),
       find: async (name) => (await this.#request<{ value?: Content }>('steps.find', { name })).value,
@@ -166,7 +168,7 @@ export class IncomingStream {
       await this.#request('reply', { path: absolute(path), type: options?.type });
     };
     const emit = (body: Body) => this.#sayInOrder('emit', encodeBody(body));
-    const flows = flowStoreOf((method, params) => this.#request(method, params), emit, contents, this.#abort.signal);
+    const flows = flowStoreOf((method, params) => this.#request(method, params), emit, room, this.#abort.signal);
     return Object.assign(decode<QueueJob>({ headers: {}, ...this.#fields }), stepsOf(queue, steps), {
       ...flowsOf(flows, () => steps),
       signal: this.#abort.signal,

@@ -36,6 +36,8 @@ export interface JobRoom {
   request: RoomRequest;
   contents: Contents;
   follow(params: Abortable & Fields): Stream<WithJson<OutputPart>>;
+  /** Stores jobs as one operation of the hook, whose headers are set on each of them first. */
+  submitting<T>(jobs: JobRequest[], store: () => Promise<T>): Promise<T>;
 }
 
 export function jobOf({ request, contents, follow }: JobRoom, fields: JobFields): JobHandle {

@@ -85,6 +85,7 @@ export class Room {
       request: this.#request,
       contents: this.#contents,
       follow: (params) => new RequestedStream(gateway, 'jobs.output', this.#params(params), 'result'),
+      submitting: (jobs, store) => this.#submitting(jobs, store),
     };
   }
 
@@ -195,14 +196,7 @@ export class Room {
   /** Stores any number of jobs in their order. At the first that is refused, a `BulkSubmitError` says which were accepted. */
   async submitAll(requests: Iterable<JobRequest>, options?: Abortable): Promise<JobHandle[]> {
     const jobs = Array.from(requests, (job) => ({ ...job })); // a generator may yield one object again and again
-    const [service = '', ...others] = new Set(jobs.map((job) => job.service));
-    const hooked = this.#around('submit', others.length === 0 ? service : '', { headers: {} });
-    const store = () => withCopies((copies) => submitAll(this.#jobs, copies, jobs, options));
-    if (!hooked) return await store();
-    return await hooked((added) => {
-      if (this.queue) for (const job of jobs) job.headers = { ...job.headers, ...added };
-      return store();
-    });
+    return await this.#submitting(jobs, () => withCopies((copies) => submitAll(this.#jobs, copies, jobs, options)));
   }
 
   /** Looks a job up. In a queue, the first six or more characters of its id are enough. */
@@ -252,7 +246,7 @@ export class Room {
     return await this.#services.offer(
       'work',
       params,
-      (stream) => stream.work(typed, this.#contents, errorDetails),
+      (stream) => stream.work(typed, this.#jobs, errorDetails),
       (stream) => this.#around('work', service, stream.describe()),
     );
   }
@@ -316,6 +310,16 @@ export class Room {
 
   #callParams(service: string, fields: Fields, options: CallOptions | undefined): Abortable & Fields {
     return { ...options, ...fields, room: this.roomId, service, wait: options?.wait ?? this.#policy.wait };
+  }
+
+  async #submitting<T>(jobs: JobRequest[], store: () => Promise<T>): Promise<T> {
+    const [service = '', ...others] = new Set(jobs.map((job) => job.service));
+    const hooked = this.#around('submit', others.length === 0 ? service : '', { headers: {} });
+    if (!hooked) return await store();
+    return await hooked((added) => {
+      if (this.queue) for (const job of jobs) job.headers = { ...job.headers, ...added };
+      return store();
+    });
   }
 
   #around(kind: Operation['kind'], service: string, details: Omit<Operation, 'kind' | 'room' | 'service'>): Around | undefined {

@@ -55,6 +55,19 @@ test('the hook', async (t) => {
     await assertEnded('submit do ok', 'submit do ok', 'submit old ok', 'work do ok', 'work do ok', 'work do ok');
   });
 
+  await t.test('surrounds a spawn as a submit', async () => {
+    const queue = await bus.createRoom('hook.flows', { flows: true });
+    await queue.work('split', async ({ spawn, join }) => {
+      const [result] = await join([await spawn('a', 'part', '', { headers: Object.freeze({ own: '1' }) })]);
+      return result.text;
+    });
+    const job = await queue.submit('split');
+    await assertEnded('submit part ok', 'submit split ok', 'work split ok');
+    await queue.work('part', ({ headers }) => JSON.stringify(headers));
+    assert.deepEqual((await job.result()).json(), { own: '1', trace: 'submit' });
+    await assertEnded('submit part ok', 'work part ok', 'work split ok');
+  });
+
   await t.test('fails an operation only before its start', async () => {
     const fault = new Error('of the hook');
     hook = () => Promise.reject(fault);
