@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.BulkSubmitException;
 import io.unibus.client.job.ChildJob;
+import io.unibus.client.job.ChildOutcome;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandle;
@@ -25,6 +26,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -162,6 +164,58 @@ final class FlowPromisesTest {
         assertFails("invalid-child", scene.submit(JOB.text("key")));
         assertFails("invalid-child", scene.submit(JOB.text("group").group("g")));
         assertFails("queue-full", scene.submit(JOB.text("large" + " ".repeat(600_000))));
+    }
+
+    @Test
+    void stepOfAChildGetsTheLastSpaceOrFails() {
+        upgradeAndWork(job -> {
+            String size = job.text().strip();
+            if (job.text().equals(size)) {
+                job.step("large", () -> "x".repeat(Integer.parseInt(size)));
+                job.reply("stored");
+            } else {
+                joinAll(job, List.of(JOB.text(job.step("small", () -> size))));
+            }
+        });
+
+        assertThat(scene.submit(JOB.text("120000" + " ".repeat(700_000)))
+                        .await(MOMENT)
+                        .text())
+                .isEqualTo("stored");
+        assertFails("queue-full", scene.submit(JOB.text("400000" + " ".repeat(700_000))));
+    }
+
+    @Test
+    void familyThatWaitsForAPersonLeavesTheLastSpaceToOthers() {
+        upgradeAndWork(job -> {
+            switch (job.text()) {
+                case "ask" -> job.waitForSignal("go");
+                case "older" -> joinAll(job, List.of(JOB.text("ask")));
+                default -> joinAll(job, List.of(CHILD.text("done" + " ".repeat(200_000))));
+            }
+        });
+        scene.submit(JOB.text("older"));
+        world.time.pass(MOMENT);
+
+        assertThat(scene.submit(JOB.text(" ".repeat(700_000))).await(MOMENT).text())
+                .isEqualTo("done");
+    }
+
+    @Test
+    void retryGetsTheResultThatCameAfterTheTimeOut() {
+        upgradeAndWork(job -> {
+            ChildJob child = job.spawn("slow", CHILD.text("late").delay(MOMENT.multipliedBy(2)));
+            ChildOutcome outcome =
+                    job.joinOutcomes(List.of(child), Optional.of(MOMENT)).get(0);
+            job.sleep("nap", MOMENT.multipliedBy(2));
+            job.reply(outcome.orThrow().text());
+        });
+        JobHandle job = scene.submit(JOB);
+        assertFails("deadline", job);
+
+        job.retry();
+
+        assertThat(job.await(MOMENT).text()).isEqualTo("late");
     }
 
     @Test

@@ -228,6 +228,9 @@ public final class StepRun {
         Use use = begin(name, kind);
         try {
             awaitSteps();
+            if (kind != Kind.SPAWN) { // a child that is not stored yet may be what the job waits for
+                boolean unused = await(settled(other -> other.kind() == Kind.SPAWN));
+            }
             requireRunning();
             T value = action.apply(use.stored());
             resume(use.outer());

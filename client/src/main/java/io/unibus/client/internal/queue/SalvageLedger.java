@@ -68,6 +68,7 @@ final class SalvageLedger {
     private final Map<BinaryId, Job> jobs = new LinkedHashMap<>();
     private final Map<String, LedgerSchedule> schedules = new TreeMap<>();
     private final Map<String, LedgerValue> values = new TreeMap<>();
+    private final Map<String, Long> deletedVersions = new HashMap<>();
     private final Map<WriterId, Long> lastBatches = new HashMap<>();
 
     /** The times until which keys are taken. */
@@ -100,7 +101,7 @@ final class SalvageLedger {
 
     private void adopt(LedgerJob known) {
         Job job = new Job(known.id(), known.source(), known.submitted());
-        job.due = known.flow().isWaiting() ? 0 : known.due();
+        job.due = known.isInWait() ? 0 : known.due();
         job.attempts = known.attempts() - (known.status() == LedgerJob.Status.RUNNING ? 1 : 0);
         job.maxAttempts = known.maxAttempts();
         add(job);
@@ -184,9 +185,14 @@ final class SalvageLedger {
                 .map(LedgerValue::version)
                 .orElse(0L);
         long expected = record.expected().orElse(known);
-        if (expected >= known && record.content().isEmpty()) {
+        if (expected < known
+                || (known == 0 && expected > 0 && expected <= deletedVersions.getOrDefault(record.name(), 0L))) {
+            return;
+        }
+        if (record.content().isEmpty()) {
             values.remove(record.name());
-        } else if (expected >= known) {
+            deletedVersions.merge(record.name(), expected, Math::max);
+        } else {
             values.put(
                     record.name(),
                     new LedgerValue(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.Identity;
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.ledger.LedgerValue;
 import io.unibus.client.internal.queue.ledger.MemberRoles;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.record.JobTerms;
@@ -32,8 +33,17 @@ final class SalvageLedgerTest {
     private static final long NOW = 1_000;
     private static final QueueContent CONTENT = new QueueContent(MessageType.TEXT, new byte[0]);
 
-    private final MemberRoles members =
-            (endpoint, link) -> endpoint.equals(STRANGER) ? Optional.empty() : Optional.of(MemberRole.MEMBER);
+    private final MemberRoles members = new MemberRoles() {
+        @Override
+        public Optional<MemberRole> roleOf(Endpoint endpoint, long link) {
+            return endpoint.equals(STRANGER) ? Optional.empty() : Optional.of(MemberRole.MEMBER);
+        }
+
+        @Override
+        public boolean hasFlows(long link) {
+            return true;
+        }
+    };
     private final SalvageLedger ledger = new SalvageLedger(
             QueueLedger.empty(new HistoryPolicy(MAX_AGE, 8 << 20), members).state(), members, MAX_AGE);
     private long position;
@@ -162,5 +172,19 @@ final class SalvageLedgerTest {
         write(ALICE, tick);
 
         assertThat(ledger.jobs()).isEmpty();
+    }
+
+    @Test
+    void putThatExpectsAPastVersionIsNotCopied() {
+        for (String name : List.of("changed", "deleted")) {
+            write(ALICE, new QueueRecord.Value(name, Optional.empty(), Optional.of(CONTENT)));
+            write(
+                    ALICE,
+                    new QueueRecord.Value(
+                            name, Optional.of(NOW), name.equals("changed") ? Optional.of(CONTENT) : Optional.empty()));
+            write(BOB, new QueueRecord.Value(name, Optional.of(NOW), Optional.of(CONTENT)));
+        }
+
+        assertThat(ledger.values()).extracting(LedgerValue::writer).containsExactly(ALICE);
     }
 }

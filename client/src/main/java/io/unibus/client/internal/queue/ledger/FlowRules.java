@@ -121,9 +121,11 @@ final class FlowRules {
             Optional<LedgerJob> child = state.jobOf(entry).filter(job -> !job.isOpen());
             if (child.isPresent()) {
                 failed.add(child.get());
-                state.put(parent, LedgerChild.open(entry.origin(), entry.service(), entry.retries() + 1), charge);
+                parent.flow.put(entry.reopened());
             } else if (entry.result().isEmpty()) {
                 state.drop(parent, entry);
+            } else {
+                parent.flow.put(entry.reopened().ended(entry.attempt(), "", entry.result()));
             }
         }
         return failed;

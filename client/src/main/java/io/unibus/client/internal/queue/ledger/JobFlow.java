@@ -63,11 +63,6 @@ public final class JobFlow {
         return signals.size() + children.size() - openChildren;
     }
 
-    /** Returns whether an arrival can end its delay. */
-    public boolean isWaiting() {
-        return threshold > 0;
-    }
-
     public int openChildren() {
         return openChildren;
     }

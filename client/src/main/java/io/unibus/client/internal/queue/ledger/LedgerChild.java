@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * The entry of a child in its parent. The child is open while it has neither a result nor a code.
  *
- * @param retries the number of times that a retry of the parent has opened it again
+ * @param retries the number of times that the parent was retried since the spawn
  * @param attempt the one that has ended it
  */
 public record LedgerChild(
@@ -19,6 +19,10 @@ public record LedgerChild(
         Optional<RecordRef> result) {
     static LedgerChild open(ChildOrigin origin, String service, long retries) {
         return new LedgerChild(origin.idFor(service), origin, service, retries, 0, "", Optional.empty());
+    }
+
+    LedgerChild reopened() {
+        return open(origin, service, retries + 1);
     }
 
     LedgerChild ended(int lastAttempt, String lastCode, Optional<RecordRef> done) {

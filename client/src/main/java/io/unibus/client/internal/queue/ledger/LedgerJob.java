@@ -223,4 +223,9 @@ public final class LedgerJob {
     public JobFlow flow() {
         return flow;
     }
+
+    /** Returns whether a wait has released it, and no arrival has ended that wait. */
+    public boolean isInWait() {
+        return due != 0 && (flow.threshold > 0 || !flow.label.isEmpty());
+    }
 }

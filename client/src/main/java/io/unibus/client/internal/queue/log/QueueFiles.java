@@ -7,6 +7,7 @@ import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
@@ -20,6 +21,7 @@ import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -96,7 +98,11 @@ public final class QueueFiles implements LedgerObserver {
     public void applied(StoredFrame frame, Optional<QueueBatch> counted, QueueLedger.FrameEffect effect) {
         synchronized (live) {
             long position = frame.position();
+            Iterator<RecordVerdict> verdicts = effect.verdicts().iterator();
             for (QueueRecord record : counted.map(QueueBatch::records).orElse(List.of())) {
+                if (verdicts.next().kind() == RecordVerdict.Kind.FULL && record instanceof QueueRecord.OfAttempt) {
+                    continue; // its worker writes it again, so no checkpoint may free its file
+                }
                 String id = fileOf(record).map(BinaryId::toString).orElse(null);
                 if (id != null
                         && named.add(id)

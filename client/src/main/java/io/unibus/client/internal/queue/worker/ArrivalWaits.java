@@ -86,7 +86,7 @@ final class ArrivalWaits {
                                 + "': spawn it before the join, and not inside a step that a replay skips"));
     }
 
-    /** Returns a name that changes when a retry has started any of the children again, so that they get the whole time-out. */
+    /** Returns a name that changes with each retry by hand, after which the join gets its whole time-out again. */
     private static String stepOfJoin(String name, List<LedgerChild> children) {
         BinaryOutput out = new BinaryOutput().text(name);
         return "join "

@@ -99,8 +99,22 @@ final class ChildSpace {
                     .noneMatch(job -> job.status() == LedgerJob.Status.RUNNING
                             ? job.terms().service().equals(top.terms().service())
                                     || !job.flow().children().isEmpty()
-                            : waitsForJobs(job));
+                            : fansOut(job));
         }
+    }
+
+    /** Returns whether a waiting job wants space, or has a descendant that can go on now. */
+    private boolean fansOut(LedgerJob job) {
+        String label = job.flow().label();
+        return label.equals(QueueRecord.Wait.SPACE)
+                || (label.equals(QueueRecord.Wait.CHILDREN)
+                        && (job.due() == 0
+                                || job.flow().children().stream()
+                                        .flatMap(child -> live.state().jobOf(child).stream())
+                                        .filter(LedgerJob::isOpen)
+                                        .anyMatch(child -> child.status() == LedgerJob.Status.RUNNING
+                                                || child.due() == 0
+                                                || fansOut(child))));
     }
 
     private LedgerJob topOf(LedgerJob job) {
@@ -108,9 +122,10 @@ final class ChildSpace {
         return line.get(line.size() - 1);
     }
 
-    private static boolean waitsForJobs(LedgerJob job) {
-        return job.flow().label().equals(QueueRecord.Wait.SPACE)
-                || job.flow().label().equals(QueueRecord.Wait.CHILDREN);
+    /** Returns whether a job cannot go on before others have ended. */
+    static boolean waitsForJobs(LedgerJob job) {
+        String label = job.flow().label();
+        return job.isInWait() && (label.equals(QueueRecord.Wait.SPACE) || label.equals(QueueRecord.Wait.CHILDREN));
     }
 
     /** Returns whether any other job can end, and so free space, without getting some first. */
@@ -120,23 +135,22 @@ final class ChildSpace {
             return state.jobs().stream()
                     .anyMatch(job -> !job.equals(parent)
                             && (job.status() == LedgerJob.Status.RUNNING
-                                    || ((job.due() == 0 || !waitsForJobs(job))
+                                    || (!waitsForJobs(job)
                                             && Objects.requireNonNull(state.services()
                                                             .get(job.terms().service()))
                                                     .offers(job))));
         }
     }
 
-    /** Returns the time after which a parent tries again. It grows with the jobs ahead, so that a long line writes few frames. */
+    /** Returns the time after which a parent tries again. It grows with its runs and with the jobs ahead, to save frames. */
     long pauseMillis(LedgerJob parent) {
         synchronized (live) {
             LedgerJob top = topOf(parent);
-            return 1_000
-                    + 20
-                            * live.state().jobs().stream()
-                                    .limit(LAST_RANK)
-                                    .takeWhile(job -> !job.equals(top))
-                                    .count();
+            long ahead = live.state().jobs().stream()
+                    .limit(LAST_RANK)
+                    .takeWhile(job -> !job.equals(top))
+                    .count();
+            return 1_000 + Math.min(9_000, 50 * parent.token()) + 20 * ahead;
         }
     }
 }

@@ -211,10 +211,13 @@ final class QueueAttempt {
             return true;
         }
         if (clock.now() - decidedAt > BoundedWaits.TIMEOUT.toNanos()) {
+            log.files().discard(run.result());
+            written = Optional.empty();
             outcome = Optional.of(failure(
                     "queue-full",
                     "the queue has no space for the result of this child: forget failed jobs, or use a larger queue",
                     Optional.of(nextBackoff())));
+            return true;
         }
         return clock.isDue(writtenAt + PROGRESS_INTERVAL);
     }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * Says which jobs of a service get the last space of a queue. If all filled it alike, each could lack its last step. So first steps stop
  * at 14 sixteenths and later ones at 15, and the rest lets one job, the leader, finish. Use it with the ledger's monitor.
  *
- * @param leader the oldest job that has a step
+ * @param leader the oldest job that has a step, and does not wait for children or a signal
  * @param due the job with the largest share among those that this worker could take now
  */
 record StepPrecedence(LedgerJob leader, Optional<LedgerJob> due) {
@@ -32,7 +32,8 @@ record StepPrecedence(LedgerJob leader, Optional<LedgerJob> due) {
                 open.stream().filter(job -> !job.steps().isEmpty()).toList();
         return new StepPrecedence(
                 begun.stream()
-                        .filter(job -> job.status() == LedgerJob.Status.RUNNING || service.offers(job))
+                        .filter(job ->
+                                job.status() == LedgerJob.Status.RUNNING || (service.offers(job) && !job.isInWait()))
                         .findFirst()
                         .orElse(waiter),
                 Stream.concat(begun.stream(), open.stream())

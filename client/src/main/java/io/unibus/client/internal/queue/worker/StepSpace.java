@@ -248,7 +248,9 @@ final class StepSpace {
     @GuardedBy("live")
     private boolean settle(Pending one, int share) {
         boolean fits = fits(one, share);
-        boolean isAlone = live.state().jobs().size() == 1 && sentCharge == 0;
+        boolean isAlone = sentCharge == 0
+                && live.state().jobs().stream()
+                        .allMatch(job -> job.id().equals(one.step.job()) || ChildSpace.waitsForJobs(job));
         if ((isAlone && !fits) || chargeOf(jobOf(one)) + one.charge > budget) {
             remove(one)
                     .completeExceptionally(one.attempt.space.refuse(
@@ -271,9 +273,14 @@ final class StepSpace {
         return false;
     }
 
+    /** Returns the charge of the frames that stay pinned until a job has ended. */
     private long chargeOf(LedgerJob job) {
-        return Stream.concat(
-                        Stream.of(job.source().record()), job.steps().stream().map(LedgerJob.Step::value))
+        return live.state().lineOf(job).stream()
+                .flatMap(one -> Stream.of(
+                        Stream.of(one.source().record()),
+                        one.steps().stream().map(LedgerJob.Step::value),
+                        one.flow().records().stream()))
+                .flatMap(records -> records)
                 .map(RecordRef::position)
                 .distinct()
                 .mapToLong(live.state().space()::chargeOf)

@@ -135,6 +135,6 @@ final class FlowRulesTest {
             log.apply(batches.next());
         }
 
-        assertThat(log.state().lastCut().id()).hasToString("db77761f302f279b4e48eb7eeb5688a6");
+        assertThat(log.state().lastCut().id()).hasToString("6ec0953cdb1a1ba81131e3ad5631b0c3");
     }
 }
