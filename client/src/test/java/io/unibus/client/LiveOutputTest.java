@@ -126,6 +126,23 @@ final class LiveOutputTest {
     }
 
     @Test
+    void longWaitForASignalIsNoRestart() {
+        alice.in(scene.room).upgrade();
+        scene.work(bob, job -> {
+            job.step("draft", () -> {
+                job.emit("draft");
+                return "";
+            });
+            job.emit(job.waitForSignal("approve").text());
+        });
+        JobHandle job = scene.submit(JOB);
+        LiveOutput output = job.output();
+        world.time.pass(Duration.ofMinutes(2));
+        assertThat(job.signal("approve", "yes")).isTrue();
+        assertThat(read(output)).containsExactly("draft", "yes");
+    }
+
+    @Test
     void failureAndHandBackRestartTheOutput() {
         AtomicInteger runs = new AtomicInteger();
         scene.work(bob, job -> {

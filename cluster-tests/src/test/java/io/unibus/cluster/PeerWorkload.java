@@ -99,6 +99,11 @@ final class PeerWorkload implements AutoCloseable {
         kinds.put("task rooms", new TaskRoomTraffic(clients));
     }
 
+    /** Adds flows and values after {@link #prepare}. Nodes of release 0.3.0 refuse the upgrade that they need. */
+    void prepareFlows() {
+        kinds.put("flows", FlowTraffic.in(roomOf(clients, QueueTraffic.POLICY)));
+    }
+
     /** Sets the peers to work, and returns when each has done some work of each kind. */
     void begin() {
         // One kind after the other: dozens of TLS handshakes at once time out in processes that have just started.
