@@ -112,6 +112,24 @@ class FakeFlowsTest(ValuesContract):
         with self.fails("step-overlap"):
             await FakeJob("").run(lambda job: asyncio.gather(job.wait_for_signal("a", timeout=1), job.sleep("b", 1)))
 
+    def test_waits_count_as_steps(self) -> None:
+        def remind(job: sync.IncomingJob) -> None:
+            for turn in range(20):
+                job.wait_for_signal(f"go {turn}", timeout=1)
+
+        with self.fails("too-many-steps"):
+            FakeJob("", steps={str(n): n for n in range(990)}).run_sync(remind)
+
+    def test_child_that_raises_fails_the_join_and_alone_runs_again(self) -> None:
+        def handler(job: sync.IncomingJob) -> list[str]:
+            return [each.text for each in job.join([job.spawn(name, "divide") for name in "ab"])]
+
+        divisors = [1, 0, 2]
+        job = FakeJob("", children={"divide": lambda _: 6 // divisors.pop(0)})
+        with self.fails("failed"):
+            job.run_sync(handler)
+        self.assertEqual(job.run_sync(handler).json(), ["6", "3"])
+
 
 class FlowsTest(BusTest, ValuesContract):
     queue: unibus.Room
@@ -170,6 +188,36 @@ class FlowsTest(BusTest, ValuesContract):
             with self.fails("bad-page"):
                 await job.result()
         self.assertEqual((seen, (await job.info()).attempts), (["good", "bad-page", "deadline"], 1))
+
+    @asynchronous
+    async def test_wait_lets_a_sibling_spawn(self) -> None:
+        async def parent(job: unibus.IncomingJob, order: int) -> None:
+            await asyncio.gather(*[job.spawn("one", "nobody", bytes(1 << 20)), job.wait_for_signal("go")][::order])
+
+        async with self.queue.work("siblings", parent, input=int):
+            for order in 1, -1:
+                info = await waiting(await self.queue.submit("siblings", json=order), "go")
+                self.assertEqual([child.name for child in info.children], ["one"])
+
+    @asynchronous
+    async def test_raced_waits_fail_the_job(self) -> None:
+        async def race(job: unibus.IncomingJob) -> None:
+            waits = [asyncio.create_task(job.wait_for_signal(name)) for name in "ab"]
+            both = asyncio.gather(*waits, return_exceptions=job.text != "gather")
+            await (asyncio.wait(waits, return_when=asyncio.FIRST_COMPLETED) if job.text == "first" else both)
+
+        async with self.queue.work("race", race):
+            for how in "gather", "settle", "first":
+                with self.fails("step-overlap"):
+                    await (await self.queue.submit("race", how)).result()
+
+    @asynchronous
+    async def test_watches_hold_back_no_call(self) -> None:
+        queue, bobs = await self.shared_room(queue=True, flows=True)
+        async with contextlib.AsyncExitStack() as stack:
+            await asyncio.gather(*(stack.enter_async_context(queue.values.watch()) for _ in range(1024)))
+            async with bobs.serve("hello", lambda _: asyncio.sleep(0, "hi")), queue.call("hello") as call:
+                self.assertEqual((await anext(call)).text, "hi")
 
     @asynchronous
     async def test_cancel_reaches_a_child(self) -> None:

@@ -2,6 +2,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { CallError, PermanentError } from './errors.js';
 import { type Deferred, deferred, onAbort, settled } from './waiting.js';
 
@@ -42,6 +43,8 @@ export class StepRun {
   /** The steps that threw, for as long as another try can take over their inner steps. */
   readonly #failed = new Map<string, Use>();
   #isEnded = false;
+  /** Two waits have overlapped. This fails the whole run, so that neither of them puts the job to sleep. */
+  #race: PermanentError | undefined;
 
   constructor(abort: AbortController, service: string, log: (line: string) => void) {
     this.abort = abort;
@@ -61,6 +64,7 @@ export class StepRun {
       const outer = this.#outer();
       for (const use of outer) use.settled.resolve();
       await this.#awaitSteps();
+      if (kind !== 'spawn') await this.#awaitSpawns();
       this.#checkRunning();
       const value = await body(stored);
       for (const use of outer) use.settled = deferred();
@@ -84,7 +88,11 @@ export class StepRun {
   /** Runs a handler, and then lets its steps finish. */
   async around<T>(handler: () => T): Promise<Awaited<T>> {
     try {
-      return await handler();
+      const result = await handler();
+      if (this.#race) throw this.#race;
+      return result;
+    } catch (error) {
+      throw this.#race ?? error;
     } finally {
       this.#isEnded = true;
       await this.#awaitSteps();
@@ -94,14 +102,15 @@ export class StepRun {
   async #use<T>(name: string, kind: Use['kind'], body: (stored: string, use: Use) => Promise<T>): Promise<T> {
     this.#checkRunning();
     const outer = this.#outer();
-    if (this.#open.has(name) || [...this.#open.values()].some((other) => other.inner.has(name) && !outer.includes(other))) {
-      throw new PermanentError('step-overlap', `Two steps named '${name}' overlap, so a replay could swap them: give each its own name`);
-    }
     if ([...this.#open.values()].some((other) => races(kind, other.kind) || races(other.kind, kind))) {
-      throw new PermanentError(
+      this.#race = new PermanentError(
         'step-overlap',
         `'${name}' overlaps another wait, but a job waits for one thing at a time: use a time-out, or wait in turn`,
       );
+      throw this.#race;
+    }
+    if (this.#open.has(name) || [...this.#open.values()].some((other) => other.inner.has(name) && !outer.includes(other))) {
+      throw new PermanentError('step-overlap', `Two steps named '${name}' overlap, so a replay could swap them: give each its own name`);
     }
     for (const [inner, before] of this.#failed.get(name)?.inner ?? []) this.#counts.set(inner, before);
     this.#failed.delete(name);
@@ -143,11 +152,22 @@ export class StepRun {
 
   #checkRunning(): void {
     this.abort.signal.throwIfAborted();
+    if (this.#race) throw this.#race;
     if (this.#isEnded && this.#outer().length === 0) throw new CallError('ended', 'The handler of the job has returned');
   }
 
   #unsettled(isPause: boolean): Promise<void>[] {
     return [...this.#open.values()].filter((use) => (use.kind !== 'step') === isPause).map((use) => use.settled.promise);
+  }
+
+  /** Lets the caller's siblings begin and store their children, which a sleeping job could not do. */
+  async #awaitSpawns(): Promise<void> {
+    for (;;) {
+      await nextTurn();
+      const spawns = [...this.#open.values()].filter((use) => use.kind === 'spawn');
+      if (spawns.length === 0) return;
+      await Promise.all(spawns.map((use) => use.settled.promise));
+    }
   }
 
   async #awaitSteps(): Promise<void> {

@@ -299,7 +299,10 @@ async def run_handler(handler: Callable[..., object], job: IncomingJob, scope: S
     assert isinstance(run, StepRun)
     cancelled = False
     try:
-        return await _call_handler(handler, job, scope, input)
+        result = await _call_handler(handler, job, scope, input)
+        if run.race and not run.asleep:
+            raise run.race
+        return result
     except BaseException as error:
         cancelled = is_cancelling() if isinstance(error, asyncio.CancelledError) else not isinstance(error, Exception)
         raise

@@ -25,7 +25,7 @@ _PROTOCOL = 1
 _HANDOVER_SECONDS = 10.0
 _CANCEL_SECONDS = 5.0
 _LISTENERS = frozenset({"subscribe", "presence", "events", "serve", "work", "values.watch"})
-_STREAMS = _LISTENERS | {"history", "call", "files.read", "jobs.output"}
+_STREAMS = (_LISTENERS - {"values.watch"}) | {"history", "call", "files.read"}  # the gateway counts watches and output apart
 _PARTS = frozenset({"hello", "send", "finish", "started", "progress", "steps.find", "steps.store", "sleep", "reply", "files.get"})
 _PARTS |= {"emit", "children.spawn", "children.join", "signals.wait"}
 # Results and acknowledgements go out at once, since the next handler may hold the loop for long.

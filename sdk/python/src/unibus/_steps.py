@@ -19,6 +19,7 @@ from ._errors import JobSleep, PermanentError
 _log = logging.getLogger("unibus")
 
 FINISH_SECONDS = 60.0
+_SIBLING_TURNS = 8  # of the event loop: each level of nested tasks takes one to begin, and two to pass on its end
 _DERIVED = re.compile(r" ↻[0-9]+\Z")
 
 _T = TypeVar("_T")
@@ -92,6 +93,8 @@ class StepRun:
 
     def __init__(self, service: str, begin_sleep: Callable[[str, float], Awaitable[bool]]) -> None:
         self.asleep = False
+        self.race: PermanentError | None = None
+        """Two waits have overlapped. This fails the whole run, since `asyncio.wait` would show a refused wait as the winner."""
         self.service = service
         self._begin_sleep = begin_sleep
         self._uses: Counter[str] = Counter()
@@ -134,6 +137,8 @@ class StepRun:
             for outer in _enclosing.get():
                 outer.settled.set()
             await self._await_steps()
+            if kind != "spawn":
+                await self._await_spawns()
             self._check_running()
             value = await action(use.stored)
             is_over = True
@@ -161,12 +166,13 @@ class StepRun:
             else:
                 await earlier.settled.wait()
         self._check_running()
+        if any({kind, use.kind} in _RACES for use in self._open.values()):
+            advice = "use a time-out, or wait in turn"
+            self.race = PermanentError("step-overlap", f"{name!r} overlaps another wait, but a job waits for one thing at a time: {advice}")
+            raise self.race
         outer = tuple(use for use in _enclosing.get() if self._open.get(use.name) is use)
         if name in self._open or any(name in use.inner for use in self._open.values() if use not in outer):
             raise PermanentError("step-overlap", f"two steps named {name!r} overlap, so a replay could swap them: give each its own name")
-        if any({kind, use.kind} in _RACES for use in self._open.values()):
-            advice = "use a time-out, or wait in turn"
-            raise PermanentError("step-overlap", f"{name!r} overlaps another wait, but a job waits for one thing at a time: {advice}")
         if failed := self._failed.pop(name, None):
             for inner, count in failed.inner.items():
                 self._uses[inner] = count
@@ -208,8 +214,19 @@ class StepRun:
     def _check_running(self) -> None:
         if self.asleep:
             raise JobSleep
+        if self.race:
+            raise self.race
         if self._ended and not _enclosing.get():
             raise asyncio.CancelledError
+
+    async def _await_spawns(self) -> None:
+        """Lets sibling tasks begin and store their children, which a sleeping job could not do."""
+        while True:
+            for _ in range(_SIBLING_TURNS):
+                await asyncio.sleep(0)
+            if not (spawns := [use for use in self._open.values() if use.kind == "spawn"]):
+                return
+            await _all_settled(spawns)
 
     async def _await_steps(self) -> None:
         if running := [use for use in self._open.values() if use.kind == "step"]:

@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { inPieces, LOADED_BYTES, RECORD_BYTES, withoutData } from '../contents.js';
-import { CallError, JobSleep, UnibusError } from '../errors.js';
+import { CallError, JobSleep, PermanentError, UnibusError } from '../errors.js';
 import { flowsOf } from '../flows.js';
 import { type FlowJob, isAsyncIterable, type JsonCall, type QueueJob, readWhole } from '../incoming.js';
 import type { WithJson } from '../json.js';
@@ -115,6 +115,7 @@ export class FakeJob implements FlowJob {
   readonly #flows: FakeFlows;
   #reply: Body = '';
   #abort = new AbortController();
+  #hasFailed = false;
   #steps = this.#newRun();
   readonly service: string = 'test';
   readonly id: string;
@@ -233,17 +234,21 @@ export class FakeJob implements FlowJob {
   /**
    * Runs a handler, and returns its result. Rejects with what the handler throws, or as `abandoned` if it gives up.
    * After a sleep or a wait, it runs the handler again at once.
+   * After a {@link PermanentError}, the next run keeps only the children that are done, as a retry does.
    */
   async run<T = undefined>(handler: (job: FlowJob, input: T) => unknown, options?: InputOption<T>): Promise<WithJson<Content>> {
     const { signal } = this;
     try {
       signal.throwIfAborted();
+      if (this.#hasFailed) this.#flows.keepOnlyDone();
+      this.#hasFailed = false;
       this.#reply = '';
       this.#steps = this.#newRun();
       const result = await this.#steps.around(() => withInput(handler, options?.input)(this));
       signal.throwIfAborted();
       return contentOf(resultOf(result) ?? this.#reply);
     } catch (error) {
+      this.#hasFailed ||= !signal.aborted && error instanceof PermanentError;
       if (!signal.aborted) throw error;
       this.#abort = new AbortController();
       if (signal.reason instanceof JobSleep) return await this.run(handler, options);

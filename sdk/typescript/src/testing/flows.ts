@@ -88,6 +88,17 @@ export class FakeFlows implements FlowStore {
     return { name, id, error: new CallError('deadline', `The child '${name}' was open at the time-out`, { ran: 'unknown' }) };
   }
 
+  /** Forgets the children that are not done, as the retry of their parent does. */
+  keepOnlyDone(): void {
+    for (const name of this.children.keys()) {
+      if (this.#outcomes.get(name)?.result) continue;
+      this.children.delete(name);
+      this.#outcomes.delete(name);
+    }
+    this.#open.clear();
+    this.#joins.clear();
+  }
+
   addSignal(signal: WithJson<JobSignal>): boolean {
     const isFirst = !this.#signals.some(({ name, sender }) => name === signal.name && sender === signal.sender);
     if (isFirst) this.#signals.push(signal);

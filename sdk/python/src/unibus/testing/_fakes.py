@@ -11,8 +11,8 @@ from types import MappingProxyType
 
 from .. import _wire, in_thread
 from .._attempts import IncomingJob, ValueJobHandler, attach, decode_step, encode_step, run_handler
-from .._errors import CallError, UnibusError
-from .._failures import handler_task
+from .._errors import CallError, PermanentError, UnibusError
+from .._failures import chosen_error, handler_task
 from .._services import IncomingCall, ValueCallHandler, answer
 from .._steps import StepRun
 from .._values import ABSENT, Content, Instance, JobPayload, JobRequest, JobSignal, Payload
@@ -66,8 +66,10 @@ class FakeCall(IncomingCall):
 class _FakeAttempt:
     """Keeps in memory what a queue would store, within the same limits."""
 
-    def __init__(self, steps: Mapping[str, object], flows: FakeFlows) -> None:
-        self.flows = flows
+    def __init__(self, steps: Mapping[str, object], submitter: str, children: Mapping[str, object]) -> None:
+        self.flows = FakeFlows(submitter, children, self._count_as_step)
+        self.has_failed = False
+        self._waits: set[str] = set()
         self.run = StepRun("test", self.begin_sleep)
         self.code: str | None = None
         self.task: asyncio.Task[JobPayload | None] | None = None
@@ -98,8 +100,7 @@ class _FakeAttempt:
         return self.steps.get(name)
 
     async def store_step(self, name: str, value: Content) -> Content:
-        if len(self.steps) >= _MAX_STEPS:
-            raise CallError("too-many-steps", f"a job has at most {_MAX_STEPS} steps")
+        self._require_free_step()
         return self.steps.setdefault(name, value)
 
     async def begin_sleep(self, name: str, duration: float) -> bool:
@@ -112,11 +113,21 @@ class _FakeAttempt:
         self.sleeps[name] = duration
         return True
 
+    def _count_as_step(self, wait: str) -> None:
+        if wait not in self._waits:
+            self._require_free_step()
+        self._waits.add(wait)
+
+    def _require_free_step(self) -> None:
+        if len(self.steps) + len(self._waits) >= _MAX_STEPS:
+            raise CallError("too-many-steps", f"a job has at most {_MAX_STEPS} steps")
+
 
 class FakeJob(IncomingJob):
     """A job of the service ``test``, with a random `id` by default. `name` and `endpoint` are those of the submitter.
 
     `steps` are the values that earlier attempts have stored. A job keeps its steps from one `run` to the next.
+    After a `PermanentError`, the next `run` keeps only the children that are done, as a retry does.
 
     `children` says how each child ends, by its name or else by its service: with a result, with a `CallError`, or as a function of its
     `JobRequest` does. Any other child stays open. A wait for such a child, or for a signal that you have not sent, times out at once.
@@ -148,7 +159,7 @@ class FakeJob(IncomingJob):
             submitter_name=name,
             headers={key.lower(): value for key, value in (headers or {}).items()},
         )
-        attach(self, _FakeAttempt(steps or {}, FakeFlows(self.submitter, children or {})))
+        attach(self, _FakeAttempt(steps or {}, self.submitter, children or {}))
         make_file_if_large(self)
 
     @property
@@ -200,6 +211,9 @@ class FakeJob(IncomingJob):
     async def run(self, handler: ValueJobHandler, *, input: object = None) -> Content:
         """Runs a handler, and returns its result. Raises what the handler raises. After a sleep or wait, it runs it again at once."""
         attempt = self._attempt
+        if attempt.has_failed:
+            attempt.flows.keep_only_done()
+            attempt.has_failed = False
         while not attempt.code:
             attempt.run, attempt.reply = StepRun("test", attempt.begin_sleep), ""
             attempt.task = handler_task(run_handler(handler, self, input=input))
@@ -210,6 +224,9 @@ class FakeJob(IncomingJob):
             except asyncio.CancelledError:
                 if not attempt.code:
                     raise
+            except Exception as error:
+                attempt.has_failed = isinstance(chosen_error(error), PermanentError)
+                raise
             finally:
                 attempt.run = StepRun("test", attempt.begin_sleep)
         code, attempt.code = attempt.code, None

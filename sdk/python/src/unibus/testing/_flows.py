@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import asyncio
 import inspect
 import uuid
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 
 from .. import _wire
 from .._errors import CallError, JobSleep, PermanentError
@@ -20,11 +19,12 @@ _MAX_CHILDREN = 1000
 class FakeFlows:
     """Ends the handler once at each wait, so that a test sees what a replay repeats. A time-out passes at once."""
 
-    def __init__(self, submitter: str, answers: Mapping[str, object]) -> None:
+    def __init__(self, submitter: str, answers: Mapping[str, object], count_as_step: Callable[[str], None]) -> None:
         self.spawned: dict[str, JobRequest] = {}
         self.signals: dict[tuple[str, str], JobSignal] = {}
         self._submitter = submitter
         self._answers = answers
+        self._count_as_step = count_as_step
         self._ids: dict[str, str] = {}
         self._ended: dict[str, Content | CallError] = {}
         self._joins: set[str] = set()
@@ -46,19 +46,19 @@ class FakeFlows:
         return [ChildJob(name=name, id=self._ids[name]) for name in children]
 
     async def join(self, name: str, children: list[str], timeout_ms: int | None) -> list[JobResult | CallError]:
-        await asyncio.sleep(0)  # as a request does, so that an overlap shows
         for child in children:
             if child not in self.spawned:
                 raise PermanentError("child-unknown", f"this job has spawned no child named {child!r}")
             if child not in self._ended and timeout_ms is None:
                 raise AssertionError(f"the job would wait for ever for its child {child!r}: give its result to FakeJob(children=...)")
         if name not in self._joins:
+            if timeout_ms is not None:
+                self._count_as_step(name)
             self._joins.add(name)
             raise JobSleep
         return [self._outcome(child) for child in children]
 
     async def signal(self, name: str, signal: str, allow: list[str] | None, timeout_ms: int | None) -> JobSignal | None:
-        await asyncio.sleep(0)
         if name in self._heard:
             return self._heard[name]
         found = next((each for each in self.signals.values() if each.name == signal and each.sender in (allow or [self._submitter])), None)
@@ -66,8 +66,17 @@ class FakeFlows:
             raise AssertionError(f"the job would wait for ever for the signal {signal!r}: call FakeJob.signal with a sender that it hears")
         if found and found in self._heard.values():
             raise PermanentError("signal-name-reused", f"an earlier wait has got the signal {signal!r}: give each wait its own name")
+        if found is None:
+            self._count_as_step(f"deadline of {name}")
+        self._count_as_step(name)
         self._heard[name] = found
         raise JobSleep
+
+    def keep_only_done(self) -> None:
+        """Forgets the children that are not done, as the retry of their parent does."""
+        self._ended = {name: end for name, end in self._ended.items() if not isinstance(end, CallError)}
+        self.spawned = {name: request for name, request in self.spawned.items() if name in self._ended}
+        self._joins.clear()
 
     async def _run_child(self, name: str, request: JobRequest) -> None:
         key = name if name in self._answers else request.service
@@ -79,6 +88,8 @@ class FakeFlows:
             answer = await answer if inspect.isawaitable(answer) else answer
         except CallError as error:
             answer = error
+        except Exception as error:
+            answer = CallError("failed", f"the child {name!r} has raised {error!r}")
         self._ended[name] = answer if isinstance(answer, CallError) else content_of(_wire.returnable(answer))
 
     def _outcome(self, child: str) -> JobResult | CallError:

@@ -55,10 +55,11 @@ final class JobSignalCommand extends JobRoomCommand {
                             + " already, and only the first one counts");
         }
         if (before.phase() == JobPhase.FAILED) {
-            throw new FatalException(
-                    ExitCode.UNEXPECTED,
-                    "the " + signal + " is stored, but the job has failed, and sees it only after "
-                            + commandText("retry", job.id()));
+            String advice = before.parent()
+                    .map(parent -> "the job is a failed child of job " + parent
+                            + ": retry the topmost job, and then send the signal again")
+                    .orElseGet(() -> "the job has failed, and sees it only after " + commandText("retry", job.id()));
+            throw new FatalException(ExitCode.UNEXPECTED, "the " + signal + " is stored, but " + advice);
         }
         out().println("job " + job.id() + " has your " + signal);
         before.awaitedSignal()
