@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests children, signals and values between real clients, at their limits. */
 @Timeout(300)
 final class FlowsIT {
-    private static final Duration SOON = Duration.ofSeconds(120);
+    private static final Duration SOON = Duration.ofMinutes(2);
 
     @RegisterExtension
     final TestBus bus = new TestBus();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** The children of a fake job, and what its joins have found. Thread-safe. */
@@ -126,8 +127,9 @@ final class FakeChildren {
 
     /** Returns those of the names whose children have not ended. */
     synchronized List<String> open(List<String> names) {
+        Set<String> over = ended.keySet();
         return names.stream()
-                .filter(name -> !ended.containsKey(named(name).job().name()))
+                .filter(name -> !over.contains(named(name).job().name()))
                 .toList();
     }
 

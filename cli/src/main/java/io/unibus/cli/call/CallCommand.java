@@ -35,9 +35,9 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  unibus call --identity alice.seed team ask Why is the build red",
-            "  unibus call team sum --from Bob < backup.tar",
-            "  unibus call team api -H http-method:GET -H http-path:/models"
+            "  unibus call --identity alice.seed team.chat ask Why is the build red",
+            "  unibus call team.chat sum --from Bob < backup.tar",
+            "  unibus call team.chat api -H http-method:GET -H http-path:/models"
         })
 public final class CallCommand extends BusRoomCommand implements IExitCodeGenerator {
     @Parameters(index = "1", paramLabel = "SERVICE", description = "The service, as `unibus who` shows it.")

@@ -45,10 +45,10 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  unibus serve --identity bob.seed team sum -- sha256sum",
-            "  unibus serve team deploy --concurrency 1 --allow Alice -- ./deploy.sh --prod",
-            "  unibus serve queue ocr --jobs -- tesseract - -",
-            "  unibus serve team ask --http http://127.0.0.1:8000/ask"
+            "  unibus serve --identity bob.seed team.chat sum -- sha256sum",
+            "  unibus serve team.chat deploy --concurrency 1 --allow Alice -- ./deploy.sh --prod",
+            "  unibus serve team.jobs ocr --jobs -- tesseract - -",
+            "  unibus serve team.chat ask --http http://127.0.0.1:8000/ask"
         })
 public final class ServeCommand extends ServingCommand {
     /** The time after which a wait for running calls looks for a second signal. */

@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
             "A program is present if it offers a service or has asked who is present. Names are signed by an"
                     + " owner. Descriptions are not verified."
         },
-        footer = {"", "Examples:", "  unibus who --identity alice.seed team", "  unibus who team --json"})
+        footer = {"", "Examples:", "  unibus who --identity alice.seed team.chat", "  unibus who team.chat --json"})
 public final class WhoCommand extends BusRoomCommand {
     private static final int SHORT_ID = 8;
 

@@ -9,5 +9,5 @@ import picocli.CommandLine.Command;
         description = {"Send and fetch files. They wait on the nodes, encrypted, for members who are away."},
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {FilePutCommand.class, FileGetCommand.class, FileListCommand.class, FileDeleteCommand.class},
-        footer = {"", "Examples:", "  unibus file put team report.pdf", "  unibus file get team report.pdf"})
+        footer = {"", "Examples:", "  unibus file put team.chat report.pdf", "  unibus file get team.chat report.pdf"})
 public final class FileCommand extends BaseCommand {}

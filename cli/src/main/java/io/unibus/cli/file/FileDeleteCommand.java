@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description = "Delete a file. Only its sender and the room's owners may.",
-        footer = {"", "Examples:", "  unibus file delete team report.pdf"})
+        footer = {"", "Examples:", "  unibus file delete team.chat report.pdf"})
 final class FileDeleteCommand extends FileRoomCommand {
 
     @Parameters(index = "1", paramLabel = "NAME|ID", description = FILE_HELP)

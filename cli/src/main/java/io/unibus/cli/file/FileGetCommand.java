@@ -26,8 +26,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  unibus file get team report.pdf",
-            "  unibus file get team report.pdf -o latest.pdf"
+            "  unibus file get team.chat report.pdf",
+            "  unibus file get team.chat report.pdf -o latest.pdf"
         })
 final class FileGetCommand extends FileRoomCommand {
 

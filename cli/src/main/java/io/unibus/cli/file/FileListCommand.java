@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "list",
         description = "List the files of a room that you can read, and your unfinished uploads, oldest first.",
-        footer = {"", "Examples:", "  unibus file list team"})
+        footer = {"", "Examples:", "  unibus file list team.chat"})
 final class FileListCommand extends FileRoomCommand {
 
     @Option(

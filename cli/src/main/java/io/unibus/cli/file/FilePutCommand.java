@@ -34,8 +34,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  unibus file put team report.pdf --keep 720h",
-            "  unibus file put team - --name logs.tar < logs.tar"
+            "  unibus file put team.chat report.pdf --keep 720h",
+            "  unibus file put team.chat - --name logs.tar < logs.tar"
         })
 final class FilePutCommand extends FileRoomCommand {
 

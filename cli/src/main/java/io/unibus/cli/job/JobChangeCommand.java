@@ -66,7 +66,7 @@ abstract class JobChangeCommand extends JobRoomCommand implements IExitCodeGener
     @Command(
             name = "cancel",
             description = {"Cancel jobs that wait or run.", "", WHO},
-            footer = {"", "Examples:", "  unibus job cancel queue 3fa9c1"})
+            footer = {"", "Examples:", "  unibus job cancel team.jobs 3fa9c1"})
     static final class Cancel extends JobChangeCommand {
         @Override
         String change(JobHandle job) {
@@ -89,7 +89,7 @@ abstract class JobChangeCommand extends JobRoomCommand implements IExitCodeGener
                 "",
                 "A job keeps its id, its steps and its errors. " + WHO
             },
-            footer = {"", "Examples:", "  unibus job retry queue 3fa9c1 77b02e"})
+            footer = {"", "Examples:", "  unibus job retry team.jobs 3fa9c1 77b02e"})
     static final class Retry extends JobChangeCommand {
         @Override
         String change(JobHandle job) {
@@ -103,7 +103,7 @@ abstract class JobChangeCommand extends JobRoomCommand implements IExitCodeGener
     @Command(
             name = "forget",
             description = {"Drop failed jobs, and free their keys and their space.", "", WHO},
-            footer = {"", "Examples:", "  unibus job forget queue 3fa9c1"})
+            footer = {"", "Examples:", "  unibus job forget team.jobs 3fa9c1"})
     static final class Forget extends JobChangeCommand {
         @Override
         String change(JobHandle job) {

@@ -40,8 +40,8 @@ import picocli.CommandLine.Command;
         footer = {
             "",
             "Examples:",
-            "  unibus job submit queue ocr --wait < page.png",
-            "  unibus job list queue --state failed",
-            "  unibus job retry queue 3fa9c1"
+            "  unibus job submit team.jobs ocr --wait < page.png",
+            "  unibus job list team.jobs --state failed",
+            "  unibus job retry team.jobs 3fa9c1"
         })
 public final class JobCommand extends BaseCommand {}

@@ -37,9 +37,9 @@ import picocli.CommandLine.ParameterException;
         footer = {
             "",
             "Examples:",
-            "  unibus job list --identity alice.seed queue",
-            "  unibus job list queue --state failed --json",
-            "  unibus job list queue --state done,cancelled --limit 20"
+            "  unibus job list --identity alice.seed team.jobs",
+            "  unibus job list team.jobs --state failed --json",
+            "  unibus job list team.jobs --state done,cancelled --limit 20"
         })
 final class JobListCommand extends JobRoomCommand {
     private static final Set<JobPhase> USUAL_PHASES =

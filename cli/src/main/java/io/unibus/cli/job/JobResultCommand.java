@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
             "",
             "The exit code is 1 if the job has failed or was cancelled. Ctrl-C stops only the wait."
         },
-        footer = {"", "Examples:", "  unibus job result queue 3fa9c1 --timeout 10m > page.txt"})
+        footer = {"", "Examples:", "  unibus job result team.jobs 3fa9c1 --timeout 10m > page.txt"})
 final class JobResultCommand extends JobRoomCommand {
     @Parameters(index = "1", paramLabel = "ID", description = ID_HELP)
     @SuppressWarnings("NullAway.Init") // set by picocli

@@ -35,7 +35,12 @@ import picocli.CommandLine.Parameters;
                     + " submitter, and repeats its steps. The damaged queue is not changed. If you run the command again, it copies"
                     + " nothing twice."
         },
-        footer = {"", "Examples:", "  unibus room create queue2 --queue", "  unibus job salvage queue queue2"})
+        footer = {
+            "",
+            "Examples:",
+            "  unibus room create team.jobs2 --queue",
+            "  unibus job salvage team.jobs team.jobs2"
+        })
 final class JobSalvageCommand extends JobRoomCommand {
     @Parameters(index = "1", paramLabel = "NEW", description = "The queue that gets the copies.")
     @SuppressWarnings("NullAway.Init") // set by picocli

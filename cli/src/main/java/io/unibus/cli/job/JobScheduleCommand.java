@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  unibus job schedule queue weekly --cron '0 9 * * MON' --zone Europe/Berlin report sales"
+            "  unibus job schedule team.jobs weekly --cron '0 9 * * MON' --zone Europe/Berlin report sales"
         })
 final class JobScheduleCommand extends JobRoomCommand {
     @Parameters(index = "1", paramLabel = "NAME", description = "The name of the schedule.")

@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
             "",
             "The next tick lies in the past while no worker of the service runs."
         },
-        footer = {"", "Examples:", "  unibus job schedules queue"})
+        footer = {"", "Examples:", "  unibus job schedules team.jobs"})
 final class JobSchedulesCommand extends JobRoomCommand {
     @Mixin
     private final JsonOption json = new JsonOption();

@@ -23,7 +23,11 @@ import picocli.CommandLine.Parameters;
         name = "show",
         description =
                 "Show a job with its progress, its steps, children and signals, what it waits for, and the error of each attempt.",
-        footer = {"", "Examples:", "  unibus job show queue 3fa9c1", "  unibus job show queue 3fa9c1 --body > page.png"
+        footer = {
+            "",
+            "Examples:",
+            "  unibus job show team.jobs 3fa9c1",
+            "  unibus job show team.jobs 3fa9c1 --body > page.png"
         })
 final class JobShowCommand extends JobRoomCommand {
     @Parameters(index = "1", paramLabel = "ID", description = ID_HELP)

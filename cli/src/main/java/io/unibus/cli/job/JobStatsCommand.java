@@ -20,7 +20,7 @@ import picocli.CommandLine.ParameterException;
 @Command(
         name = "stats",
         description = "Count the jobs of each service, and show how full the queue is.",
-        footer = {"", "Examples:", "  unibus job stats queue", "  unibus job stats queue --prometheus"})
+        footer = {"", "Examples:", "  unibus job stats team.jobs", "  unibus job stats team.jobs --prometheus"})
 final class JobStatsCommand extends JobRoomCommand {
     @Option(names = "--prometheus", description = "Print the text format of Prometheus.")
     private boolean prometheus;

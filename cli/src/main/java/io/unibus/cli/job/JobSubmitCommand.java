@@ -36,10 +36,10 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  unibus job submit --identity alice.seed queue build main",
-            "  unibus job submit queue ocr --key page-12 --wait < page.png",
-            "  unibus job submit queue remind --delay 10m --group chat-7 Tea is ready",
-            "  unibus job submit queue fetch --lines --key crawl-1 < urls.txt"
+            "  unibus job submit --identity alice.seed team.jobs build main",
+            "  unibus job submit team.jobs ocr --key page-12 --wait < page.png",
+            "  unibus job submit team.jobs remind --delay 10m --group chat-7 Tea is ready",
+            "  unibus job submit team.jobs fetch --lines --key crawl-1 < urls.txt"
         })
 final class JobSubmitCommand extends JobRoomCommand {
     @Parameters(index = "1", paramLabel = "SERVICE", description = "The service whose workers do the job.")

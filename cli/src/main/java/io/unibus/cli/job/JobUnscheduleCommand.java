@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "unschedule",
         description = "Remove a schedule. The jobs that it has made continue.",
-        footer = {"", "Examples:", "  unibus job unschedule queue weekly"})
+        footer = {"", "Examples:", "  unibus job unschedule team.jobs weekly"})
 final class JobUnscheduleCommand extends JobRoomCommand {
     @Parameters(index = "1", paramLabel = "NAME", description = "The name of the schedule.")
     @SuppressWarnings("NullAway.Init") // set by picocli

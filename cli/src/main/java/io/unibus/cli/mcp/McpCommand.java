@@ -9,6 +9,10 @@ import picocli.CommandLine.Command;
         description = "Share MCP servers through a room, or let an assistant take part in rooms.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {McpExposeCommand.class, McpConnectCommand.class, McpRoomsCommand.class},
-        footer = {"", "Examples:", "  unibus mcp expose team files -- ./file-server", "  unibus mcp connect team files"
+        footer = {
+            "",
+            "Examples:",
+            "  unibus mcp expose team.chat files -- ./file-server",
+            "  unibus mcp connect team.chat files"
         })
 public final class McpCommand extends BaseCommand {}

@@ -42,9 +42,9 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  unibus mcp connect team files",
-            "  unibus mcp connect team db --from Bob",
-            "  unibus mcp connect team wiki --http 127.0.0.1:8422 --token-file token"
+            "  unibus mcp connect team.chat files",
+            "  unibus mcp connect team.chat db --from Bob",
+            "  unibus mcp connect team.chat wiki --http 127.0.0.1:8422 --token-file token"
         })
 final class McpConnectCommand extends BusRoomCommand {
     @Parameters(index = "1", paramLabel = "NAME", description = "The name that the server is exposed under.")

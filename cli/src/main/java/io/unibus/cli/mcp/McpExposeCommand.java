@@ -38,9 +38,9 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  unibus mcp expose team files -- npx -y @modelcontextprotocol/server-filesystem /srv/docs",
-            "  unibus mcp expose team db --allow Alice --concurrency 2 -- ./db-server",
-            "  unibus mcp expose team wiki --http http://127.0.0.1:8000/mcp"
+            "  unibus mcp expose team.chat files -- npx -y @modelcontextprotocol/server-filesystem /srv/docs",
+            "  unibus mcp expose team.chat db --allow Alice --concurrency 2 -- ./db-server",
+            "  unibus mcp expose team.chat wiki --http http://127.0.0.1:8000/mcp"
         })
 final class McpExposeCommand extends ServingCommand {
     @Parameters(index = "1", paramLabel = "NAME", description = "The name that clients use.")

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
         footer = {
             "",
             "Examples:",
-            "  unibus port expose team db 127.0.0.1:5432",
-            "  unibus port connect team db --listen 127.0.0.1:15432"
+            "  unibus port expose team.chat db 127.0.0.1:5432",
+            "  unibus port connect team.chat db --listen 127.0.0.1:15432"
         })
 public final class PortCommand extends BaseCommand {}

@@ -48,8 +48,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  unibus port connect team db --listen 127.0.0.1:15432 --from Bob",
-            "  unibus port connect team llm --listen 127.0.0.1:8000 --token-file llm.token"
+            "  unibus port connect team.chat db --listen 127.0.0.1:15432 --from Bob",
+            "  unibus port connect team.chat llm --listen 127.0.0.1:8000 --token-file llm.token"
         })
 final class PortConnectCommand extends BusRoomCommand {
     private static final Duration POLL = Duration.ofMillis(250);

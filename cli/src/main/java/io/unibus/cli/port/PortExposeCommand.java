@@ -39,9 +39,9 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  unibus port expose team db 127.0.0.1:5432 --allow Alice",
-            "  unibus port expose team llm http://127.0.0.1:11434/v1",
-            "  unibus port expose team planner http://127.0.0.1:41241 --a2a"
+            "  unibus port expose team.chat db 127.0.0.1:5432 --allow Alice",
+            "  unibus port expose team.chat llm http://127.0.0.1:11434/v1",
+            "  unibus port expose team.chat planner http://127.0.0.1:41241 --a2a"
         })
 final class PortExposeCommand extends ServingCommand {
     @Parameters(index = "1", paramLabel = "NAME", description = "The name that members connect to.")
