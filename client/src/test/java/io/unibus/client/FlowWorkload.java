@@ -72,7 +72,11 @@ final class FlowWorkload {
             queue.work(
                     ServiceOffer.named("parent").concurrency(1 + time.random().nextInt(3)), job -> {
                         peer.note("begins " + job.text().strip() + " " + job);
-                        runParent(job);
+                        try {
+                            runParent(job);
+                        } finally { // a clean-up, during which the awaited signal or result may arrive
+                            boolean unused = run.await(() -> false, time.upTo(MOMENT.multipliedBy(5)));
+                        }
                     });
             queue.work(
                     ServiceOffer.named("child").concurrency(1 + time.random().nextInt(4)), job -> runChild(job, run));

@@ -2,7 +2,7 @@ package io.unibus.client.internal.queue.output;
 
 import io.unibus.protocol.frame.MessageType;
 
-/** What a handler has emitted at once. Its bytes are never changed. */
+/** The bytes that a handler has emitted at once. They are never changed. */
 final class EmittedPart {
     static final int LEAST_WEIGHT = 64;
 

@@ -5,9 +5,9 @@ import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,7 @@ final class OutputStore {
     private final Deque<OutputBuffer> ended = new ArrayDeque<>();
 
     @GuardedBy("this")
-    private final Map<RunKey, Set<CompletableFuture<Boolean>>> waiters = new HashMap<>();
+    private final Map<RunKey, List<CompletableFuture<Boolean>>> waiters = new HashMap<>();
 
     @GuardedBy("this")
     private int weight;
@@ -94,7 +94,7 @@ final class OutputStore {
 
     @GuardedBy("this")
     private void wake(RunKey run) {
-        waiters.getOrDefault(run, Set.of()).forEach(waiter -> waiter.complete(true));
+        waiters.getOrDefault(run, List.of()).forEach(waiter -> waiter.complete(true));
     }
 
     /** Answers a query once there is news. A run that is unknown here may be about to begin. */
@@ -105,14 +105,17 @@ final class OutputStore {
             if (page.isLast() || !page.parts().isEmpty()) {
                 return page;
             }
-            waiters.computeIfAbsent(query.run(), first -> new HashSet<>()).add(news);
+            waiters.computeIfAbsent(query.run(), first -> new ArrayList<>()).add(news);
         }
         try {
             boolean unused = runtime.await(news, OutputQuery.LONGEST_WAIT);
             return pageFor(query);
         } finally {
+            news.complete(true);
             synchronized (this) {
-                waiters.computeIfPresent(query.run(), (same, all) -> all.remove(news) && all.isEmpty() ? null : all);
+                waiters.computeIfPresent(
+                        query.run(),
+                        (same, all) -> all.removeIf(CompletableFuture::isDone) && all.isEmpty() ? null : all);
             }
         }
     }
