@@ -20,6 +20,8 @@ from unibus.testing import TestBus
 
 LAUNCHER = Path(os.environ.get("SDK_TEST_UNIBUS", ROOT / "../../bin/unibus")).absolute()
 TIMEOUT = 60
+SMALL = unibus.Retention(max_bytes=16 << 20)
+"""The size of most queues. All tests share one node, which holds only 27 of the default size."""
 
 _T = TypeVar("_T")
 _Test = TypeVar("_Test", bound=unittest.TestCase)
@@ -108,7 +110,7 @@ class BusTest(Test):
         cls, subject: str | None = None, *, history: bool = False, queue: bool = False, flows: bool = False
     ) -> tuple[unibus.Room, unibus.Room]:
         """Returns a new room as Alice has it, and as Bob has it."""
-        room = await cls.alice.create_room(subject, history=history, queue=queue, flows=flows, name="alice")
+        room = await cls.alice.create_room(subject, history=SMALL if queue else history, queue=queue, flows=flows, name="alice")
         await room.invite(cls.bob.endpoint, name="bob")
         return room, await cls.bob.room(room.id)
 

@@ -138,11 +138,13 @@ class FlowsTest(BusTest, ValuesContract):
     @classmethod
     def setUpClass(cls) -> None:
         super().setUpClass()
+        services = contextlib.AsyncExitStack()
+        cls.addClassCleanup(lambda: run(services.aclose()))
 
         async def start() -> None:
             cls.queue, cls.bobs = await cls.shared_room(queue=True, flows=True)
-            await cls.bobs.work("echo", echo, concurrency=64)
-            await cls.bobs.work("zeros", zeros, input=int)
+            await services.enter_async_context(cls.bobs.work("echo", echo, concurrency=64))
+            await services.enter_async_context(cls.bobs.work("zeros", zeros, input=int))
 
         run(start())
 

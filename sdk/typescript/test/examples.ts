@@ -17,7 +17,12 @@ test("the README's code is that of the examples", async () => {
   assert.equal(first, await read('examples/answer.ts'));
   const examples = await Promise.all(['echo', 'submit', 'sum', 'work'].map((name) => read(`examples/${name}.ts`)));
   assert(others.length > 0);
-  for (const block of others) assert(block && examples.join('').includes(block), block);
+  const ownCode = others.filter((block) => !(block && examples.join('').includes(block)));
+  // guides.ts runs these three from the page.
+  assert.deepEqual(
+    ownCode.map((block) => block?.match(/spawnAll|ifVersion|sendSignal/)?.[0] ?? block),
+    ['spawnAll', 'ifVersion', 'sendSignal'],
+  );
 });
 
 test('ask gets its answer, and Ctrl-C ends program and gateway without a word', async (t) => {

@@ -50,10 +50,10 @@ final class BenchmarkOptionsTest {
     }
 
     @Test
-    void jobsStandsForItsFourParts() {
+    void jobsStandsForItsFiveParts() {
         assertThat(BenchmarkOptions.parse(List.of("jobs", "job-size")).parts())
                 .extracting(BenchmarkPart::label)
-                .containsExactly("job-rates", "job-backlog", "job-size", "job-cluster");
+                .containsExactly("job-rates", "job-backlog", "job-flows", "job-size", "job-cluster");
     }
 
     @Test
