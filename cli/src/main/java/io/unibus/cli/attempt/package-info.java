@@ -1,4 +1,4 @@
-/** What the script of a job and its {@code unibus serve} say to each other. */
+/** The messages between the script of a job and its {@code unibus serve}. */
 @NullMarked
 package io.unibus.cli.attempt;
 
