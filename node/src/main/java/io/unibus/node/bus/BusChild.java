@@ -316,8 +316,7 @@ public final class BusChild {
     private Optional<ConnectionId> ownConnection() {
         return Optional.ofNullable(running)
                 .flatMap(now -> now.peers().connection())
-                .map(Connection::getServerInfo)
-                .map(info -> new ConnectionId(info.getServerId(), info.getClientId()));
+                .map(ConnectionId::of);
     }
 
     private static Connection connection(ControlConnection login) {

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -68,7 +69,8 @@ public final class ControlConnection implements AutoCloseable {
         this.onReconnect = onReconnect;
     }
 
-    private record Login(Connection connection, String url) {}
+    /** @param subscribed the last connection at a server of which that server has processed the subscriptions */
+    private record Login(Connection connection, String url, AtomicReference<@Nullable ConnectionId> subscribed) {}
 
     /**
      * Logs in, and returns when the server has processed the subscriptions of {@code onLogin}.
@@ -118,9 +120,16 @@ public final class ControlConnection implements AutoCloseable {
         return Optional.ofNullable(login).map(Login::connection);
     }
 
+    /** Returns whether the server has the subscriptions. After a reconnect, jnats calls itself connected before it has sent them. */
     public boolean isConnected() {
         @Nullable Login current = login;
-        return current != null && current.connection().getStatus() == Connection.Status.CONNECTED;
+        return current != null
+                && isAt(current.connection(), current.subscribed().get());
+    }
+
+    private static boolean isAt(Connection connection, @Nullable ConnectionId id) {
+        return connection.getStatus() == Connection.Status.CONNECTED
+                && ConnectionId.of(connection).equals(id);
     }
 
     private void ensureLoginAfter(Duration wait) {
@@ -157,6 +166,7 @@ public final class ControlConnection implements AutoCloseable {
     }
 
     private Login logIn(String address) throws IOException, InterruptedException {
+        AtomicReference<@Nullable ConnectionId> subscribed = new AtomicReference<>();
         Options.Builder options = ConnectionOptions.of(address, "unibus node", new KeyLogin(user))
                 .connectionTimeout(LOGIN_LIMIT)
                 .maxReconnects(-1)
@@ -165,17 +175,41 @@ public final class ControlConnection implements AutoCloseable {
                 .pingInterval(PING_INTERVAL)
                 .maxPingsOut(PINGS_WITHOUT_ANSWER)
                 .errorListener(new QuietErrors())
-                .connectionListener(this::connectionChanged);
+                .connectionListener((connection, event) -> {
+                    if (event == ConnectionListener.Events.RESUBSCRIBED) {
+                        confirmAfter(Duration.ZERO, connection, ConnectionId.of(connection), subscribed);
+                    }
+                    connectionChanged(connection, event);
+                });
         tls.ifPresent(options::sslContext);
         Connection connection = Nats.connect(options.build());
         try {
+            ConnectionId id = ConnectionId.of(connection);
             onLogin.accept(connection);
             connection.flush(LOGIN_LIMIT);
+            subscribed.compareAndSet(null, id);
         } catch (TimeoutException | IllegalStateException e) {
             connection.close();
             throw new IOException("it did not answer within " + LOGIN_LIMIT.toSeconds() + " s", e);
         }
-        return new Login(connection, address);
+        return new Login(connection, address, subscribed);
+    }
+
+    /** Notes when the server has processed the subscriptions that jnats has sent again. Tries for as long as that connection lasts. */
+    private void confirmAfter(
+            Duration wait, Connection connection, ConnectionId id, AtomicReference<@Nullable ConnectionId> subscribed) {
+        logins.after(wait.toMillis(), () -> {
+            try {
+                if (isAt(connection, id)) {
+                    connection.flush(LOGIN_LIMIT);
+                    subscribed.set(id);
+                }
+            } catch (TimeoutException | IllegalStateException e) {
+                confirmAfter(RETRY_WAIT, connection, id, subscribed);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
     }
 
     /**
