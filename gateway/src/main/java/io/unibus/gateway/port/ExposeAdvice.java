@@ -18,8 +18,8 @@ public record ExposeAdvice(String command, String user) {
             case CallException.BUSY ->
                 new CallException(
                         failure.code(),
-                        server + " has reached its " + user + " limit: close some, or see --concurrency of `" + command
-                                + "`");
+                        server + " has reached its " + user + " limit: close a " + user
+                                + ", or raise --concurrency of `" + command + "`");
             case CallException.NOT_ALLOWED ->
                 String.valueOf(failure.getMessage()).contains("the right call:")
                         ? failure
