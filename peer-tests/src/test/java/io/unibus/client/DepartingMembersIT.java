@@ -133,6 +133,25 @@ final class DepartingMembersIT {
     }
 
     @Test
+    void ownerLearnsThatARestoreHasLostTheUpgradeOfAQueue() {
+        start("data", Map.of());
+        addUsers("alice");
+        as("alice", "room create --queue --history-bytes 1M jobs");
+        Path backup = directory.resolve("backup.unibus");
+        onHost("snapshot export " + backup);
+        as("alice", "room upgrade jobs");
+
+        node.close();
+        data = directory.resolve("restored");
+        onHost("snapshot import " + backup);
+        start("restored", Map.of());
+
+        assertThat(as("alice", "room accept-rollback --yes jobs").err()).contains("unibus room upgrade");
+        as("alice", "room upgrade jobs");
+        as("alice", "value put jobs count 1");
+    }
+
+    @Test
     void stolenSeedOfAnOwnerIsShutOutByTheSecondOwner() {
         start("data", ENFORCE);
         addUsers("alice", "bob", "accomplice");

@@ -7,6 +7,7 @@ import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.chain.LinkAction;
 import io.unibus.protocol.chain.LinkContent;
 import io.unibus.protocol.chain.RoomLink;
@@ -55,8 +56,24 @@ final class RoomRollbackCommand extends OneRoomCommand {
                 var unused = rekeying(rooms, room, lost, () -> rooms.rekey(room));
             }
             print(new Outcome(room, rollback.givenUp().size(), hasNews, rekeys, lost));
+            if (hasLostTable(rollback)
+                    && isPlainQueue(rooms.verify(room).orElseThrow().state())) {
+                notices()
+                        .tell(
+                                "the upgrade of this queue is lost, so children, signals and values fail until an owner runs"
+                                        + " `unibus room upgrade " + room + "`");
+            }
             return room;
         });
+    }
+
+    private static boolean hasLostTable(ChainRollback rollback) {
+        return rollback.givenUp().stream()
+                .anyMatch(link -> link.content().rights().isPresent());
+    }
+
+    private static boolean isPlainQueue(ChainState state) {
+        return state.policy().isQueue() && state.rights().isEmpty();
     }
 
     private void accept(ChainRollback rollback, boolean isOwner) {
@@ -76,7 +93,7 @@ final class RoomRollbackCommand extends OneRoomCommand {
                         ? " will be removed again."
                         : " could read new messages, so you will send none until an owner rekeys without it.";
         rollback.lostRemovals().forEach(member -> terminal.println(member + consequence));
-        if (rollback.givenUp().stream().anyMatch(link -> link.content().rights().isPresent())) {
+        if (hasLostTable(rollback)) {
             terminal.println(
                     isOwner
                             ? "Rights that the lost links took away are taken again. Those that they granted stay lost."
