@@ -50,8 +50,18 @@
     <!-- JUnit's tags of the integration tests that the profiles of these names add. -->
     <excluded.tests>long,exhaustive</excluded.tests>
     <excluded.unit.tests/>
-    <!-- Most tests end before Java's second compiler has paid off. -->
-    <test.jit.arguments>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jit.arguments>
+    <!--
+      For the JVMs of tests, and those that they start. Most code ends before Java's second compiler has paid off, but signatures
+      and ciphers are many times slower without it. So it gets only very hot code, and AES early. Code that waits for it keeps no
+      profile, which would slow it down for good.
+    -->
+    <test.compiler.options>-XX:Tier4InvocationThreshold=1000000 -XX:Tier4MinInvocationThreshold=120000
+      -XX:Tier4CompileThreshold=3000000 -XX:Tier4BackEdgeThreshold=8000000 -XX:CompileCommand=quiet
+      -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::update,0.001
+      -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::crypt,0.001
+      -XX:+UnlockDiagnosticVMOptions -XX:-C1ProfileCalls -XX:-C1ProfileBranches -XX:-C1ProfileCheckcasts
+      -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls</test.compiler.options>
+    <test.jit.arguments>${test.compiler.options} -XX:+UseSerialGC</test.jit.arguments>
     <!-- Failsafe does not look at -DskipTests by itself. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
@@ -403,6 +413,9 @@
           <configuration>
             <argLine>${test.jvm.arguments} ${test.jit.arguments}</argLine>
             <excludedGroups>${excluded.tests}</excludedGroups>
+            <systemPropertyVariables>
+              <unibus.compiler.options>${test.compiler.options}</unibus.compiler.options>
+            </systemPropertyVariables>
             <properties>
               <!-- The first turns on MachineSlots of the client's tests. The second keeps a runOrder from sorting methods. -->
               <configurationParameters>

@@ -162,7 +162,7 @@ final class LargeFilesIT {
                 .directory(scenario.root().toFile());
         command.command().addAll(0, List.of("sh", "./" + script));
         command.environment().putAll(Map.of("UNIBUS_URL", node.url().toString(), "UNIBUS_IDENTITY", person + ".seed"));
-        command.environment().remove("UNIBUS_JAVA_OPTS"); // only the second compiler uses the instructions for AES
+        command.environment().remove("UNIBUS_JAVA_OPTS"); // the launcher has its own for the compilers in a transfer
         return command;
     }
 

@@ -1,5 +1,6 @@
 package io.unibus.cluster;
 
+import io.unibus.client.ChildJava;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -17,18 +18,12 @@ final class Unibus {
 
     private final Path logs;
 
-    /**
-     * The option of Java that leaves out the second compiler: few processes live long enough here to win back what it
-     * costs.
-     */
-    private static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1";
-
     /** The Java options of a node whose test waits for a pass of a keeper. */
-    static final String QUICK_KEEPERS = SHORT_LIVED + " -Dunibus.keeper.period-millis=500";
+    static final String QUICK_KEEPERS = ChildJava.COMPILER_OPTIONS + " -Dunibus.keeper.period-millis=500";
 
     /** The Java options of a node that checks its disk again and again. */
     static final String QUICK_CHECKS =
-            SHORT_LIVED + " -Dunibus.verify.period-millis=" + DamageReports.PERIOD.toMillis();
+            ChildJava.COMPILER_OPTIONS + " -Dunibus.verify.period-millis=" + DamageReports.PERIOD.toMillis();
 
     Unibus(Path logs) {
         this.logs = logs;
@@ -54,7 +49,7 @@ final class Unibus {
         builder.environment().keySet().removeIf(variable -> variable.startsWith("UNIBUS_"));
         builder.environment().put("UNIBUS_JAR", jar().toString());
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().put("UNIBUS_JAVA_OPTS", SHORT_LIVED);
+        builder.environment().put("UNIBUS_JAVA_OPTS", ChildJava.COMPILER_OPTIONS);
         return builder;
     }
 

@@ -91,7 +91,7 @@ final class CallCommandsIT {
 
     @Test
     void commandGetsTheLocaleThatTheLauncherHasReplaced() throws Exception {
-        List<String> launcher = List.of("sh", "-c", "LC_ALL=C.UTF-8 exec \"$0\" -Dunibus.user.LC_ALL=C \"$@\"");
+        List<String> launcher = List.of("env", "LC_ALL=C");
         Process serve = scene.startBy(launcher, "bob", "serve team locale", "--", "printenv", "LC_ALL");
         assertThat(serve.errorReader(UTF_8).readLine()).startsWith("serving");
 

@@ -3,6 +3,7 @@ package io.unibus.cli.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.BusRoom;
+import io.unibus.client.ChildJava;
 import io.unibus.client.Identity;
 import io.unibus.client.Polling;
 import io.unibus.client.UnibusClient;
@@ -15,6 +16,7 @@ import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.testing.TestBus;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -35,6 +37,8 @@ import java.util.stream.Stream;
 /** A node with the room {@code team} of Alice and Bob, a client of each, and their commands. Closing it ends all of them. */
 public final class ServiceScene implements AutoCloseable {
     public static final Duration SOON = Duration.ofSeconds(30);
+
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     public final BusRoom alice;
     public final BusRoom bob;
@@ -98,7 +102,7 @@ public final class ServiceScene implements AutoCloseable {
                 Stream.concat(words(person, words).stream(), Stream.of(more)).toList());
     }
 
-    /** Starts a command as a process. */
+    /** Starts a command as a process, through the launcher and so with its class data. A script that it runs finds {@code unibus} too. */
     public Process start(String person, String words, String... more) throws IOException {
         return startBy(List.of(), person, words, more);
     }
@@ -106,12 +110,16 @@ public final class ServiceScene implements AutoCloseable {
     /** Starts a command as the last arguments of another. */
     public Process startBy(List<String> launcher, String person, String words, String... more) throws IOException {
         List<String> command = new ArrayList<>(launcher);
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx64m"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.unibus.node.cli.Main"));
+        command.add(ROOT.resolve("bin/unibus").toString());
         command.addAll(words(person, words));
         command.addAll(List.of(more));
-        Process process = new ProcessBuilder(command).start();
+        ProcessBuilder builder = new ProcessBuilder(command);
+        Map<String, String> environment = builder.environment();
+        environment.put("UNIBUS_JAR", ROOT.resolve("node/target/unibus.jar").toString());
+        environment.put("UNIBUS_JAVA_OPTS", ChildJava.COMPILER_OPTIONS + " -Xmx64m");
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.put("PATH", ROOT.resolve("bin") + File.pathSeparator + environment.get("PATH"));
+        Process process = builder.start();
         cleanups.push(process::destroyForcibly);
         return process;
     }

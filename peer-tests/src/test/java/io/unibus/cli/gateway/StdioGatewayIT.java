@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.unibus.client.BusRoom;
 import io.unibus.client.CallException;
+import io.unibus.client.ChildJava;
 import io.unibus.client.Identity;
 import io.unibus.client.Receipt;
 import io.unibus.client.UnibusClient;
@@ -536,20 +537,12 @@ final class StdioGatewayIT {
     }
 
     private static Process process(String name, String... options) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
+        List<String> command = ChildJava.command(
                 "-Xmx256m",
                 "-XX:NewRatio=7",
                 "-XX:+ExitOnOutOfMemoryError",
-                "-Xlog:class+load:file=" + directory.resolve(name + ".classes"),
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.unibus.node.cli.Main",
-                "gateway",
-                "--stdio",
-                "--url=" + node.http()));
+                "-Xlog:class+load:file=" + directory.resolve(name + ".classes"));
+        command.addAll(List.of("io.unibus.node.cli.Main", "gateway", "--stdio", "--url=" + node.http()));
         command.addAll(List.of(options));
         return new ProcessBuilder(command)
                 .redirectError(directory.resolve(name + ".log").toFile())
