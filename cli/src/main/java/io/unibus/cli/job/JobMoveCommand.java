@@ -1,28 +1,19 @@
 package io.unibus.cli.job;
 
+import io.unibus.cli.job.QueueMove.Fate;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.ConfirmationPrompt;
-import io.unibus.cli.terminal.PrintableText;
 import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.ProblemException;
-import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobQueue;
-import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSchedule;
-import io.unibus.client.job.RoomValues;
-import io.unibus.client.job.SharedValue;
-import java.io.IOException;
-import java.io.InputStream;
-import java.time.ZoneId;
-import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParameterException;
@@ -34,7 +25,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Move the schedules of a queue to another, and copy its values.",
             "",
-            "Open jobs stay, so keep their workers until they have ended. You must own ROOM, and become the submitter of the schedules. Nothing in NEW is overwritten, so you can repeat the command. The exit code is 1 if a schedule stays behind."
+            "Open jobs stay, so keep their workers until they have ended. You must own ROOM, and become the submitter of the schedules. Nothing in NEW is overwritten, so you can repeat the command. The exit code is 1 if a schedule or a value is left out."
         },
         footer = {
             "",
@@ -43,12 +34,6 @@ import picocli.CommandLine.Parameters;
             "  unibus job move team.jobs team.jobs2"
         })
 final class JobMoveCommand extends JobRoomCommand {
-    private enum Fate {
-        COPIED,
-        ALREADY_THERE,
-        LEFT_OUT
-    }
-
     @Parameters(index = "1", paramLabel = "NEW", description = "The queue that takes over.")
     private String targetName = "";
 
@@ -71,41 +56,35 @@ final class JobMoveCommand extends JobRoomCommand {
                         "owner-only",
                         "Only an owner of " + roomName() + " may remove all its schedules. Ask one to move it.");
             }
-            move(room, schedules, target.jobs());
+            if (room.hasFlows() && !target.hasFlows()) {
+                throw new ProblemException(
+                        409,
+                        "queue-not-upgraded",
+                        "Unlike " + roomName()
+                                + ", the new queue has no children, signals or values. Run `unibus room upgrade "
+                                + targetName + "` first.");
+            }
+            QueueMove move = new QueueMove(room, target, notices()::tell);
+            confirm(schedules, move.values().size());
+            report(move.run(schedules), room.jobs());
         });
     }
 
-    private void move(BusRoom old, List<JobSchedule> schedules, JobQueue target) {
-        List<JobSchedule> taken = target.schedules();
-        List<RoomValues.ValueInfo> values = old.jobs().hasFlows() ? old.values().list("") : List.of();
-        if (!values.isEmpty() && !target.hasFlows()) {
-            throw new ProblemException(
-                    409,
-                    "queue-not-upgraded",
-                    "The new queue cannot take the values yet. Run `unibus room upgrade " + targetName + "` first.");
-        }
-        confirm(schedules, values.size());
-        // The values come first, since the jobs of a moved schedule may read them.
-        List<Fate> ofValues = values.stream()
-                .flatMap(value -> old.values().get(value.name()).stream())
-                .map(value -> copy(value, target.values()))
-                .toList();
-        List<Fate> ofSchedules = schedules.stream()
-                .map(schedule -> moveSchedule(schedule, old, target, taken))
-                .toList();
+    private void report(QueueMove.Outcome outcome, JobQueue old) {
         TextTable table = new TextTable("WHAT", "COPIED", "ALREADY THERE", "LEFT OUT");
-        addRow(table, "values", ofValues);
-        addRow(table, "schedules", ofSchedules);
+        addRow(table, "values", outcome.values());
+        addRow(table, "schedules", outcome.schedules());
         table.print(out());
-        long open = old.jobs().stats().services().stream()
+        long open = old.stats().services().stream()
                 .mapToLong(service -> service.waiting() + service.delayed() + service.running())
                 .sum();
         out().println("Open jobs in " + roomName() + ": " + open);
-        if (ofSchedules.contains(Fate.LEFT_OUT)) {
+        if (!outcome.isComplete()) {
             throw new FatalException(
                     ExitCode.UNEXPECTED,
-                    "some schedules stay behind: store them anew if you need them, and run "
-                            + commandText("unschedule", "NAME"));
+                    "the move is not complete: mend what is left out, or remove it with "
+                            + commandText("unschedule", "NAME") + " or `unibus value delete " + roomName()
+                            + " NAME`, and run this command again");
         }
     }
 
@@ -124,92 +103,11 @@ final class JobMoveCommand extends JobRoomCommand {
         confirmation.require(err(), "Move the schedules and copy the values to " + targetName + "?");
     }
 
-    private static void addRow(TextTable table, String what, List<Fate> fates) {
+    private static void addRow(TextTable table, String what, Collection<Fate> fates) {
         table.row(
                 what,
                 Collections.frequency(fates, Fate.COPIED),
                 Collections.frequency(fates, Fate.ALREADY_THERE),
                 Collections.frequency(fates, Fate.LEFT_OUT));
-    }
-
-    private Fate copy(SharedValue value, RoomValues target) {
-        try {
-            long unused = target.put(
-                    value.name(), value.content().type(), value.content().bytes(), OptionalLong.of(RoomValues.ABSENT));
-            return Fate.COPIED;
-        } catch (ProblemException e) {
-            if (!e.hasCode("value-changed")) {
-                throw e;
-            }
-        }
-        if (target.get(value.name())
-                .filter(there -> isSame(there.content(), value.content()))
-                .isPresent()) {
-            return Fate.ALREADY_THERE;
-        }
-        notices().tell("value '" + value.name() + "' differs between the queues, and " + targetName + " keeps its own");
-        return Fate.LEFT_OUT;
-    }
-
-    /** Stores the copy before it removes the schedule, so that an interruption loses none. */
-    private Fate moveSchedule(JobSchedule schedule, BusRoom old, JobQueue target, List<JobSchedule> taken) {
-        String name = schedule.name();
-        if (!old.rights().of(schedule.submitter()).mayCall(schedule.service())) {
-            return leave(name, "its submitter lacks the right call:" + schedule.service());
-        }
-        Optional<JobRequest> request = old.jobs().scheduledRequest(name);
-        if (request.isEmpty()) {
-            return leave(name, "its content is lost");
-        }
-        Optional<JobSchedule> namesake =
-                taken.stream().filter(other -> other.name().equals(name)).findAny();
-        if (namesake.isEmpty()) {
-            JobSchedule unused = target.schedule(name, schedule.cron(), ZoneId.of(schedule.zone()), request.get());
-        } else if (!namesake.get().cron().equals(schedule.cron())
-                || !namesake.get().zone().equals(schedule.zone())
-                || target.scheduledRequest(name)
-                        .filter(there -> isSame(there, request.get()))
-                        .isEmpty()) {
-            return leave(name, targetName + " has another one of this name");
-        }
-        boolean unused = old.jobs().unschedule(name);
-        return namesake.isEmpty() ? Fate.COPIED : Fate.ALREADY_THERE;
-    }
-
-    private Fate leave(String schedule, String reason) {
-        notices().tell("schedule '" + schedule + "' stays, since " + reason);
-        return Fate.LEFT_OUT;
-    }
-
-    private static boolean isSame(JobRequest one, JobRequest other) {
-        return optionsOf(one).equals(optionsOf(other)) && isSame(one.content(), other.content());
-    }
-
-    private static boolean isSame(JobContent one, JobContent other) {
-        try (InputStream first = one.stream();
-                InputStream second = other.stream()) {
-            boolean isSame = one.size() == other.size() && one.type().equals(other.type());
-            for (long at = 0; isSame && at < one.size(); at += JobRequest.MAX_BYTES) {
-                isSame = Arrays.equals(first.readNBytes(JobRequest.MAX_BYTES), second.readNBytes(JobRequest.MAX_BYTES));
-            }
-            return isSame;
-        } catch (IOException e) {
-            throw new FatalException(
-                    ExitCode.TRY_AGAIN,
-                    PrintableText.of("cannot read the content of a schedule: " + e.getMessage()),
-                    e);
-        }
-    }
-
-    private static List<Object> optionsOf(JobRequest job) {
-        return List.of(
-                job.service(),
-                job.lease(),
-                job.attempts(),
-                job.priority(),
-                job.group(),
-                job.timeLimit(),
-                job.backoff(),
-                job.headers());
     }
 }

@@ -17,9 +17,10 @@ import io.unibus.client.job.SharedValue;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.protocol.chain.RightsTable;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -34,11 +35,8 @@ import org.junit.jupiter.api.Timeout;
 @SuppressWarnings("NullAway.Init")
 @Tag("long")
 final class FlowCommandsIT {
-    private static final String PRELUDE = """
-            set -e; java=$0 classes=$1
-            unibus() { "$java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$classes" io.unibus.node.cli.Main "$@"; }
-            """;
     private static final ZoneId TOKYO = ZoneId.of("Asia/Tokyo");
+    private static final String RARELY = "0 9 29 2 *";
 
     private static ServiceScene scene;
     private static JobQueue jobs;
@@ -183,28 +181,31 @@ final class FlowCommandsIT {
         JobRequest request =
                 JobRequest.to("tick").text("sales").header("unit", "B").inlineLimit(0);
         old.jobs().schedule("often", "* * * * * *", TOKYO, request);
-        List.of("half", "clash").forEach(name -> old.jobs().schedule(name, "0 9 29 2 *", TOKYO, request));
-        List.of("half", "newer", "rest").forEach(name -> old.values().put(name, "old"));
+        List.of("half", "clash").forEach(name -> old.jobs().schedule(name, RARELY, TOKYO, request));
         String move = "job move small large --yes";
         assertFails("bob", move, 1, "(owner-only)");
         assertFails("alice", "job move small small --yes", 2, "another queue");
         assertFails("alice", move, 1, "unibus room upgrade large");
         larger.upgrade();
+        List.of("half", "newer", "rest").forEach(name -> old.values().put(name, "old"));
         larger.values().put("half", "old"); // as an interrupted move leaves them
-        larger.jobs().schedule("half", "0 9 29 2 *", TOKYO, request);
+        larger.jobs().schedule("half", RARELY, TOKYO, request);
         larger.values().put("newer", "new");
-        larger.jobs().schedule("clash", "0 9 29 2 *", TOKYO, request.text("costs"));
+        larger.jobs().schedule("clash", RARELY, TOKYO, request.text("costs"));
 
         CommandRun first = scene.run("alice", move);
 
         assertThat(first.exitCode()).isEqualTo(1);
-        assertThat(first.err()).contains("value 'newer' differs", "schedule 'clash' stays");
+        assertThat(first.err())
+                .contains("value 'newer' is left out: large has another", "schedule 'clash' is left out");
         assertThat(first.out().replaceAll(" +", " ")).contains("values 1 1 1", "schedules 1 1 1", "small: 1");
         assertThat(old.jobs().schedules()).extracting(JobSchedule::name).containsExactly("clash");
         succeed("job unschedule small clash");
         old.jobs().work("mail", job -> job.reply("sent"));
         assertThat(open.await(SOON).text()).isEqualTo("sent");
-        assertThat(succeed(move)).contains("values 0 2 1", "schedules 0 0 0", "small: 0");
+        assertFails("alice", move, 1, "value 'newer' is left out");
+        succeed("value delete small newer");
+        assertThat(succeed(move)).contains("values 0 2 0", "schedules 0 0 0", "small: 0");
         succeed("room delete small --yes");
 
         assertThat(larger.values().get("newer").map(SharedValue::text)).contains("new");
@@ -216,17 +217,84 @@ final class FlowCommandsIT {
         succeed("job unschedule large often");
     }
 
+    @Test
+    void moveNamesWhatItMustNotTakeAndTakesTheRest() {
+        BusRoom old = scene.queue("mixed", 8 << 20);
+        BusRoom target = scene.queue("sorted", 8 << 20);
+        old.jobs()
+                .schedule(
+                        "a-lost", RARELY, TOKYO, JobRequest.to("tick").text("x").inlineLimit(0));
+        old.files().delete(old.files().listAll().get(0).id());
+        succeed("job schedule mixed z-sound tick hi --cron @yearly");
+        CommandRun bobs = scene.run("bob", "job schedule mixed bobs tick hi --cron @yearly");
+        assertThat(bobs.exitCode()).as(bobs.err()).isZero();
+        succeed("room allow mixed Bob read --yes");
+        target.upgrade();
+        String move = "job move mixed sorted --yes";
+
+        assertThat(scene.run("alice", move).err())
+                .contains(
+                        "schedule 'a-lost' is left out", "'bobs' is left out: its submitter lacks the right call:tick");
+        succeed("room remove mixed Bob"); // who now has no rights of his own, while the default is all
+
+        assertFails("alice", move, 1, "'bobs' is left out: its submitter is no longer a member");
+        assertThat(old.jobs().schedules()).extracting(JobSchedule::name).containsExactly("a-lost", "bobs");
+        assertThat(target.jobs().schedules()).extracting(JobSchedule::name).containsExactly("z-sound");
+    }
+
+    @Test
+    void moveLeavesOutWhatChangesAfterTheConfirmation() {
+        BusRoom old = scene.queue("busy", 8 << 20);
+        BusRoom target = scene.queue("calm", 8 << 20);
+        List.of(old, target).forEach(BusRoom::upgrade);
+        old.values().put("count", "1");
+        JobRequest report = JobRequest.to("report").text("sales");
+        List.of("replaced", "taken").forEach(name -> old.jobs().schedule(name, RARELY, TOKYO, report));
+        List<JobSchedule> confirmed = old.jobs().schedules();
+        old.jobs().schedule("replaced", RARELY, TOKYO, JobRequest.to("deploy").text("all"));
+        old.jobs().schedule("added", RARELY, TOKYO, report);
+        target.jobs().schedule("taken", RARELY, TOKYO, JobRequest.to("mail").text("all"));
+        List<String> notices = new ArrayList<>();
+
+        QueueMove.Outcome outcome = new QueueMove(old, target, notice -> {
+                    if (notices.isEmpty()) { // the values have been copied by now
+                        old.values().put("count", "2");
+                    }
+                    notices.add(notice);
+                })
+                .run(confirmed);
+
+        assertThat(outcome.isComplete()).isFalse();
+        assertThat(notices)
+                .containsExactly(
+                        "schedule 'replaced' is left out: it has changed during the move",
+                        "schedule 'taken' is left out: calm has another one of this name",
+                        "value 'count' is left out: it has changed during the move",
+                        "schedule 'added' is left out: it has changed during the move");
+        assertThat(old.jobs().schedules()).hasSize(3);
+        assertThat(target.jobs().schedules()).extracting(JobSchedule::service).containsExactly("mail");
+    }
+
+    @Test
+    void moveMakesUpForAMissedTick() {
+        BusRoom old = scene.queue("stalled", 8 << 20);
+        BusRoom target = scene.queue("moving", 8 << 20);
+        JobRequest request = JobRequest.to("tick").text("sales");
+        Instant missed =
+                old.jobs().schedule("often", "* * * * * *", TOKYO, request).next();
+        old.jobs().schedule("rare", RARELY, TOKYO, request);
+        Polling.everyMillis(20).await("the tick", SOON, () -> Instant.now().isAfter(missed));
+
+        assertThat(succeed("job move stalled moving --yes")).contains("schedules 2 0 0");
+
+        assertThat(target.jobs().list())
+                .map(job -> target.jobs().find(job.id()).flatMap(JobHandle::request))
+                .map(made -> new String(made.orElseThrow().content().bytes(), UTF_8))
+                .containsExactly("sales");
+    }
+
     private static void serve(String service, String script) throws IOException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process serve = scene.start(
-                "bob",
-                "serve flows " + service + " --jobs",
-                "--",
-                "sh",
-                "-c",
-                PRELUDE + script,
-                java,
-                System.getProperty("java.class.path"));
+        Process serve = scene.start("bob", "serve flows " + service + " --jobs", "--", "sh", "-c", "set -e; " + script);
         assertThat(serve.errorReader(UTF_8).readLine()).startsWith("serving");
     }
 
