@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.cli.call.ServiceScene;
+import io.unibus.cli.job.move.QueueMove;
 import io.unibus.client.BusRoom;
 import io.unibus.client.Polling;
 import io.unibus.client.job.JobFailureException;
@@ -17,6 +18,7 @@ import io.unibus.client.job.SharedValue;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.protocol.chain.RightsTable;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -212,6 +214,8 @@ final class FlowCommandsIT {
         assertThat(larger.values().get("rest").map(SharedValue::text)).contains("old");
         assertThat(larger.jobs().schedules()).extracting(JobSchedule::zone).containsOnly(TOKYO.getId());
         CompletableFuture<String> tick = new CompletableFuture<>();
+        // The job for a missed tick must not pass for a tick of the copy.
+        larger.jobs().list().forEach(job -> succeed("job cancel large " + job.id()));
         larger.jobs().work("tick", job -> tick.complete(job.text() + job.headers()));
         assertThat(tick).succeedsWithin(SOON).isEqualTo("sales{unit=B}");
         succeed("job unschedule large often");
@@ -273,6 +277,34 @@ final class FlowCommandsIT {
                         "schedule 'added' is left out: it has changed during the move");
         assertThat(old.jobs().schedules()).hasSize(3);
         assertThat(target.jobs().schedules()).extracting(JobSchedule::service).containsExactly("mail");
+        assertThat(target.values().list("")).as("outdated copies").isEmpty();
+    }
+
+    @Test
+    void moveTakesBackItsCopyOfAScheduleWhoseContentChanges() {
+        BusRoom old = scene.queue("edited", 8 << 20);
+        BusRoom target = scene.queue("outdated", 8 << 20);
+        JobRequest report = JobRequest.to("report");
+        JobSchedule listed = old.jobs().schedule("report", RARELY, TOKYO, report.text("sales"));
+        // The move looks at the confirmed schedule again after it has stored the copy, which is the moment for the
+        // change.
+        JobSchedule confirmed = (JobSchedule) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {JobSchedule.class}, (proxy, method, arguments) -> {
+                    if (!target.jobs().schedules().isEmpty()) {
+                        old.jobs().schedule("report", RARELY, TOKYO, report.text("costs"));
+                    }
+                    return method.invoke(listed, arguments);
+                });
+        List<String> notices = new ArrayList<>();
+
+        QueueMove.Outcome outcome = new QueueMove(old, target, notices::add).run(List.of(confirmed));
+
+        assertThat(outcome.isComplete()).isFalse();
+        assertThat(notices).containsExactly("schedule 'report' is left out: it has changed during the move");
+        assertThat(target.jobs().schedules()).isEmpty();
+        assertThat(old.jobs().scheduledRequest("report").orElseThrow().content().bytes())
+                .asString(UTF_8)
+                .isEqualTo("costs");
     }
 
     @Test

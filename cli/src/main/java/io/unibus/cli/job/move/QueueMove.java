@@ -1,4 +1,4 @@
-package io.unibus.cli.job;
+package io.unibus.cli.job.move;
 
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
@@ -33,16 +33,16 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** One move of a queue's schedules and values to another queue. It overwrites nothing, and names all that it leaves out. */
-final class QueueMove {
-    enum Fate {
+public final class QueueMove {
+    public enum Fate {
         COPIED,
         ALREADY_THERE,
         LEFT_OUT
     }
 
     /** The fate of each value and of each schedule. */
-    record Outcome(Collection<Fate> values, Collection<Fate> schedules) {
-        boolean isComplete() {
+    public record Outcome(Collection<Fate> values, Collection<Fate> schedules) {
+        public boolean isComplete() {
             return !values.contains(Fate.LEFT_OUT) && !schedules.contains(Fate.LEFT_OUT);
         }
     }
@@ -61,10 +61,7 @@ final class QueueMove {
             try {
                 fates.put(name, work.get());
             } catch (RuntimeException e) {
-                Throwable refusal = Stream.iterate(e, Objects::nonNull, Throwable::getCause)
-                        .filter(QueueMove::isRefusal)
-                        .findFirst()
-                        .orElseThrow(() -> e);
+                Throwable refusal = refusalIn(e).orElseThrow(() -> e);
                 leave(name, String.valueOf(refusal.getMessage()));
             }
         }
@@ -89,18 +86,21 @@ final class QueueMove {
     private final BusRoom target;
     private final Consumer<String> notices;
 
-    QueueMove(BusRoom old, BusRoom target, Consumer<String> notices) {
+    /** The versions of the values that this move has stored in the new queue. */
+    private final Map<String, Long> copies = new HashMap<>();
+
+    public QueueMove(BusRoom old, BusRoom target, Consumer<String> notices) {
         this.old = old;
         this.target = target;
         this.notices = notices;
     }
 
-    List<ValueInfo> values() {
+    public List<ValueInfo> values() {
         return old.hasFlows() ? old.values().list("") : List.of();
     }
 
     /** @param confirmed the schedules as the owner has seen them; no other is stored in the owner's name */
-    Outcome run(List<JobSchedule> confirmed) {
+    public Outcome run(List<JobSchedule> confirmed) {
         Tally ofValues = new Tally("value");
         Tally ofSchedules = new Tally("schedule");
         // The values come first, since the jobs of a moved schedule may read them.
@@ -113,9 +113,18 @@ final class QueueMove {
         Set<ValueInfo> after = Set.copyOf(values());
         Stream.concat(before.stream(), after.stream())
                 .filter(value -> before.contains(value) != after.contains(value))
-                .forEach(value -> ofValues.leave(value.name(), CHANGED));
+                .forEach(value -> {
+                    takeBack(value.name());
+                    ofValues.leave(value.name(), CHANGED);
+                });
         old.jobs().schedules().forEach(schedule -> ofSchedules.leave(schedule.name(), CHANGED));
         return new Outcome(ofValues.fates.values(), ofSchedules.fates.values());
+    }
+
+    private static Optional<Throwable> refusalIn(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .filter(QueueMove::isRefusal)
+                .findFirst();
     }
 
     private static boolean isRefusal(Throwable failure) {
@@ -128,8 +137,9 @@ final class QueueMove {
         JobContent content =
                 old.values().get(name).map(SharedValue::content).orElseThrow(() -> new ObstacleException(CHANGED));
         try {
-            long unused =
-                    target.values().put(name, content.type(), content.bytes(), OptionalLong.of(RoomValues.ABSENT));
+            copies.put(
+                    name,
+                    target.values().put(name, content.type(), content.bytes(), OptionalLong.of(RoomValues.ABSENT)));
             return Fate.COPIED;
         } catch (ProblemException e) {
             if (!e.hasCode("value-changed")) {
@@ -143,6 +153,20 @@ final class QueueMove {
                 .orElseThrow(this::nameTaken);
     }
 
+    /** Deletes the outdated copy of a value, so that a repeated move copies the present one. */
+    private void takeBack(String name) {
+        Long version = copies.remove(name);
+        try {
+            if (version != null) {
+                boolean unused = target.values().delete(name, OptionalLong.of(version));
+            }
+        } catch (ProblemException e) {
+            if (!e.hasCode("value-changed")) { // then it is no longer this move's
+                throw e;
+            }
+        }
+    }
+
     /** Stores the copy before it removes the schedule, so that an interruption loses none. */
     private Fate move(JobSchedule schedule, ChainState chain) {
         String name = schedule.name();
@@ -152,12 +176,7 @@ final class QueueMove {
         if (!chain.rightsOf(schedule.submitter()).mayCall(schedule.service())) {
             throw new ObstacleException("its submitter lacks the right call:" + schedule.service());
         }
-        Optional<JobRequest> stored = old.jobs().scheduledRequest(name);
-        requireUnchanged(schedule);
-        JobRequest request = stored.orElseThrow(() -> new ObstacleException("its content is lost"));
-        if (!request.service().equals(schedule.service())) { // it was replaced, and then put back
-            throw new ObstacleException(CHANGED);
-        }
+        JobRequest request = requestOf(schedule);
         Optional<JobSchedule> namesake = find(target, name);
         if (namesake.isPresent()
                 && !(hasSameTicks(namesake.get(), schedule)
@@ -169,9 +188,29 @@ final class QueueMove {
         }
         JobSchedule copy = namesake.orElseGet(
                 () -> target.jobs().schedule(name, schedule.cron(), ZoneId.of(schedule.zone()), request));
-        makeUpForMissedTick(requireUnchanged(schedule), copy, request);
-        boolean unused = old.jobs().unschedule(name);
+        try {
+            if (!isSame(request, requestOf(schedule))) {
+                throw new ObstacleException(CHANGED);
+            }
+            makeUpForMissedTick(requireUnchanged(schedule), copy, request);
+            boolean unused = old.jobs().unschedule(name);
+        } catch (RuntimeException e) {
+            if (namesake.isEmpty() && refusalIn(e).isPresent()) { // or it would tick in both queues
+                boolean unused = target.jobs().unschedule(name);
+            }
+            throw e;
+        }
         return namesake.isEmpty() ? Fate.COPIED : Fate.ALREADY_THERE;
+    }
+
+    private JobRequest requestOf(JobSchedule confirmed) {
+        Optional<JobRequest> stored = old.jobs().scheduledRequest(confirmed.name());
+        requireUnchanged(confirmed);
+        JobRequest request = stored.orElseThrow(() -> new ObstacleException("its content is lost"));
+        if (!request.service().equals(confirmed.service())) { // it was replaced, and then put back
+            throw new ObstacleException(CHANGED);
+        }
+        return request;
     }
 
     /** Submits the job that the old queue still owes, since it is full or has no worker. The key serves a repeated move. */
@@ -211,6 +250,9 @@ final class QueueMove {
     }
 
     private static boolean isSame(JobContent one, JobContent other) {
+        if (one.fileId().isPresent() && one.fileId().equals(other.fileId())) {
+            return one.type().equals(other.type());
+        }
         try (InputStream first = one.stream();
                 InputStream second = other.stream()) {
             boolean isSame = one.size() == other.size() && one.type().equals(other.type());

@@ -1,0 +1,5 @@
+/** The work of {@code unibus job move}, without its arguments and its output. */
+@NullMarked
+package io.unibus.cli.job.move;
+
+import org.jspecify.annotations.NullMarked;
