@@ -154,7 +154,7 @@ final class CallCommandsIT {
                 ended.countDown();
             }
         });
-        Process call = scene.startBy(List.of("sh", "-c", "exec \"$@\" <&-", "sh"), "alice", "call team count");
+        Process call = scene.startJavaBy(List.of("sh", "-c", "exec \"$@\" <&-", "sh"), "alice", "call team count");
         assertThat(lines(call.getInputStream()).readLine()).isEqualTo("0");
 
         call.getInputStream().close();

@@ -109,8 +109,20 @@ public final class ServiceScene implements AutoCloseable {
 
     /** Starts a command as the last arguments of another. */
     public Process startBy(List<String> launcher, String person, String words, String... more) throws IOException {
+        return launch(launcher, List.of(ROOT.resolve("bin/unibus").toString()), person, words, more);
+    }
+
+    /** Starts a command like {@link #startBy}, but without {@code bin/unibus}, which mends some things before Java sees them. */
+    Process startJavaBy(List<String> launcher, String person, String words) throws IOException {
+        List<String> java = ChildJava.command("-Xmx64m");
+        java.add("io.unibus.node.cli.Main");
+        return launch(launcher, java, person, words);
+    }
+
+    private Process launch(List<String> launcher, List<String> program, String person, String words, String... more)
+            throws IOException {
         List<String> command = new ArrayList<>(launcher);
-        command.add(ROOT.resolve("bin/unibus").toString());
+        command.addAll(program);
         command.addAll(words(person, words));
         command.addAll(List.of(more));
         ProcessBuilder builder = new ProcessBuilder(command);
