@@ -39,10 +39,14 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the programs in {@code client/examples} from their sources as processes, against a node that lets only its users
  * in.
  */
-@Timeout(120)
+@Timeout(240)
 final class ClientExamplesIT {
     private static final Path EXAMPLES = Path.of("..", "client", "examples").toAbsolutePath();
-    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final Path JAR =
+            Path.of("..", "node", "target", "unibus.jar").toAbsolutePath();
+
+    /** Ends a program that hangs. Each start compiles its source, which can take half a minute beside other tests. */
+    private static final Duration LIMIT = Duration.ofSeconds(90);
 
     @TempDir
     Path directory;
@@ -163,7 +167,7 @@ final class ClientExamplesIT {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-cp",
-                System.getProperty("java.class.path"),
+                JAR.toString(),
                 EXAMPLES.resolve(name + ".java").toString()));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command);
