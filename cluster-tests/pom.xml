@@ -14,8 +14,8 @@
   <properties>
     <!-- The analysis needs classes besides those of tests. -->
     <mdep.analyze.skip>true</mdep.analyze.skip>
-    <!-- This module ends last. While peer-tests runs beside it, MachineSlots lets four classes of both run at once. -->
-    <forkCount>4</forkCount>
+    <!-- This module ends last. While peer-tests runs beside it, MachineSlots lets three classes of both run at once. -->
+    <forkCount>3</forkCount>
   </properties>
 
   <dependencies>
@@ -122,7 +122,7 @@
 
   <profiles>
     <profile>
-      <!-- Four classes run at once, and after them those with the tag "alone", one at a time. -->
+      <!-- Three classes run at once, and after them those with the tag "alone", one at a time. -->
       <id>unnamed-it</id>
       <activation>
         <property>

@@ -14,7 +14,7 @@
   <properties>
     <!-- The analysis needs classes besides those of tests. -->
     <mdep.analyze.skip>true</mdep.analyze.skip>
-    <!-- Enough of the four MachineSlots to end before cluster-tests begins the classes that run alone. -->
+    <!-- Enough of the three MachineSlots to end before cluster-tests begins the classes that run alone. -->
     <forkCount>3</forkCount>
   </properties>
 

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * extension on for integration tests. {@code .ci/run} locks the last slot for the unit tests on another JDK.
  */
 public final class MachineSlots implements BeforeAllCallback {
-    private static final int SLOTS = 4;
+    /** A class keeps most of a core busy. So three fill two cores, and a fourth only makes the others pass their time limits. */
+    private static final int SLOTS = 3;
+
     private static final Duration LIMIT = Duration.ofMinutes(30);
 
     @Override

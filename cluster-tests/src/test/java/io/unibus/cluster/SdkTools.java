@@ -22,8 +22,8 @@ final class SdkTools {
     static final Path PYTHON = Unibus.root().resolve("sdk/python");
     static final Path TYPESCRIPT = Unibus.root().resolve("sdk/typescript");
 
-    /** A whole suite takes five minutes on a loaded machine. Each of its tests has a limit of its own. */
-    private static final Duration LIMIT = Duration.ofMinutes(10);
+    /** A whole suite can take more than ten minutes on a slow and loaded machine. Each of its tests has a limit of its own. */
+    private static final Duration LIMIT = Duration.ofMinutes(20);
 
     private final Scenario scenario;
 
