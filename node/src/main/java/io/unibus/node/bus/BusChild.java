@@ -103,9 +103,14 @@ public final class BusChild {
         this.listener = listener;
     }
 
+    /**
+     * @param logins answers the authorization callout. It must outlast a pause of the child, in which a reload may wait. A reload
+     *     without answers takes 30 s for each peer, and lets nobody log in meanwhile, not even this node.
+     */
     private record Running(
             NatsServer server,
             String version,
+            ControlConnection logins,
             ControlConnection control,
             ControlConnection history,
             ControlConnection system,
@@ -137,9 +142,13 @@ public final class BusChild {
     /**
      * Starts the child; returns when it is ready and the node is logged in.
      *
-     * @param serve subscribes on each new connection to the control account; it also gets the key that signs admissions
+     * @param answerLogins subscribes to the authorization callout on each new connection for it, with the key that signs admissions
+     * @param serve subscribes on each new connection to the control account
      */
-    void start(BiConsumer<Connection, BusKeys> serve, Optional<EnforcedAccess> enforced) {
+    void start(
+            BiConsumer<Connection, BusKeys> answerLogins,
+            Consumer<Connection> serve,
+            Optional<EnforcedAccess> enforced) {
         ClusterKey key = config.cluster().isPresent()
                 ? ClusterKey.loadExisting(config.clusterKey())
                 : ClusterKey.loadOrCreate(config.clusterKey(), random);
@@ -164,13 +173,16 @@ public final class BusChild {
             Running begun = new Running(
                     server,
                     NatsBinary.bundled().version(),
-                    new ControlConnection(url, tls.ownTrust(), control, own -> serve.accept(own, issuer), () -> {}),
+                    ControlConnection.withoutPings(
+                            url, tls.ownTrust(), control, own -> answerLogins.accept(own, issuer)),
+                    new ControlConnection(url, tls.ownTrust(), control, serve, () -> {}),
                     new ControlConnection(url, tls.ownTrust(), history, own -> {}, () -> {}),
                     new ControlConnection(url, tls.ownTrust(), sys, followLogins, catchUp),
                     new ControlConnection(url, tls.ownTrust(), peers, followRequests, () -> {}),
                     onLogin -> new ControlConnection(url, tls.ownTrust(), history, onLogin, () -> {}));
             register(() -> running = begun);
             server.start(START_LIMIT);
+            begun.logins().open(OWN_LOGIN_LIMIT);
             begun.control().open(OWN_LOGIN_LIMIT);
             begun.history().open(OWN_LOGIN_LIMIT);
             if (usesSystemAccount()) {
@@ -210,6 +222,7 @@ public final class BusChild {
     private void childChanged(ServerState state, String reason) {
         @Nullable Running now = running;
         if (state == ServerState.READY && now != null) {
+            now.logins().ensureLogin();
             now.control().ensureLogin();
             now.history().ensureLogin();
             now.system().ensureLogin();
@@ -233,7 +246,9 @@ public final class BusChild {
         if (!now.server().isAnswering()) {
             return Optional.of("nats-server does not answer");
         }
-        return now.control().isConnected() ? Optional.empty() : Optional.of("the node is not logged in to nats-server");
+        return now.logins().isConnected() && now.control().isConnected()
+                ? Optional.empty()
+                : Optional.of("the node is not logged in to nats-server");
     }
 
     /**
@@ -409,7 +424,7 @@ public final class BusChild {
      */
     boolean answersLogins() {
         @Nullable Running now = running;
-        return now != null && now.control().isConnected();
+        return now != null && now.logins().isConnected();
     }
 
     private boolean usesSystemAccount() {
@@ -516,6 +531,7 @@ public final class BusChild {
             running.system().close();
             running.history().close();
             running.control().close();
+            running.logins().close();
         } finally {
             running.server().close();
         }

@@ -122,14 +122,17 @@ public final class NodeBus implements AutoCloseable {
      * @throws FatalException with advice for the operator
      */
     public void start() {
-        child.start(this::serve, enforced);
+        child.start(this::answerLogins, this::serve, enforced);
         fence.ifPresent(MigrationFence::start);
     }
 
-    private void serve(Connection control, BusKeys issuer) {
+    private void answerLogins(Connection connection, BusKeys issuer) {
         new AuthCalloutResponder(
                         issuer, clock, BusAccounts.PEERS, AuthRequest.PEER, gate, relayed, roster.local()::admitted)
-                .serve(control);
+                .serve(connection);
+    }
+
+    private void serve(Connection control) {
         roster.serve(control);
         hints.relayFrom(control);
         fence.ifPresent(migration -> migration.serve(control));

@@ -16,6 +16,8 @@ import io.unibus.protocol.RoomHint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.UserRole;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -32,6 +34,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 final class ReloadIT {
     private static final int RELOADS = 60;
+    private static final Duration LONGER_THAN_MISSED_PINGS = Duration.ofSeconds(8);
     private static final RoomPolicy KEPT =
             new RoomPolicy(false).withHistory(new HistoryPolicy(Duration.ofHours(1), 16L << 20));
 
@@ -106,6 +110,35 @@ final class ReloadIT {
                 assertThat(reader.isConnected()).isTrue();
             }
         }
+    }
+
+    @Test
+    void reloadThatHasWaitedForAPausedServerKeepsItsPeersAndAdmitsNewOnes(@TempDir Path dataDir) throws Exception {
+        try (TestNode node = TestNode.start(dataDir, Map.of(NodeOption.BUS_AUTH, "enforce"))) {
+            node.addUser(alice, "alice", UserRole.ADMIN);
+            String server = Files.readString(dataDir.resolve("nats-server.pid")).strip();
+            try (RawBusClient earlier = RawBusClient.connect(node.bus(), alice)) {
+                signal("STOP", server);
+                try {
+                    signal("HUP", server); // waits like a request in the server's socket
+                    Thread.sleep(LONGER_THAN_MISSED_PINGS.toMillis());
+                } finally {
+                    signal("CONT", server);
+                }
+
+                Room room = new Rooms(node.client(alice), alice).create(Optional.empty(), new RoomPolicy(false));
+                String publish = "PUB " + room.subject() + " 0\r\n";
+                await("a reload grants the new room", () -> earlier.say(publish).isEmpty());
+                try (RawBusClient later = RawBusClient.connect(node.bus(), alice)) {
+                    assertThat(later.say(publish)).isEmpty();
+                }
+            }
+        }
+    }
+
+    private static void signal(String name, String pid) throws IOException, InterruptedException {
+        Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid).start();
+        assertThat(kill.waitFor()).isZero();
     }
 
     private Future<?> repeat(RawBusClient client, String lines, long pauseMillis) {

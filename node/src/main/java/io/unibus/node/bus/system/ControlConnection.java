@@ -44,6 +44,7 @@ public final class ControlConnection implements AutoCloseable {
     private final BusKeys user;
     private final Consumer<Connection> onLogin;
     private final Runnable onReconnect;
+    private final Duration pingInterval;
     /** Logs in, one attempt at a time. */
     private final DaemonWorker logins = new DaemonWorker("bus-login");
 
@@ -62,6 +63,26 @@ public final class ControlConnection implements AutoCloseable {
             BusKeys user,
             Consumer<Connection> onLogin,
             Runnable onReconnect) {
+        this(url, tls, user, onLogin, onReconnect, PING_INTERVAL);
+    }
+
+    /**
+     * Returns a connection that lasts for as long as the child's process, however long that is paused or busy. Others are closed when
+     * pings get no answer, so that their requests fail at once instead of arriving late.
+     */
+    public static ControlConnection withoutPings(
+            Supplier<String> url, Optional<SSLContext> tls, BusKeys user, Consumer<Connection> onLogin) {
+        return new ControlConnection(url, tls, user, onLogin, () -> {}, Duration.ZERO);
+    }
+
+    private ControlConnection(
+            Supplier<String> url,
+            Optional<SSLContext> tls,
+            BusKeys user,
+            Consumer<Connection> onLogin,
+            Runnable onReconnect,
+            Duration pingInterval) {
+        this.pingInterval = pingInterval;
         this.url = url;
         this.tls = tls;
         this.user = user;
@@ -172,7 +193,7 @@ public final class ControlConnection implements AutoCloseable {
                 .maxReconnects(-1)
                 // A handler instead of reconnectWait, whose jitter cannot be zero.
                 .reconnectDelayHandler(rounds -> rounds < SHORT_WAITS ? RECONNECT_WAIT : LONG_RECONNECT_WAIT)
-                .pingInterval(PING_INTERVAL)
+                .pingInterval(pingInterval)
                 .maxPingsOut(PINGS_WITHOUT_ANSWER)
                 .errorListener(new QuietErrors())
                 .connectionListener((connection, event) -> {
