@@ -3,14 +3,19 @@ package io.unibus.client;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Waits for a condition with Awaitility. The condition is first checked at once, and always on the caller's thread. What it throws ends
- * the wait, but what other threads throw does not.
+ * the wait, but what other threads throw does not. A costly check is followed by a longer pause, or it would take the processor from what it
+ * waits for.
  */
 public record Polling(Duration interval) {
+    private static final int PAUSE_PER_CHECK = 4;
+    private static final Duration LONGEST_EXTRA_PAUSE = Duration.ofMillis(200);
+
     public static Polling everyMillis(long millis) {
         return new Polling(Duration.ofMillis(millis));
     }
@@ -25,20 +30,28 @@ public record Polling(Duration interval) {
     /** Returns whether a condition came to hold. A check that ends after the limit still counts. */
     public boolean holdsWithin(Duration limit, Callable<Boolean> condition) {
         AtomicBoolean holds = new AtomicBoolean();
+        AtomicLong checkNanos = new AtomicLong();
+        Callable<Boolean> timed = () -> {
+            long begin = System.nanoTime();
+            holds.set(condition.call());
+            checkNanos.set(System.nanoTime() - begin);
+            return holds.get();
+        };
         try {
             Awaitility.await()
                     .pollInSameThread()
                     .dontCatchUncaughtExceptions()
                     .pollDelay(Duration.ZERO)
-                    .pollInterval(interval)
+                    .pollInterval((count, previous) -> pauseAfter(checkNanos.get()))
                     .atMost(limit.compareTo(interval) > 0 ? limit : interval)
-                    .until(condition, result -> {
-                        holds.set(result);
-                        return result;
-                    });
+                    .until(timed);
             return true;
         } catch (ConditionTimeoutException e) {
             return holds.get();
         }
+    }
+
+    private Duration pauseAfter(long checkNanos) {
+        return interval.plusNanos(Math.min(PAUSE_PER_CHECK * checkNanos, LONGEST_EXTRA_PAUSE.toNanos()));
     }
 }
