@@ -51,11 +51,11 @@ final class CrowdClient implements Runnable {
      *
      * @param oneCreationIn the number of acts of which one creates a room
      * @param activeRooms the number of newest rooms that it changes
-     * @param pause the time between two acts
+     * @param pace the time between two acts
      * @param mayFail whether nodes are allowed to be unavailable for longer than the client's timeout
      */
-    record Habits(int oneCreationIn, int activeRooms, Duration pause, boolean mayFail) {
-        static final Habits RESTLESS = new Habits(25, Integer.MAX_VALUE, Duration.ZERO, false);
+    record Habits(int oneCreationIn, int activeRooms, Pace pace, boolean mayFail) {
+        static final Habits RESTLESS = new Habits(25, Integer.MAX_VALUE, Pace.fixed(Duration.ZERO), false);
     }
 
     CrowdClient(
@@ -89,9 +89,7 @@ final class CrowdClient implements Runnable {
                     throw e;
                 }
             }
-            if (!habits.pause().isZero()) {
-                Await.pause(habits.pause());
-            }
+            Await.pause(habits.pace().pause());
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.Optional;
 /** Reads what nodes say of damage to their disks, without making them check anything. */
 final class DamageReports {
     /** The pause between two checks in the background, with {@link Cluster.Builder#withQuickChecks}. */
-    static final Duration PERIOD = Duration.ofSeconds(2);
+    static final Duration PERIOD = Duration.ofSeconds(5);
 
     static final String FINDING = "is damaged";
     private static final String REPAIR = "is set aside";

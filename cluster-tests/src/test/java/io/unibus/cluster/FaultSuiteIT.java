@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.store.records.Bucket;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("alone")
 final class FaultSuiteIT {
     private static final int QUEUE_LOGS = 4;
+    private static final int LATEST_STRIKE_MILLIS = 500;
 
     /** The faults of the worker that go with faults of its node. */
     private static final Map<FaultKind, PeerFault> PEER_FAULTS = Map.of(
@@ -104,6 +106,8 @@ final class FaultSuiteIT {
         Cluster cluster = workload.cluster();
 
         cluster.awaitSafeToStop(victim); // a replica that is still behind would be a second fault
+        peers.wakeAll(); // so that the fault meets work of each kind, at some stage of it
+        Await.pause(Duration.ofMillis(random.nextInt(LATEST_STRIKE_MILLIS)));
         String when = "during " + kind + " of " + victim.name();
         Fault fault = new FaultRound(cluster, kind, List.of(victim)).run(() -> {
             peers.awaitProgress(when);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class OnlineMigrationIT {
     private static final int CLIENTS = 6;
     private static final CrowdClient.Habits HABITS =
-            new CrowdClient.Habits(10, Integer.MAX_VALUE, Duration.ofMillis(10), true);
+            new CrowdClient.Habits(10, Integer.MAX_VALUE, Pace.fixed(Duration.ofMillis(10)), true);
     private static final Duration BEFORE = Duration.ofSeconds(2);
     private static final Duration AFTER = Duration.ofSeconds(1);
     private static final Duration MIGRATION_LIMIT = Duration.ofMinutes(2);

@@ -221,6 +221,11 @@ final class PeerWorkload implements AutoCloseable {
         kinds.values().forEach(kind -> kind.setSmall(isSmall));
     }
 
+    /** Makes each peer that rests begin a piece of each kind now. */
+    void wakeAll() {
+        loops.forEach(ofKind -> ofKind.forEach(TrafficLoop::wake));
+    }
+
     /** Waits until each peer has completed work of each kind that it began after this call. */
     void awaitProgress(String when) {
         long now = System.nanoTime();
@@ -251,7 +256,7 @@ final class PeerWorkload implements AutoCloseable {
     /** Stops the work, fails if a promise was broken, and returns the counts in words. */
     String stopAndJudge() {
         stopped = true;
-        loops.forEach(ofKind -> ofKind.forEach(TrafficLoop::wake));
+        wakeAll();
         workers.awaitEnd(LIMIT);
         try (UnibusClient latecomer = latecomer()) {
             return kinds.values().stream().map(kind -> kind.judge(latecomer)).collect(Collectors.joining(", "));

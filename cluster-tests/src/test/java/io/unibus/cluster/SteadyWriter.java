@@ -5,7 +5,6 @@ import io.unibus.client.UnreachableException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -23,7 +22,7 @@ final class SteadyWriter implements Runnable {
     private final RoomWriter writer;
     private final Endpoint owner;
     private final Endpoint peer;
-    private final Duration pause;
+    private final Pace pace;
     private final BooleanSupplier goesOn;
     private final MomentSeries acknowledgements = new MomentSeries();
     private @Nullable RoomId room;
@@ -36,12 +35,12 @@ final class SteadyWriter implements Runnable {
      * @param peer the endpoint that it invites and removes
      */
     SteadyWriter(
-            int node, ClusterClient client, RoomWriter writer, Endpoint peer, Duration pause, BooleanSupplier goesOn) {
+            int node, ClusterClient client, RoomWriter writer, Endpoint peer, Pace pace, BooleanSupplier goesOn) {
         this.node = node;
         this.writer = writer;
         this.owner = client.caller();
         this.peer = peer;
-        this.pause = pause;
+        this.pace = pace;
         this.goesOn = goesOn;
     }
 
@@ -60,7 +59,7 @@ final class SteadyWriter implements Runnable {
             if (isAcknowledged()) {
                 acknowledgements.add(System.nanoTime());
             }
-            Await.pause(pause);
+            Await.pause(pace.pause());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.unibus.cluster;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -10,11 +11,12 @@ import java.util.stream.Stream;
 
 /**
  * Repeats one kind of work as one peer, and tells other threads how far it is and what holds it up. It rests longer after a slow piece,
- * because a machine that the test overloads would be a fault of all nodes at once.
+ * and keeps a {@link Pace}.
  */
 final class TrafficLoop implements Runnable {
     private static final int SHOWN_FRAMES = 8;
     private static final int REST_PER_WORK = 3;
+    private static final Duration LONGEST_REST = Duration.ofSeconds(30);
 
     private final String name;
     private final PeerTraffic kind;
@@ -45,7 +47,8 @@ final class TrafficLoop implements Runnable {
                 kind.attempt(peer, peer + "-" + number);
                 success = begin;
                 setback = "none";
-                long rest = Math.max(kind.pause().toNanos(), REST_PER_WORK * (System.nanoTime() - begin));
+                long usual = Math.max(kind.pause().toNanos(), REST_PER_WORK * (System.nanoTime() - begin));
+                long rest = new Pace(Duration.ofNanos(usual), LONGEST_REST).pause().toNanos();
                 boolean unused = goesOn.getAsBoolean() && wakeUps.tryAcquire(rest, TimeUnit.NANOSECONDS);
             } catch (SetbackException e) {
                 setback = String.valueOf(e.getMessage());

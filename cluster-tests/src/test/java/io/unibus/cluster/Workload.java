@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 final class Workload implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
-    private static final Duration PAUSE_BESIDE_PEERS = Duration.ofMillis(600);
+    private static final Pace BESIDE_PEERS = new Pace(Duration.ofMillis(600), Duration.ofSeconds(2));
     private static final Duration END_LIMIT = Duration.ofSeconds(60);
 
     private final Cluster cluster;
@@ -69,21 +69,21 @@ final class Workload implements AutoCloseable {
 
     /** Sets the clients to work on a cluster, which must be ready. */
     static Workload on(Cluster cluster, int clients, Random random) {
-        return on(cluster, clients, Settings.pause(), random);
+        return on(cluster, clients, Pace.fixed(Settings.pause()), random);
     }
 
     /** Sets a few slow clients to work, which leave time on two processors for a {@link PeerWorkload} and for nodes that start. */
     static Workload besidePeers(Cluster cluster, Random random) {
-        return on(cluster, cluster.size(), PAUSE_BESIDE_PEERS, random);
+        return on(cluster, cluster.size(), BESIDE_PEERS, random);
     }
 
-    private static Workload on(Cluster cluster, int clients, Duration pause, Random random) {
+    private static Workload on(Cluster cluster, int clients, Pace pace, Random random) {
         Workload workload = new Workload(cluster, clients, random);
         cluster.addAdmin(workload.admin.endpoint());
         workload.noteEarlierUsers();
         workload.admit(
                 Stream.concat(workload.crowd.stream(), workload.steady.stream()).toList());
-        workload.begin(pause);
+        workload.begin(pace);
         return workload;
     }
 
@@ -103,9 +103,9 @@ final class Workload implements AutoCloseable {
         }
     }
 
-    private void begin(Duration pause) {
+    private void begin(Pace pace) {
         List<Endpoint> everyone = endpoints(crowd);
-        CrowdClient.Habits habits = new CrowdClient.Habits(60, 12, pause, true);
+        CrowdClient.Habits habits = new CrowdClient.Habits(60, 12, pace, true);
         for (int i = 0; i < crowd.size(); i++) {
             ClusterClient client = client(crowd.get(i), 1 + i % cluster.size());
             workers.begin(new CrowdClient(client, everyone, rooms, habits, fresh(), this::goesOn));
@@ -116,7 +116,7 @@ final class Workload implements AutoCloseable {
                 users,
                 history,
                 Judge.REVOCATION_BOUND.plusSeconds(1),
-                pause.dividedBy(2),
+                pace.usual().dividedBy(2),
                 fresh(),
                 this::goesOn));
         for (ClusterNode node : cluster.nodes()) {
@@ -124,7 +124,7 @@ final class Workload implements AutoCloseable {
             ClusterClient client = ClusterClient.ofOne(node, owner, history);
             RoomWriter writer = new RoomWriter(client, steadyRooms, fresh());
             Endpoint peer = steady.get(0).endpoint();
-            SteadyWriter steadyWriter = new SteadyWriter(node.number(), client, writer, peer, pause, this::goesOn);
+            SteadyWriter steadyWriter = new SteadyWriter(node.number(), client, writer, peer, pace, this::goesOn);
             writers.add(steadyWriter);
             workers.begin(steadyWriter);
         }
