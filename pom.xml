@@ -52,14 +52,17 @@
     <excluded.unit.tests/>
     <!--
       For the JVMs of tests, and those that they start. Most code ends before Java's second compiler has paid off, but signatures
-      and ciphers are many times slower without it. So it gets only very hot code, and AES early. Code that waits for it keeps no
-      profile, which would slow it down for good.
+      and ciphers are many times slower without it. So it gets only very hot code, and AES, SHA-256 and Curve25519 early. Code that
+      waits for it keeps no profile, which would slow it down for good. Class data is mapped at its own address, which saves a copy.
     -->
     <test.compiler.options>-XX:Tier4InvocationThreshold=1000000 -XX:Tier4MinInvocationThreshold=120000
       -XX:Tier4CompileThreshold=3000000 -XX:Tier4BackEdgeThreshold=8000000 -XX:CompileCommand=quiet
       -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GHASH::update,0.001
       -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::crypt,0.001
-      -XX:+UnlockDiagnosticVMOptions -XX:-C1ProfileCalls -XX:-C1ProfileBranches -XX:-C1ProfileCheckcasts
+      -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.SHA2::implCompress,0.002
+      -XX:CompileCommand=CompileThresholdScaling,org.bouncycastle.math.ec.rfc7748.X25519Field::mul,0.05
+      -XX:CompileCommand=CompileThresholdScaling,org.bouncycastle.math.ec.rfc7748.X25519Field::sqr,0.05
+      -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:-C1ProfileCalls -XX:-C1ProfileBranches -XX:-C1ProfileCheckcasts
       -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls</test.compiler.options>
     <test.jit.arguments>${test.compiler.options} -XX:+UseSerialGC</test.jit.arguments>
     <!-- Failsafe does not look at -DskipTests by itself. -->

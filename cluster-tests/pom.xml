@@ -152,8 +152,6 @@
                 <configuration>
                   <groups>alone</groups>
                   <forkCount>1</forkCount>
-                  <!-- Clients under load encrypt and sign, which is slow without the second compiler. -->
-                  <argLine>${test.jvm.arguments} -XX:+UseSerialGC</argLine>
                 </configuration>
               </execution>
             </executions>
@@ -171,7 +169,6 @@
       </activation>
       <properties>
         <forkCount>1</forkCount>
-        <test.jit.arguments>-XX:+UseSerialGC</test.jit.arguments>
       </properties>
     </profile>
   </profiles>

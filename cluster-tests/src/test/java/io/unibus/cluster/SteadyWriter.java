@@ -34,8 +34,7 @@ final class SteadyWriter implements Runnable {
      * @param client a client that asks only that node, and repeats nothing
      * @param peer the endpoint that it invites and removes
      */
-    SteadyWriter(
-            int node, ClusterClient client, RoomWriter writer, Endpoint peer, Pace pace, BooleanSupplier goesOn) {
+    SteadyWriter(int node, ClusterClient client, RoomWriter writer, Endpoint peer, Pace pace, BooleanSupplier goesOn) {
         this.node = node;
         this.writer = writer;
         this.owner = client.caller();

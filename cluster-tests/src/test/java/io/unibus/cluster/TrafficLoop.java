@@ -48,7 +48,8 @@ final class TrafficLoop implements Runnable {
                 success = begin;
                 setback = "none";
                 long usual = Math.max(kind.pause().toNanos(), REST_PER_WORK * (System.nanoTime() - begin));
-                long rest = new Pace(Duration.ofNanos(usual), LONGEST_REST).pause().toNanos();
+                long rest =
+                        new Pace(Duration.ofNanos(usual), LONGEST_REST).pause().toNanos();
                 boolean unused = goesOn.getAsBoolean() && wakeUps.tryAcquire(rest, TimeUnit.NANOSECONDS);
             } catch (SetbackException e) {
                 setback = String.valueOf(e.getMessage());
