@@ -173,8 +173,7 @@ public final class BusChild {
             Running begun = new Running(
                     server,
                     NatsBinary.bundled().version(),
-                    ControlConnection.withoutPings(
-                            url, tls.ownTrust(), control, own -> answerLogins.accept(own, issuer)),
+                    ControlConnection.patient(url, tls.ownTrust(), control, own -> answerLogins.accept(own, issuer)),
                     new ControlConnection(url, tls.ownTrust(), control, serve, () -> {}),
                     new ControlConnection(url, tls.ownTrust(), history, own -> {}, () -> {}),
                     new ControlConnection(url, tls.ownTrust(), sys, followLogins, catchUp),

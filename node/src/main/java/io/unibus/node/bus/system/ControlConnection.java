@@ -44,7 +44,7 @@ public final class ControlConnection implements AutoCloseable {
     private final BusKeys user;
     private final Consumer<Connection> onLogin;
     private final Runnable onReconnect;
-    private final Duration pingInterval;
+    private final int pingsWithoutAnswer;
     /** Logs in, one attempt at a time. */
     private final DaemonWorker logins = new DaemonWorker("bus-login");
 
@@ -63,16 +63,16 @@ public final class ControlConnection implements AutoCloseable {
             BusKeys user,
             Consumer<Connection> onLogin,
             Runnable onReconnect) {
-        this(url, tls, user, onLogin, onReconnect, PING_INTERVAL);
+        this(url, tls, user, onLogin, onReconnect, PINGS_WITHOUT_ANSWER);
     }
 
     /**
-     * Returns a connection that lasts for as long as the child's process, however long that is paused or busy. Others are closed when
-     * pings get no answer, so that their requests fail at once instead of arriving late.
+     * Returns a connection that stays open however long the child is paused or busy. Its pings only find a socket that the child has
+     * closed. Other connections are closed when pings get no answer, so that their requests fail at once instead of arriving late.
      */
-    public static ControlConnection withoutPings(
+    public static ControlConnection patient(
             Supplier<String> url, Optional<SSLContext> tls, BusKeys user, Consumer<Connection> onLogin) {
-        return new ControlConnection(url, tls, user, onLogin, () -> {}, Duration.ZERO);
+        return new ControlConnection(url, tls, user, onLogin, () -> {}, Integer.MAX_VALUE);
     }
 
     private ControlConnection(
@@ -81,8 +81,8 @@ public final class ControlConnection implements AutoCloseable {
             BusKeys user,
             Consumer<Connection> onLogin,
             Runnable onReconnect,
-            Duration pingInterval) {
-        this.pingInterval = pingInterval;
+            int pingsWithoutAnswer) {
+        this.pingsWithoutAnswer = pingsWithoutAnswer;
         this.url = url;
         this.tls = tls;
         this.user = user;
@@ -193,8 +193,8 @@ public final class ControlConnection implements AutoCloseable {
                 .maxReconnects(-1)
                 // A handler instead of reconnectWait, whose jitter cannot be zero.
                 .reconnectDelayHandler(rounds -> rounds < SHORT_WAITS ? RECONNECT_WAIT : LONG_RECONNECT_WAIT)
-                .pingInterval(pingInterval)
-                .maxPingsOut(PINGS_WITHOUT_ANSWER)
+                .pingInterval(PING_INTERVAL)
+                .maxPingsOut(pingsWithoutAnswer)
                 .errorListener(new QuietErrors())
                 .connectionListener((connection, event) -> {
                     if (event == ConnectionListener.Events.RESUBSCRIBED) {
