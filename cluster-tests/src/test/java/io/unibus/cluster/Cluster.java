@@ -80,7 +80,7 @@ final class Cluster {
             return this;
         }
 
-        /** Makes the nodes check their disks again and again, so that each fault meets a check. */
+        /** Makes the nodes check their disks again and again, so that checks run during faults. */
         Builder withQuickChecks() {
             return environment("UNIBUS_JAVA_OPTS", Unibus.QUICK_CHECKS);
         }

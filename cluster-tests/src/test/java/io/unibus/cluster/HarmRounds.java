@@ -85,6 +85,7 @@ final class HarmRounds {
         long findings = harm.isStopped()
                 ? 0
                 : Await.value("the status of " + victim, REPAIR_LIMIT, () -> DamageReports.findings(victim));
+        peers.wakeAll();
         long begin = System.nanoTime();
         if (harm.isStopped()) {
             victim.stop();

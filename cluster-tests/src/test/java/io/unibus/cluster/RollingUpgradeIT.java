@@ -38,6 +38,7 @@ final class RollingUpgradeIT {
                 peers.begin();
                 for (ClusterNode node : cluster.nodes()) {
                     awaitTurn(cluster, node);
+                    peers.wakeAll();
                     workload.history().add(upgrade(cluster, node));
                     String when = "after the upgrade of " + node;
                     live.requireAllPaths(when);
