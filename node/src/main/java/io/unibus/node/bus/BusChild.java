@@ -40,21 +40,19 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the nats-server child of this node with its {@link BusAccounts}, and the node's own connections to it. Thread-safe;
- * started and closed by {@link NodeBus}.
+ * Runs the nats-server child of this node with its {@link BusAccounts}, and the node's {@link OwnConnections} to it.
+ * Thread-safe; started and closed by {@link NodeBus}.
  */
 public final class BusChild {
     private static final Logger log = LoggerFactory.getLogger(BusChild.class);
@@ -76,8 +74,6 @@ public final class BusChild {
     /** Present for a single node. */
     private final Optional<FullStoreRecovery> fullStore;
 
-    private final List<ControlConnection> furtherLogins = new CopyOnWriteArrayList<>();
-
     private volatile @Nullable Running running;
     private volatile @Nullable RouteMeeting meeting;
 
@@ -86,7 +82,9 @@ public final class BusChild {
 
     BusChild(NodeConfig config, NodeTls tls, SecureRandom random, LongSupplier nanoTime, StateListener listener) {
         this.servers = new ServerRequests(
-                () -> Optional.ofNullable(running).flatMap(now -> now.system().connection()), this::isOwnConnection);
+                () -> Optional.ofNullable(running)
+                        .flatMap(now -> now.own().system.connection()),
+                this::isOwnConnection);
         this.receipts = new ReceiptWatch(
                 this::historyConnection,
                 this::peersConnection,
@@ -103,19 +101,7 @@ public final class BusChild {
         this.listener = listener;
     }
 
-    /**
-     * @param logins answers the authorization callout. It must outlast a pause of the child, in which a reload may wait. A reload
-     *     without answers takes 30 s for each peer, and lets nobody log in meanwhile, not even this node.
-     */
-    private record Running(
-            NatsServer server,
-            String version,
-            ControlConnection logins,
-            ControlConnection control,
-            ControlConnection history,
-            ControlConnection system,
-            ControlConnection peers,
-            Function<Consumer<Connection>, ControlConnection> historyLogins) {}
+    private record Running(NatsServer server, String version, OwnConnections own) {}
 
     /**
      * Starts a server without JetStream and without peers, with routes to the other nodes, so that nodes can negotiate
@@ -152,42 +138,21 @@ public final class BusChild {
         ClusterKey key = config.cluster().isPresent()
                 ? ClusterKey.loadExisting(config.clusterKey())
                 : ClusterKey.loadOrCreate(config.clusterKey(), random);
-        BusKeys sys = BusKeys.user(key, BusAccounts.SYS);
-        BusKeys control = BusKeys.user(key, BusAccounts.CONTROL);
-        BusKeys history = BusKeys.user(key, BusAccounts.HISTORY);
-        BusKeys peers = BusKeys.user(key, BusAccounts.PEERS);
-        BusKeys issuer = BusKeys.admissionIssuer(key);
+        OwnKeys keys = OwnKeys.of(key);
         tls.open(hosts -> childConfig.issue(key, hosts));
         try {
-            NatsServer.Builder builder =
-                    builder(childConfig.forService(key, sys, control, history, peers, issuer), control);
+            NatsServer.Builder builder = builder(childConfig.forService(key, keys), keys.control());
             tls.ownTrust().ifPresent(builder::probeTls);
             NatsServer server = builder.listener(this::childChanged)
                     .logListener(this::childSaid)
                     .storeListener(storeGuard)
                     .build();
-            Supplier<String> url = () -> urlOf(server);
-            Consumer<Connection> followLogins = system -> enforced.ifPresent(access -> access.follow(system));
-            Consumer<Connection> followRequests = own -> enforced.ifPresent(access -> access.followRequests(own));
-            Runnable catchUp = () -> enforced.ifPresent(EnforcedAccess::catchUp);
-            Running begun = new Running(
-                    server,
-                    NatsBinary.bundled().version(),
-                    ControlConnection.patient(url, tls.ownTrust(), control, own -> answerLogins.accept(own, issuer)),
-                    new ControlConnection(url, tls.ownTrust(), control, serve, () -> {}),
-                    new ControlConnection(url, tls.ownTrust(), history, own -> {}, () -> {}),
-                    new ControlConnection(url, tls.ownTrust(), sys, followLogins, catchUp),
-                    new ControlConnection(url, tls.ownTrust(), peers, followRequests, () -> {}),
-                    onLogin -> new ControlConnection(url, tls.ownTrust(), history, onLogin, () -> {}));
+            OwnConnections own =
+                    new OwnConnections(() -> urlOf(server), tls.ownTrust(), keys, answerLogins, serve, enforced);
+            Running begun = new Running(server, NatsBinary.bundled().version(), own);
             register(() -> running = begun);
             server.start(START_LIMIT);
-            begun.logins().open(OWN_LOGIN_LIMIT);
-            begun.control().open(OWN_LOGIN_LIMIT);
-            begun.history().open(OWN_LOGIN_LIMIT);
-            if (usesSystemAccount()) {
-                begun.system().open(OWN_LOGIN_LIMIT);
-            }
-            begun.peers().openEventually(OWN_LOGIN_LIMIT); // peers can fill their account
+            own.open(OWN_LOGIN_LIMIT, usesSystemAccount());
         } catch (NatsServerException | IOException | InterruptedException e) {
             throw StartFailures.of(e);
         }
@@ -221,12 +186,7 @@ public final class BusChild {
     private void childChanged(ServerState state, String reason) {
         @Nullable Running now = running;
         if (state == ServerState.READY && now != null) {
-            now.logins().ensureLogin();
-            now.control().ensureLogin();
-            now.history().ensureLogin();
-            now.system().ensureLogin();
-            now.peers().ensureLogin();
-            furtherLogins.forEach(ControlConnection::ensureLogin);
+            now.own().ensureLogins();
         }
         listener.changed(state, reason);
     }
@@ -245,7 +205,7 @@ public final class BusChild {
         if (!now.server().isAnswering()) {
             return Optional.of("nats-server does not answer");
         }
-        return now.logins().isConnected() && now.control().isConnected()
+        return now.own().logins.isConnected() && now.own().control.isConnected()
                 ? Optional.empty()
                 : Optional.of("the node is not logged in to nats-server");
     }
@@ -264,7 +224,7 @@ public final class BusChild {
      * @throws StoreUnavailableException before the first login
      */
     public Connection controlConnection() {
-        return connection(started().control());
+        return connection(started().own().control);
     }
 
     /**
@@ -273,7 +233,7 @@ public final class BusChild {
      * @throws StoreUnavailableException before the first login
      */
     public Connection historyConnection() {
-        return connection(started().history());
+        return connection(started().own().history);
     }
 
     /**
@@ -283,10 +243,11 @@ public final class BusChild {
      * @throws StoreUnavailableException when the child does not answer
      */
     public void logInToHistories(Consumer<Connection> onLogin) {
-        ControlConnection login = started().historyLogins().apply(onLogin);
+        OwnConnections own = started().own();
+        ControlConnection login = own.newHistoryLogin(onLogin);
         try {
             login.open(Duration.ZERO);
-            register(() -> furtherLogins.add(login));
+            register(() -> own.keep(login));
         } catch (IOException | FatalException e) {
             login.close();
             throw new StoreUnavailableException("the node cannot log in to its nats-server now", e);
@@ -303,7 +264,7 @@ public final class BusChild {
      *     this account
      */
     public Connection systemConnection() {
-        return connection(started().system());
+        return connection(started().own().system);
     }
 
     /** Returns the connection to the system account, and first logs in if the configuration has not needed it so far. */
@@ -320,7 +281,7 @@ public final class BusChild {
 
     /** Returns the connection to the account of the peers. */
     Connection peersConnection() {
-        return connection(started().peers());
+        return connection(started().own().peers);
     }
 
     private boolean isOwnConnection(ConnectionId id) {
@@ -329,7 +290,7 @@ public final class BusChild {
 
     private Optional<ConnectionId> ownConnection() {
         return Optional.ofNullable(running)
-                .flatMap(now -> now.peers().connection())
+                .flatMap(now -> now.own().peers.connection())
                 .map(ConnectionId::of);
     }
 
@@ -423,7 +384,7 @@ public final class BusChild {
      */
     boolean answersLogins() {
         @Nullable Running now = running;
-        return now != null && now.logins().isConnected();
+        return now != null && now.own().logins.isConnected();
     }
 
     private boolean usesSystemAccount() {
@@ -501,8 +462,8 @@ public final class BusChild {
             return false;
         }
         try {
-            if (now.system().connection().isEmpty()) {
-                now.system().open(Duration.ZERO);
+            if (now.own().system.connection().isEmpty()) {
+                now.own().system.open(Duration.ZERO);
             }
             return true;
         } catch (IOException e) {
@@ -526,11 +487,7 @@ public final class BusChild {
 
     private static void close(Running running) {
         try {
-            running.peers().close();
-            running.system().close();
-            running.history().close();
-            running.control().close();
-            running.logins().close();
+            running.own().close();
         } finally {
             running.server().close();
         }
@@ -548,7 +505,6 @@ public final class BusChild {
         Optional.ofNullable(meeting).ifPresent(RouteMeeting::close);
         fullStore.ifPresent(FullStoreRecovery::close);
         receipts.close();
-        furtherLogins.forEach(ControlConnection::close);
         Optional.ofNullable(running).ifPresent(BusChild::close);
     }
 }

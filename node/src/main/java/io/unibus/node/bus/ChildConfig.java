@@ -57,14 +57,13 @@ final class ChildConfig {
     }
 
     /** Returns the configuration of the server that serves peers. */
-    ServerConfig forService(
-            ClusterKey key, BusKeys sys, BusKeys control, BusKeys history, BusKeys peers, BusKeys issuer) {
+    ServerConfig forService(ClusterKey key, OwnKeys own) {
         ServerConfig.Builder builder = ServerConfig.builder(config.name());
         config.cluster()
                 .ifPresent(cluster -> builder.cluster(
                         clusterOf(key, cluster, routeCertificate(key).orElseThrow())));
         clientTls().ifPresent(builder::clientTls);
-        BusAccounts.of(sys, control, history, peers).forEach(builder::account);
+        BusAccounts.of(own.sys(), own.control(), own.history(), own.peers()).forEach(builder::account);
         return BusAccounts.linkHistories(builder, config.name())
                 .clients(config.nats())
                 .loopbackWebSocket()
@@ -72,9 +71,9 @@ final class ChildConfig {
                 .maxSubscriptions(MAX_SUBSCRIPTIONS)
                 .systemAccount(BusAccounts.SYS)
                 .authCallout(new AuthCallout(
-                        issuer.publicKey(),
+                        own.issuer().publicKey(),
                         BusAccounts.CONTROL,
-                        List.of(sys.publicKey(), control.publicKey(), history.publicKey(), peers.publicKey()),
+                        own.publicKeysOfUsers(),
                         AllowlistLoginPolicy.HOLD_LIMIT))
                 .debugMode(config.natsDebug())
                 .build();
