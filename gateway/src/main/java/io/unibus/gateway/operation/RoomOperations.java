@@ -1,6 +1,7 @@
 package io.unibus.gateway.operation;
 
 import io.unibus.client.BusRoom;
+import io.unibus.client.ClientException;
 import io.unibus.client.RoomRef;
 import io.unibus.client.VerifiedChain;
 import io.unibus.gateway.json.Json;
@@ -51,9 +52,19 @@ final class RoomOperations {
                         Params.name(params),
                         Params.rights(params, "members_may").orElse(MemberRights.ALL));
         if (flows) {
-            room.upgrade();
+            upgradeNew(room);
         }
         return view(room);
+    }
+
+    private static void upgradeNew(BusRoom queue) {
+        try {
+            queue.upgrade();
+        } catch (ClientException e) {
+            throw GatewayException.of(e)
+                    .after("The queue " + queue.id().value()
+                            + " was created, but its upgrade has failed. Open it and upgrade it again.");
+        }
     }
 
     private static JsonMap view(BusRoom room) {

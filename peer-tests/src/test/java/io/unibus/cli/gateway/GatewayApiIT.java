@@ -20,6 +20,7 @@ import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.stdio.StdioServer;
 import io.unibus.node.TestNode;
 import io.unibus.node.cli.CommandRun;
+import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
@@ -68,6 +69,35 @@ final class GatewayApiIT {
                 useAll(alice, bob, directory.resolve("data"));
 
                 alice.assertAllOccurred();
+            } finally {
+                server.join();
+            }
+        }
+    }
+
+    @Test
+    void failedUpgradeNamesTheQueueThatWasCreated(@TempDir Path directory) throws Exception {
+        Pipe in = Pipe.open();
+        Pipe out = Pipe.open();
+        try (TestNode node = TestNode.start(directory.resolve("data"), Map.of(NodeOption.USER_MAX_CHANGES, "1"));
+                OutputStream responses = Channels.newOutputStream(out.sink())) {
+            UnibusClientBuilder peer = newPeer(node, directory.resolve("alice.seed"));
+            Gateway gateway =
+                    Gateway.start("test", given -> peer.listener(given).connect());
+            Thread server = new Thread(new StdioServer(gateway, Channels.newInputStream(in.source()), responses)::run);
+            server.start();
+            try (PipeProgram alice =
+                    new PipeProgram(Channels.newOutputStream(in.sink()), Channels.newInputStream(out.source()))) {
+                JsonMap error = alice.next(alice.begin("rooms.create", "'flows':true"))
+                        .object("error")
+                        .orElseThrow();
+
+                JsonMap queue =
+                        (JsonMap) alice.ask("rooms.list", "").array("rooms").get(0);
+                assertThat(error.requiredText("message"))
+                        .startsWith("The queue " + queue.requiredText("room_id") + " was created, but its upgrade");
+                assertThat(error.object("data").orElseThrow().requiredInteger("status"))
+                        .isEqualTo(429);
             } finally {
                 server.join();
             }
