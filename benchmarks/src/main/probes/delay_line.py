@@ -40,6 +40,7 @@ class DelayLine:
         self.loop.add_reader(self.device, self.receive)
         self.loop.add_reader(sys.stdin, self.obey)
         self.loop.run_forever()
+        self.loop.close()
 
     def obey(self) -> None:
         if line := sys.stdin.readline():
