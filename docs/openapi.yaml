@@ -2230,6 +2230,17 @@ components:
             `nothing`; `rekey` if a member who has left or is revoked still has the key; `removal` if that member is an owner; `owner` if all
             owners are revoked.
         active_owners: { type: array, items: { $ref: "#/components/schemas/Endpoint" } }
+    StatusBudgets:
+      type: object
+      description: The budgets that this node applies now. A small disk share makes them lower than their options. Missing while the store cannot be read.
+      additionalProperties: false
+      required: [disk_share_bytes, history_reserved_bytes, history_max_bytes, shared_history_max_bytes, file_max_bytes]
+      properties:
+        disk_share_bytes: { type: integer, minimum: 0, description: "The space that histories, queues and files divide." }
+        history_reserved_bytes: { type: integer, minimum: 0, description: What queues and histories with their own streams take of their budget. }
+        history_max_bytes: { type: integer, minimum: 0, description: The budget of queues and of histories with their own streams. }
+        shared_history_max_bytes: { type: integer, minimum: 0, description: The budget of the shared histories. }
+        file_max_bytes: { type: integer, minimum: 0, description: The budget of the files. }
     StatusRooms:
       type: object
       description: Missing until the rooms are counted, and while the store cannot be read.
@@ -2418,6 +2429,7 @@ components:
         backup: { $ref: "#/components/schemas/StatusBackup", x-api-level: 2 }
         damage: { $ref: "#/components/schemas/StatusDamage", x-api-level: 4 }
         rooms: { $ref: "#/components/schemas/StatusRooms", x-api-level: 4 }
+        budgets: { $ref: "#/components/schemas/StatusBudgets", x-api-level: 4 }
         denials:
           type: array
           description: |

@@ -18,6 +18,7 @@ import io.unibus.streams.file.FileCluster;
 import io.unibus.streams.file.FileIndex;
 import io.unibus.streams.file.FileStreams;
 import io.unibus.streams.file.NodeFiles;
+import io.unibus.streams.history.DiskBudgets;
 import io.unibus.streams.history.HistorySettings;
 import io.unibus.streams.history.RoomHistories;
 import io.unibus.streams.history.shared.SharedBus;
@@ -30,6 +31,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import javax.inject.Named;
 import javax.inject.Singleton;
 
@@ -151,6 +153,12 @@ final class StoreModule {
     @Singleton
     static FileIndex fileIndex(LongSupplier nanoTime) {
         return new FileIndex(nanoTime);
+    }
+
+    @Provides
+    static Supplier<DiskBudgets> budgets(
+            NodeConfig config, RoomHistories histories, @Named(DISK_SHARE) long diskShare) {
+        return () -> histories.budgets(diskShare, config.fileLimits().totalBytes());
     }
 
     @Provides

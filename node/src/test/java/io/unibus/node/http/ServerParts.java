@@ -44,6 +44,7 @@ import io.unibus.streams.file.FileIndex;
 import io.unibus.streams.file.FileLimits;
 import io.unibus.streams.file.FileStreams;
 import io.unibus.streams.file.NodeFiles;
+import io.unibus.streams.history.DiskBudgets;
 import io.unibus.streams.history.HistoryLimits;
 import io.unibus.streams.history.TestHistories;
 import io.unibus.streams.history.shared.SharedHistories;
@@ -191,6 +192,7 @@ public final class ServerParts {
                         denials,
                         store,
                         index,
+                        () -> new DiskBudgets(0, 0, 0, 0, 0),
                         Optional.empty()));
     }
 

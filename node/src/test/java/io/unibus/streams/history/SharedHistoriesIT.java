@@ -16,6 +16,7 @@ import io.unibus.node.config.NodeOption;
 import io.unibus.node.snapshot.HistoryAccount;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.store.kv.Deadline;
@@ -277,6 +278,31 @@ final class SharedHistoriesIT {
         node.client(alice).deleteRoom(large.id());
         await("free space", () -> !status().contains("of their budget"));
         assertThat(send(small, "again")).isEqualTo(2);
+    }
+
+    @Test
+    void statusShowsTheBudgetsThatApply() {
+        start(
+                "data",
+                Map.of(
+                        NodeOption.HISTORY_MAX_BYTES, "100M",
+                        NodeOption.SHARED_HISTORY_MAX_BYTES, "1M",
+                        NodeOption.FILE_MAX_BYTES, "1000000G"));
+        connect(alice)
+                .createRoom(
+                        Optional.empty(),
+                        RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(1), 8 << 20)));
+
+        assertThat(status())
+                .contains("100.0 MiB for queues and own streams, of which 46.0 MiB are reserved")
+                .contains("1.0 MiB for shared histories");
+        JsonObject budgets = JsonObject.parseAnswer(
+                        run("status --json --url " + node.http()).out().getBytes(StandardCharsets.UTF_8))
+                .object("budgets")
+                .orElseThrow();
+        assertThat(budgets.requiredLong("file_max_bytes"))
+                .as("what the queue and twice the shared histories leave")
+                .isEqualTo(budgets.requiredLong("disk_share_bytes") - (48 << 20));
     }
 
     @Test

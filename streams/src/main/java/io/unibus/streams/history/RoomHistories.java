@@ -44,6 +44,7 @@ public final class RoomHistories implements AutoCloseable {
     private static final int READING_DIVISOR = 2;
 
     private final Store store;
+    private final LongSupplier disk;
     private final DiskDivision division;
     private final HistoryBudget budget;
     private final UserHistories users;
@@ -64,7 +65,7 @@ public final class RoomHistories implements AutoCloseable {
             KeeperServices keepers,
             LongSupplier nanoTime,
             NodeClock clock) {
-        LongSupplier disk = settings.diskBytes();
+        this.disk = settings.diskBytes();
         this.store = store;
         this.division = new DiskDivision(settings.limits());
         this.budget = new HistoryBudget(
@@ -129,6 +130,19 @@ public final class RoomHistories implements AutoCloseable {
     /** Returns how much of a share of the disk the histories leave for files. */
     public long leftForFiles(long diskShare) {
         return division.fileBytes(diskShare - budget.used(), shared.usage().bytes());
+    }
+
+    /** Returns the budgets that a share of the disk allows now, given the configured limit of the files. */
+    public DiskBudgets budgets(long diskShare, long fileLimit) {
+        long reserved = budget.used();
+        long sharedUsed = shared.usage().bytes();
+        long left = disk.getAsLong();
+        return new DiskBudgets(
+                diskShare,
+                reserved,
+                division.ownBytes(left, sharedUsed),
+                division.sharedBytes(left - reserved),
+                Math.min(fileLimit, division.fileBytes(diskShare - reserved, sharedUsed)));
     }
 
     /** Returns how much of its owner's limit a room takes; zero without a history. An empty shared one needs a byte. */

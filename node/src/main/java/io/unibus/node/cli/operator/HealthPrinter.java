@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Prints the parts of a node's status that nodes of unibus 0.1 do not have: the verdict, the histories and the files. */
+/** Prints the parts of a node's status that nodes of unibus 0.1 do not have: the verdict, the budgets, the histories and the files. */
 final class HealthPrinter {
     private HealthPrinter() {}
 
@@ -38,6 +38,16 @@ final class HealthPrinter {
         if (due + orphans > 0) {
             out.println("`unibus room list --all` shows these rooms to an admin.");
         }
+    }
+
+    /** Prints the budgets that apply, which a small disk can make lower than the configured ones. */
+    static void printBudgets(JsonObject budgets, PrintWriter out) {
+        out.println();
+        out.println("Budgets, within a disk share of " + size(budgets.requiredLong("disk_share_bytes")) + ":");
+        out.println("  " + size(budgets.requiredLong("history_max_bytes")) + " for queues and own streams, of which "
+                + size(budgets.requiredLong("history_reserved_bytes")) + " are reserved");
+        out.println("  " + size(budgets.requiredLong("shared_history_max_bytes")) + " for shared histories");
+        out.println("  " + size(budgets.requiredLong("file_max_bytes")) + " for files");
     }
 
     /** Prints the total usage, and the histories that are not whole. Prints nothing if no room has a history. */

@@ -81,6 +81,7 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
             }
             printNode(asked, status);
             status.object("cluster").ifPresent(cluster -> printCluster(status, cluster));
+            status.object("budgets").ifPresent(budgets -> HealthPrinter.printBudgets(budgets, out()));
             status.object("histories").ifPresent(histories -> HealthPrinter.printHistories(histories, out()));
             status.object("files").ifPresent(files -> HealthPrinter.printFiles(files, out()));
             if (denials) {

@@ -27,6 +27,7 @@ import io.unibus.store.Outcome;
 import io.unibus.store.RecordCounts;
 import io.unibus.store.Store;
 import io.unibus.store.errors.StoreException;
+import io.unibus.streams.history.DiskBudgets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -35,6 +36,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.inject.Inject;
 
 /** Handles the routes for operators: health, status, metrics and the description of the API. */
@@ -51,6 +53,7 @@ public final class OperatorRoutes {
     private final DenialCounter denials;
     private final Store store;
     private final StoreIndex index;
+    private final Supplier<DiskBudgets> budgets;
     private final Optional<BackupKeeper> backups;
 
     @Inject
@@ -67,8 +70,10 @@ public final class OperatorRoutes {
             DenialCounter denials,
             Store store,
             StoreIndex index,
+            Supplier<DiskBudgets> budgets,
             Optional<BackupKeeper> backups) {
         this.index = index;
+        this.budgets = budgets;
         this.backups = backups;
         this.store = store;
         this.config = config;
@@ -109,8 +114,10 @@ public final class OperatorRoutes {
 
     HttpAnswer status(BusNodes nodes) {
         ReadinessCheck.Report report = health.showsNoQuorum() ? readiness.reportUnlessFailing() : readiness.report();
-        Optional<RecordCounts> counts = report.isReady() || cluster.isEmpty() ? counts() : Optional.empty();
+        Optional<RecordCounts> counts =
+                report.isReady() || cluster.isEmpty() ? ifAnswered(store::counts) : Optional.empty();
         Optional<UpkeepCounts> upkeep = counts.flatMap(answered -> index.recentUpkeep());
+        Optional<DiskBudgets> applied = counts.flatMap(answered -> ifAnswered(budgets));
         HealthCheck.Report found = health.report(report.failures());
         return HttpAnswer.json(200, json -> {
             json.field("ready", report.isReady());
@@ -118,6 +125,9 @@ public final class OperatorRoutes {
             json.since(ApiLevel.V2, later -> writeHealth(found, later));
             json.since(ApiLevel.V4, later -> later.object("damage", fields -> writeDamage(found.damage(), fields)));
             json.since(ApiLevel.V4, later -> upkeep.ifPresent(rooms -> later.object("rooms", rooms::writeFields)));
+            json.since(
+                    ApiLevel.V4,
+                    later -> applied.ifPresent(now -> later.object("budgets", fields -> writeBudgets(now, fields))));
             json.object("node", node -> {
                 node.field("name", info.name());
                 node.field("version", info.version());
@@ -180,10 +190,18 @@ public final class OperatorRoutes {
                 .ifPresent(files -> json.since(ApiLevel.V3, newer -> newer.object("files", files::writeFields)));
     }
 
-    /** Returns the number of records; empty while the store does not answer, which the checks report. */
-    private Optional<RecordCounts> counts() {
+    private static void writeBudgets(DiskBudgets budgets, JsonWriter json) {
+        json.field("disk_share_bytes", budgets.diskShare());
+        json.field("history_reserved_bytes", budgets.reserved());
+        json.field("history_max_bytes", budgets.own());
+        json.field("shared_history_max_bytes", budgets.shared());
+        json.field("file_max_bytes", budgets.files());
+    }
+
+    /** Reads from the store; empty while it does not answer, which the checks report. */
+    private static <T> Optional<T> ifAnswered(Supplier<T> reading) {
         try {
-            return Optional.of(store.counts());
+            return Optional.of(reading.get());
         } catch (StoreException e) {
             return Optional.empty();
         }
