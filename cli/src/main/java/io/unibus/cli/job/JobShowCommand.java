@@ -9,9 +9,13 @@ import io.unibus.client.Identity;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.gateway.view.JobViews;
 import io.unibus.gateway.view.JsonViews;
+import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -52,7 +56,7 @@ final class JobShowCommand extends JobRoomCommand {
             } else if (json.isSet()) {
                 printJson(jobs.isQueue() ? JobViews.job(job.details()) : JsonViews.job(job.info()));
             } else if (jobs.isQueue()) {
-                details(job.details()).print(out());
+                details(job.details(), jobs).print(out());
             } else {
                 summary(job.info(), JobCells.state(job.info())).print(out());
             }
@@ -78,10 +82,11 @@ final class JobShowCommand extends JobRoomCommand {
         return table;
     }
 
-    private static TextTable details(JobDetails job) {
+    private static TextTable details(JobDetails job, JobQueue jobs) {
         TextTable table = summary(job.info(), JobCells.state(job));
         table.row("PRIORITY", job.priority());
         job.group().ifPresent(group -> table.row("GROUP", group));
+        headOfGroup(job, jobs).ifPresent(head -> table.row("BEHIND", head.info().id() + " " + JobCells.state(head)));
         job.schedule().ifPresent(schedule -> table.row("SCHEDULE", schedule));
         job.parent().ifPresent(parent -> table.row("PARENT", parent));
         JobCells.awaited(job).ifPresent(awaited -> table.row("WAITS FOR", awaited));
@@ -101,5 +106,17 @@ final class JobShowCommand extends JobRoomCommand {
             error.text().lines().skip(1).forEach(line -> table.row("", line));
         }
         return table;
+    }
+
+    /** Returns the older job that holds up this one's group. */
+    private static Optional<JobDetails> headOfGroup(JobDetails job, JobQueue jobs) {
+        if (job.group().isEmpty() || (job.phase() != JobPhase.WAITING && job.phase() != JobPhase.DELAYED)) {
+            return Optional.empty();
+        }
+        return jobs.list(Set.of(JobPhase.WAITING, JobPhase.DELAYED, JobPhase.RUNNING), Integer.MAX_VALUE).stream()
+                .filter(open -> open.group().equals(job.group())
+                        && open.info().service().equals(job.info().service()))
+                .findFirst()
+                .filter(head -> !head.info().id().equals(job.info().id()));
     }
 }

@@ -80,6 +80,20 @@ final class JobCommandsIT {
     }
 
     @Test
+    void showNamesTheJobThatHoldsUpAGroup() {
+        String other = succeed("job submit queue elsewhere --group line x");
+        String first = succeed("job submit queue ordered --group line --at 2100-01-31T09:00Z x");
+        String second = succeed("job submit queue ordered --group line x");
+
+        assertThat(succeed("job show queue " + first)).doesNotContain("BEHIND");
+        assertThat(succeed("job show queue " + second)).containsPattern("BEHIND +" + first + " delayed");
+
+        succeed("job cancel queue " + first);
+        assertThat(succeed("job show queue " + second)).doesNotContain("BEHIND");
+        succeed("job cancel queue " + second + " " + other);
+    }
+
+    @Test
     void repeatedKeySaysHowToRetryAndNoTextControlsTheTerminal() {
         jobs.work("report", job -> {
             job.progress(job.step(CONTROLS, () -> CONTROLS));
