@@ -7,9 +7,15 @@ public final class RevokedException extends ClientException {
     private static final long serialVersionUID = 1L;
 
     public RevokedException(Endpoint endpoint, Throwable cause) {
-        super(
-                endpoint + " is not on the allowlist, or was revoked (" + cause.getMessage()
-                        + "): ask an admin, who can check with `unibus user list`",
-                cause);
+        super(endpoint + explain(cause), cause);
+    }
+
+    private static String explain(Throwable cause) {
+        if (cause instanceof ProblemException problem && problem.hasCode("user-revoked")) {
+            return " was revoked by an admin, or its time as a guest has ended (user-revoked). That is final: ask for"
+                    + " a new invitation, and join with a new profile";
+        }
+        return " is not on the allowlist, or was revoked (" + cause.getMessage()
+                + "): ask an admin, who can check with `unibus user list`";
     }
 }

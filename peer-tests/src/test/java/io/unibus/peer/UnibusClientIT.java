@@ -372,7 +372,9 @@ final class UnibusClientIT {
         node.client(admin).revokeUser(bob.endpoint());
 
         assertThatExceptionOfType(RevokedException.class).isThrownBy(client::run);
-        assertThatExceptionOfType(RevokedException.class).isThrownBy(() -> connect(bob));
+        assertThatExceptionOfType(RevokedException.class)
+                .isThrownBy(() -> connect(bob))
+                .withMessageStartingWith(bob.endpoint() + " was revoked by an admin, or its time as a guest has ended");
     }
 
     @Test

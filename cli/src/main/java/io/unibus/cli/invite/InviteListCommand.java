@@ -40,7 +40,7 @@ final class InviteListCommand extends InviterCommand {
             all.forEach(info -> table.row(
                     shortId(info.id()),
                     info.name().orElse("-"),
-                    info.terms().role(),
+                    info.terms().isForGuests() ? "guest" : info.terms().role(),
                     info.terms().room().map(width::id).orElse("-"),
                     info.joined().size() + "/" + info.terms().uses(),
                     stateOf(info),

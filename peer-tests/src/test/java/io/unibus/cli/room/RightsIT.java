@@ -95,6 +95,7 @@ final class RightsIT {
                     .map(String::valueOf)
                     .containsExactly("call:search");
         }
+        assertThat(asAlice("invite list", node)).containsPattern("guest +guest .* 1/1");
         assertThat(run("send prod Hello --profile DIR/guest").err()).contains("lack the right send");
         assertThat(run("call prod deploy now --wait --profile DIR/guest").err()).contains("lack the right call:deploy");
         assertThat(run("job submit prod search x --profile DIR/guest").err()).contains("carries no jobs");
