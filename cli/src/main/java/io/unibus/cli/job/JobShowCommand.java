@@ -34,6 +34,9 @@ import picocli.CommandLine.Parameters;
             "  unibus job show team.jobs 3fa9c1 --body > page.png"
         })
 final class JobShowCommand extends JobRoomCommand {
+    /** The number of oldest jobs among which the head of a group is sought. The details of all could fill the heap. */
+    private static final int MOST_SEARCHED = 10_000;
+
     @Parameters(index = "1", paramLabel = "ID", description = ID_HELP)
     @SuppressWarnings("NullAway.Init") // set by picocli
     private String id;
@@ -113,7 +116,7 @@ final class JobShowCommand extends JobRoomCommand {
         if (job.group().isEmpty() || (job.phase() != JobPhase.WAITING && job.phase() != JobPhase.DELAYED)) {
             return Optional.empty();
         }
-        return jobs.list(Set.of(JobPhase.WAITING, JobPhase.DELAYED, JobPhase.RUNNING), Integer.MAX_VALUE).stream()
+        return jobs.list(Set.of(JobPhase.WAITING, JobPhase.DELAYED, JobPhase.RUNNING), MOST_SEARCHED).stream()
                 .filter(open -> open.group().equals(job.group())
                         && open.info().service().equals(job.info().service()))
                 .findFirst()
