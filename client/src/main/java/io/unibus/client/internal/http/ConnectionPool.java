@@ -15,6 +15,7 @@ final class ConnectionPool {
     private final Optional<SSLContext> trust;
     private final Duration connectTimeout;
     private final Duration progressTimeout;
+    private final ConnectTurns turns = new ConnectTurns();
 
     /** The last used comes first, so that the others expire when fewer are needed. */
     private final Deque<HttpConnection> idle = new ConcurrentLinkedDeque<>();
@@ -54,7 +55,7 @@ final class ConnectionPool {
         }
     }
 
-    private NodeAnswer send(NodeRequest request, long deadline) throws IOException {
+    private NodeAnswer send(NodeRequest request, long deadline) throws IOException, InterruptedException {
         Optional<HttpConnection> kept = takeIdle();
         if (kept.isPresent()) {
             try {
@@ -66,11 +67,22 @@ final class ConnectionPool {
                 closeIdle();
             }
         }
+        return exchange(turns.take(connectLimit(deadline), () -> idleOrNew(deadline)), request, deadline);
+    }
+
+    private HttpConnection idleOrNew(long deadline) throws IOException {
+        Optional<HttpConnection> freed = takeIdle(); // during the wait for the turn
+        if (freed.isPresent()) {
+            return freed.get();
+        }
         Optional<SSLContext> tls = url.getScheme().equalsIgnoreCase("https")
                 ? Optional.of(HostCheckedTls.orOfPlatform(trust))
                 : Optional.empty();
-        Duration limit = Duration.ofNanos(Math.min(connectTimeout.toNanos(), deadline - System.nanoTime()));
-        return exchange(HttpConnection.open(url, proxy, tls, limit), request, deadline);
+        return HttpConnection.open(url, proxy, tls, connectLimit(deadline));
+    }
+
+    private Duration connectLimit(long deadline) {
+        return Duration.ofNanos(Math.min(connectTimeout.toNanos(), deadline - System.nanoTime()));
     }
 
     private NodeAnswer exchange(HttpConnection connection, NodeRequest request, long deadline) throws IOException {
