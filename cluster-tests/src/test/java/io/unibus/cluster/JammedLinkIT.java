@@ -34,7 +34,7 @@ final class JammedLinkIT {
         cluster.congest(leader.number());
 
         Await.until("the leader to notice the jam", LIMIT, () -> {
-            source.publish("ballast", new byte[16 << 10]);
+            sendBallast(source);
             Await.pause(Duration.ofMillis(100));
             return leader.log().contains(JAMMED);
         });
@@ -51,6 +51,14 @@ final class JammedLinkIT {
         Connection connection = ControlLogin.toSystem(node.nats(), cluster.key());
         scenario.closeAfterwards(connection);
         return connection;
+    }
+
+    private static void sendBallast(Connection source) {
+        try {
+            source.publish("ballast", new byte[16 << 10]);
+        } catch (IllegalStateException e) {
+            // The leader ends its server before it logs why.
+        }
     }
 
     private static boolean canCreateRoom(Rooms rooms) {
