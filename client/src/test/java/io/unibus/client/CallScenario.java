@@ -233,7 +233,7 @@ final class CallScenario implements SeededScenario {
         long frames = world.node.bus().directFrames();
         time.pass(SILENCE);
         require(world.node.bus().directFrames() == frames, "frames of calls still flow");
-        require(threads.blocked() == 0, "a thread is still blocked");
+        require(threads.stuck() == 0, "a thread is still blocked");
         calls.forEach(call -> broken.addAll(call.judge(isMild)));
         calls.forEach(call -> outcomes.add(call.outcome() + (call.wasRepeated() ? " after a repeat" : "")));
         members.forEach(peer -> judgePresence(peer, members));

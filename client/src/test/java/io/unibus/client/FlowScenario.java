@@ -75,7 +75,7 @@ final class FlowScenario implements SeededScenario {
                 time.pass(time.upTo(time.oneOf(PAUSES)));
             }
             settle();
-            check(threads.blocked() <= load.watched.size(), "a thread still waits");
+            check(threads.stuck() <= load.watched.size(), "a thread still waits");
             judgeValues();
             new QueueReplay(room, world.alice.identity)
                     .run(this::judgeBatch)

@@ -82,7 +82,7 @@ final class JobScenario implements SeededScenario {
                 time.pass(LONGEST_FAULT);
             }
             judge();
-            check(threads.blocked() == 0, "a thread still waits");
+            check(threads.stuck() == 0, "a thread still waits");
             return List.copyOf(broken);
         }
     }

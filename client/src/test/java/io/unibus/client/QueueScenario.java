@@ -71,7 +71,7 @@ final class QueueScenario implements SeededScenario {
                 time.pass(time.upTo(time.oneOf(List.of(MOMENT, MOMENT, Duration.ofSeconds(1), QueueWorkload.LEASE))));
             }
             settle();
-            check(threads.blocked() == 0, "a thread still waits");
+            check(threads.stuck() == 0, "a thread still waits");
             judgeReaders(patient);
             new QueueReplay(room, world.alice.identity).run(judge);
             judge.courses.forEach((id, course) ->

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedThreads implements AutoCloseable {
     private static final Duration LONGEST_TURN = Duration.ofSeconds(60);
 
+    /** The time for the requests of one task on a healthy network. */
+    private static final Duration LONGEST_REQUESTS = Duration.ofMillis(100);
+
     private final SimulatedTime time;
     private final Deque<Strand> idle = new ArrayDeque<>();
     private final List<Strand> waiting = new ArrayList<>();
@@ -61,6 +64,13 @@ final class SimulatedThreads implements AutoCloseable {
         return waiting.stream().filter(strand -> strand.mayGoOn.getAsBoolean()).count();
     }
 
+    /** Lets a moment pass, and returns how many of the {@link #blocked} tasks have not ended. A request under way is no hang. */
+    long stuck() {
+        List<BooleanSupplier> areOver = waiting.stream().map(Strand::endOfTask).toList();
+        time.pass(LONGEST_REQUESTS);
+        return areOver.stream().filter(isOver -> !isOver.getAsBoolean()).count();
+    }
+
     /** Ends each wait with a {@link ClientClosedException}, and then the threads. */
     @Override
     public void close() {
@@ -80,6 +90,8 @@ final class SimulatedThreads implements AutoCloseable {
         private BooleanSupplier isDue = () -> true;
         /** Stands for the thread's own flag, which cannot be read reliably while the thread is parked. */
         private boolean owesInterrupt;
+
+        private long endedTasks;
 
         private Strand() {
             super("simulated");
@@ -101,6 +113,12 @@ final class SimulatedThreads implements AutoCloseable {
             }
         }
 
+        /** Returns the condition that the present task has ended, or that its process does not run. */
+        private BooleanSupplier endOfTask() {
+            long before = endedTasks;
+            return () -> endedTasks > before || !mayGoOn.getAsBoolean();
+        }
+
         private void endTurn() {
             returned.release();
             turn.acquireUninterruptibly();
@@ -116,6 +134,7 @@ final class SimulatedThreads implements AutoCloseable {
                 } catch (RuntimeException | Error e) {
                     thrown = e;
                 }
+                endedTasks++;
                 idle.push(this);
                 endTurn();
             }
