@@ -3,21 +3,28 @@ package io.unibus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.unibus.client.internal.http.AnswerHead;
 import io.unibus.client.internal.http.ClusterHttp;
+import io.unibus.client.internal.http.NodeAnswer;
 import io.unibus.client.internal.http.NodeHttp;
 import io.unibus.protocol.RoomId;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.security.cert.CertificateExpiredException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ClusterHttpTest {
     private static final RoomId ROOM = new RoomId("build-room");
@@ -165,6 +172,56 @@ final class ClusterHttpTest {
         second.close();
 
         assertThatExceptionOfType(UnreachableException.class).isThrownBy(() -> client.members(ROOM));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void strangerAtTheAddressOfANodeIsPassedOver(boolean speaksTls) {
+        ClusterHttp http = strangerBefore(
+                speaksTls,
+                request -> new NodeAnswer(new AnswerHead(200, true, Map.of()), new byte[] {1}, Optional.empty()));
+
+        assertThat(http.post("/rooms")).containsExactly(1);
+        assertThat(http.preferred()).hasPort(2);
+    }
+
+    @Test
+    void strangerBesideALostNodeEndsOnlyAClientThatNoNodeHasAnswered() {
+        ClusterHttp http = strangerBefore(true, request -> {
+            throw new ConnectException("connection refused");
+        });
+        assertThatExceptionOfType(UntrustedNodeException.class).isThrownBy(() -> http.get("/nodes"));
+
+        http.clock().answered(Duration.ZERO, Optional.of(Instant.now()));
+        assertThatExceptionOfType(UnreachableException.class).isThrownBy(() -> http.get("/nodes"));
+    }
+
+    @Test
+    void clientThatFindsOnlyStrangersIsToldSo() {
+        ClusterHttp http = strangerBefore(true, stranger(true));
+        http.clock().answered(Duration.ZERO, Optional.of(Instant.now()));
+
+        assertThatExceptionOfType(UntrustedNodeException.class).isThrownBy(() -> http.get("/nodes"));
+    }
+
+    private static ClusterHttp strangerBefore(boolean speaksTls, NodeHttp.Transport other) {
+        ClusterHttp http = new ClusterHttp(
+                URI.create("https://127.0.0.1:1"),
+                url -> new NodeHttp(
+                        url,
+                        Optional.empty(),
+                        Duration.ofMinutes(1),
+                        url.getPort() == 1 ? stranger(speaksTls) : other));
+        http.addNodes(List.of(URI.create("https://127.0.0.1:2")));
+        return http;
+    }
+
+    private static NodeHttp.Transport stranger(boolean speaksTls) {
+        return request -> {
+            throw speaksTls
+                    ? new SSLHandshakeException("PKIX path building failed")
+                    : new SSLException("Unsupported or unrecognized SSL message");
+        };
     }
 
     @Test

@@ -4,8 +4,10 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.ClientException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
+import io.unibus.client.UntrustedNodeException;
 import io.unibus.client.internal.runtime.CheckedClock;
 import io.unibus.client.internal.runtime.ClientFailures;
+import io.unibus.client.internal.runtime.ClientLog;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,7 +17,7 @@ import java.util.function.Function;
 
 /**
  * Sends requests to any node of a cluster. Stays with one node as long as it answers. Tries the next one when a node
- * cannot be reached, cannot decide now or has another time, since it has then changed nothing; does not repeat a
+ * cannot be reached, is not trusted, cannot decide now or has another time, since it has then changed nothing; does not repeat a
  * write of unknown outcome. Thread-safe.
  */
 public final class ClusterHttp {
@@ -146,6 +148,7 @@ public final class ClusterHttp {
     private <T> T tryNodes(Function<NodeHttp, T> request) {
         Optional<ClientException> failure = Optional.empty();
         Optional<ClientException> wrongClock = Optional.empty();
+        Optional<ClientException> distrust = Optional.empty();
         String answered = ""; // says more than the silence of the others, as when the quorum is lost
         for (NodeHttp node : orderedNodes()) {
             try {
@@ -156,6 +159,10 @@ public final class ClusterHttp {
                 return answer;
             } catch (UnreachableException e) {
                 failure = Optional.of(answered.isEmpty() ? e : new UnreachableException(answered + e.getMessage(), e));
+                putLast(node);
+            } catch (UntrustedNodeException e) { // another server may have got the address of a lost node
+                ClientLog.debug("passed over a node: {0}", e.finding());
+                distrust = distrust.or(() -> Optional.of(e));
                 putLast(node);
             } catch (ProblemException e) {
                 if (e.hasCode("signature-outdated")) {
@@ -171,6 +178,10 @@ public final class ClusterHttp {
                 failure = ClientFailures.isMigration(e) && failure.isPresent() ? failure : Optional.of(e);
                 putLast(node);
             }
+        }
+        // A client that has been answered before waits for the other nodes; a new one probably lacks the authority.
+        if (distrust.isPresent() && (!clock.wasConfirmed() || (failure.isEmpty() && wrongClock.isEmpty()))) {
+            throw distrust.get();
         }
         // If no node has accepted the time, the wrong clock is probably that of this host.
         throw answered.isEmpty() && wrongClock.isPresent() ? wrongClock.get() : failure.orElseThrow();
