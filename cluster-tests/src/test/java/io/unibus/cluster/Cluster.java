@@ -112,10 +112,6 @@ final class Cluster {
                 ClusterNode node = new ClusterNode(scenario, network, number)
                         .option("--routes", routes)
                         .option("--cluster-key", key.toString());
-                if (partitions) { // the test reaches a node through a relay, under another address
-                    node.option("--http-names", network.url(number).getAuthority());
-                    node.option("--nats-names", network.nats(number));
-                }
                 options.forEach(node::option);
                 environment.forEach(node::environment);
                 nodes.add(node);

@@ -154,9 +154,10 @@ final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
         return NETWORK + node + ":" + CLUSTER_PORT;
     }
 
+    /** Returns the address that the node's relays have outside, so that what the node advertises leads to it. */
     @Override
     public String host(int node) {
-        return "127.0.0.1";
+        return outside.host(node);
     }
 
     @Override
