@@ -38,7 +38,7 @@ final class BadDiskIT {
     void singleNodeTellsOfItsLossUntilItIsAccepted() throws IOException {
         scenario.expectError("is damaged on this node's disk");
         Path data = scenario.directory("single");
-        NodeProcess node = scenario.aNode().in(data).start();
+        NodeProcess node = scenario.aNode().withStableBusPort().in(data).start();
         URI url = node.awaitReady().http();
         RoomId room = roomWithSixMessages(url);
         node.killChild(); // the command outlasts a restart of the server, as in a repair

@@ -22,7 +22,7 @@ final class BusIT {
 
     @Test
     void peersReachEachOtherWithoutCredentialsAlsoAfterTheChildDied() {
-        NodeProcess node = scenario.aNode().start();
+        NodeProcess node = scenario.aNode().withStableBusPort().start();
         try (Peer alice = Peer.connectedTo(node);
                 Peer bob = Peer.connectedTo(node)) {
             Subscription heard = bob.subscribe("team.chat");

@@ -22,7 +22,7 @@ final class ChildKillIT {
 
     @Test
     void anotherChildTakesThePlaceOfAKilledOne() {
-        NodeProcess node = scenario.aNode().start();
+        NodeProcess node = scenario.aNode().withStableBusPort().start();
         URI url = node.awaitReady().http();
         assertThat(Http.isReady(url)).isTrue();
         try (Peer peer = Peer.connectedTo(node)) {
@@ -46,7 +46,7 @@ final class ChildKillIT {
 
     @Test
     void theNodeFollowsAChildWhosePortWasTaken() throws IOException {
-        NodeProcess node = scenario.aNode().start();
+        NodeProcess node = scenario.aNode().withStableBusPort().start();
         URI url = node.awaitReady().http();
         InetSocketAddress before = Peer.addressOf(node.awaitReady().nats());
         scenario.expectError(ServerErrors.PORT_TAKEN);
@@ -82,7 +82,7 @@ final class ChildKillIT {
 
     @Test
     void theNodeEndsWith69WhenItsChildFailsFiveTimesInARow() {
-        NodeProcess node = scenario.aNode().start();
+        NodeProcess node = scenario.aNode().withStableBusPort().start();
         node.awaitReady();
         for (int failure = 1; failure < FAILURES_IN_A_ROW; failure++) {
             awaitAnotherChild(node, node.killChild());
@@ -91,7 +91,8 @@ final class ChildKillIT {
         assertThat(node.awaitExit(NodeProcess.STOP_LIMIT)).as(node.log()).isEqualTo(69);
         assertThat(node.log())
                 .contains("unibus: gave up after 5 failures of nats-server in a row")
-                .contains("was ended by signal 9 (KILL)");
+                .contains("was ended by signal 9 (KILL)")
+                .doesNotContain("DO NOT USE IN PRODUCTION");
         assertThat(node.announcementFile()).doesNotExist();
     }
 
@@ -105,7 +106,11 @@ final class ChildKillIT {
     }
 
     static Proc awaitAnotherChild(NodeProcess node, Proc before) {
-        Await.until("node.json to name another child", RECOVERY_LIMIT, () -> hasAnotherChild(node, before));
+        Await.until(
+                "node.json to name another child",
+                RECOVERY_LIMIT,
+                () -> !node.isAlive() || hasAnotherChild(node, before));
+        assertThat(node.isAlive()).as(node::log).isTrue();
         return node.child();
     }
 

@@ -64,8 +64,11 @@ final class CutBlockIT {
     void singleNodeTellsItsReaderAndUsesNoPositionAgain(String ownStreams, String stream, int fourth)
             throws IOException {
         Path data = scenario.directory("single");
-        NodeProcess node =
-                scenario.aNode().in(data).with("--history-streams", ownStreams).start();
+        NodeProcess node = scenario.aNode()
+                .withStableBusPort()
+                .in(data)
+                .with("--history-streams", ownStreams)
+                .start();
         try (UnibusClient client = connect(node.awaitReady().http())) {
             BusRoom room = restedRoom(client);
             flipSequence(data, stream, fourth, LOW_BYTE);
@@ -119,7 +122,7 @@ final class CutBlockIT {
     @Test
     void singleNodeEndsItsHangingServerAndLosesOneMessage() throws IOException {
         Path data = scenario.directory("single");
-        NodeProcess node = scenario.aNode().in(data).start();
+        NodeProcess node = scenario.aNode().withStableBusPort().in(data).start();
         try (UnibusClient client = connect(node.awaitReady().http())) {
             BusRoom room = restedRoom(client);
             flipSequence(data, "ROOM_", 4, HIGH_BYTE);

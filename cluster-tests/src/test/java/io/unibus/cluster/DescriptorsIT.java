@@ -23,7 +23,7 @@ final class DescriptorsIT {
     @Test
     void aShortageIsNoFailureOfTheChildAndIsOverWhenItEnds() {
         scenario.expectError("descriptors");
-        NodeProcess node = scenario.aNode().start();
+        NodeProcess node = scenario.aNode().withStableBusPort().start();
         URI url = node.awaitReady().http();
         int open = Optional.ofNullable(new File("/proc/" + node.pid() + "/fd").list())
                 .orElseThrow()

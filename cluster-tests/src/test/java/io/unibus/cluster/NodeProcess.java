@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -84,6 +85,11 @@ final class NodeProcess {
         Builder nats(String address) {
             nats = address;
             return this;
+        }
+
+        /** Puts the bus on an address of its own, where no other socket takes its port between two children. */
+        Builder withStableBusPort() {
+            return nats(LoopbackNetwork.unused(new Random()).host(1) + ":0");
         }
 
         Builder with(String... more) {

@@ -29,7 +29,7 @@ final class ChildOutput {
     private static final String WAITING = "Waiting for routing";
 
     /** Logged at each start about the listener for WebSocket, which is on loopback only. */
-    private static final String PLAIN_WEB_SOCKET = "Websocket not configured with TLS";
+    static final String PLAIN_WEB_SOCKET = "Websocket not configured with TLS";
 
     /** Matches the messages about a broken connection to another server that died or was stopped. */
     private static final Pattern ROUTE_BROKE = Pattern.compile(

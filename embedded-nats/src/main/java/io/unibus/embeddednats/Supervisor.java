@@ -185,6 +185,13 @@ final class Supervisor implements Runnable {
             awaitHostResources(failure);
             return;
         }
+        if (failure.reason() == Reason.ADDRESS_IN_USE
+                && clientPort != config.clients().port()) {
+            // Between two children, the system may give an ephemeral port to any socket. The child is not to blame.
+            log.warn("restarting nats-server with another ephemeral port: {}", failure.message());
+            clientPort = config.clients().port();
+            return;
+        }
         if (failure.permanent() && !everReady) {
             throw new NatsServerException(failure.reason(), failure.message(), null, failure.output());
         }
@@ -369,7 +376,6 @@ final class Supervisor implements Runnable {
                 .flatMap(line -> FatalLine.addressInUse(line.message()).stream())
                 .findFirst();
         if (taken.isPresent()) {
-            clientPort = config.clients().port();
             String message =
                     taken.get() + " is in use by another process; choose another address, or stop that process";
             return failure(Reason.ADDRESS_IN_USE, message, child);
@@ -383,6 +389,7 @@ final class Supervisor implements Runnable {
     private static String complaints(ChildProcess child) {
         List<String> lines = child.output().lastLines().stream()
                 .filter(line -> line.level().toInt() >= Level.WARN.toInt())
+                .filter(line -> !line.message().startsWith(ChildOutput.PLAIN_WEB_SOCKET))
                 .map(LogLine::message)
                 .toList();
         return lines.isEmpty()

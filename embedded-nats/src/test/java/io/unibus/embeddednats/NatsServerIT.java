@@ -59,7 +59,8 @@ class NatsServerIT {
 
     @Test
     void aKilledChildIsStartedAgainOnTheSamePort() throws Exception {
-        NatsServer server = scenario.started();
+        NatsServer server = scenario.build(onOwnAddress());
+        server.start(Scenario.START_LIMIT);
         HostPort address = server.clientAddress();
         long first = server.pid().orElseThrow();
 
@@ -72,8 +73,31 @@ class NatsServerIT {
     }
 
     @Test
+    void lossOfAnEphemeralPortDoesNotCountAsAFailure() throws Exception {
+        RestartPolicy noFailure = new RestartPolicy(Duration.ZERO, Duration.ZERO, 0, 1, SOON, SOON);
+        NatsServer server = scenario.build(onOwnAddress().restartPolicy(noFailure));
+        server.start(Scenario.START_LIMIT);
+        HostPort before = server.clientAddress();
+        assertThat(server.suspend("to free its port", SOON)).isTrue();
+
+        try (ServerSocket other = new ServerSocket(before.port(), 1, InetAddress.getByName(before.host()))) {
+            server.resume();
+            server.awaitReady(SOON);
+
+            assertThat(server.clientAddress().port()).isNotEqualTo(other.getLocalPort());
+        }
+    }
+
+    /** Returns a server whose port no other test can take between two children. */
+    private NatsServer.Builder onOwnAddress() {
+        return scenario.builder(
+                scenario.config().clients(new HostPort("127.0.72.1", 0)).build());
+    }
+
+    @Test
     void givesUpAfterFiveQuickKills() throws Exception {
-        NatsServer server = scenario.started();
+        NatsServer server = scenario.build(onOwnAddress());
+        server.start(Scenario.START_LIMIT);
         for (int kill = 0; kill < 5; kill++) {
             int restarts = kill;
             Scenario.await(
