@@ -60,7 +60,8 @@ import javax.net.ssl.SSLContext;
  * Without an answer, reads throw {@link UnreachableException}; writes throw {@link UnreachableException} when the
  * request was not sent and {@link OutcomeUnknownException} when it was. All throw {@link ProblemException} for a
  * refusal, {@link UnexpectedAnswerException} for an answer that is not a node's, and {@link UntrustedNodeException}
- * when the server has not proven to be the node. This class never repeats a request; {@link Rooms} does.
+ * when the server has not proven to be the node. For the instance of a connected {@link UnibusClient}, such a server counts
+ * as unreachable. This class never repeats a request; {@link Rooms} does.
  */
 public final class ControlPlaneClient {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -157,6 +158,11 @@ public final class ControlPlaneClient {
     /** Adds nodes of the same cluster, and begins with one of all that is ready. */
     void addAlternatives(List<URI> nodes) {
         http.addAlternatives(nodes);
+    }
+
+    /** Lets an untrusted server count as an unreachable node once a trusted one has answered. */
+    void outlastStrangers() {
+        http.outlastStrangers();
     }
 
     /** Returns the URL of the node that is tried first: after a request, the one that answered it. */

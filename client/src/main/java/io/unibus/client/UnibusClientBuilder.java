@@ -296,6 +296,7 @@ public final class UnibusClientBuilder {
         List<URI> urls = Stream.concat(own.stream(), others.stream()).toList();
         ControlPlaneClient control = ControlPlaneClient.of(
                 new InviterAddress(urls, tls, authorities), known, CONNECT_TIMEOUT, REQUEST_TIMEOUT);
+        control.outlastStrangers();
         BusLink.Connector bus = NatsLink.connector(
                 new BusLogin(known, UnibusClientBuilder::warnOfForeignNonce),
                 BusSubjects.inbox(known.endpoint()),

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.AfterEach;
@@ -186,22 +187,55 @@ final class ClusterHttpTest {
     }
 
     @Test
-    void strangerBesideALostNodeEndsOnlyAClientThatNoNodeHasAnswered() {
-        ClusterHttp http = strangerBefore(true, request -> {
-            throw new ConnectException("connection refused");
-        });
-        assertThatExceptionOfType(UntrustedNodeException.class).isThrownBy(() -> http.get("/nodes"));
+    void strangerBesideALostNodeEndsAClientThatNoNodeHasAnswered() {
+        ClusterHttp http = strangerBefore(true, lostNode());
+        http.outlastStrangers();
 
-        http.clock().answered(Duration.ZERO, Optional.of(Instant.now()));
-        assertThatExceptionOfType(UnreachableException.class).isThrownBy(() -> http.get("/nodes"));
+        assertThatExceptionOfType(UntrustedNodeException.class).isThrownBy(() -> http.get("/nodes"));
     }
 
     @Test
-    void clientThatFindsOnlyStrangersIsToldSo() {
-        ClusterHttp http = strangerBefore(true, stranger(true));
-        http.clock().answered(Duration.ZERO, Optional.of(Instant.now()));
+    void plainClientThatFindsOnlyStrangersIsToldSo() {
+        ClusterHttp http = answeredOnce(true, stranger(true));
 
         assertThatExceptionOfType(UntrustedNodeException.class).isThrownBy(() -> http.get("/nodes"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void connectedClientTakesStrangersForAnOutage(boolean speaksTls) {
+        ClusterHttp http = answeredOnce(speaksTls, stranger(speaksTls));
+        http.outlastStrangers();
+
+        assertThatExceptionOfType(UnreachableException.class)
+                .isThrownBy(() -> http.post("/rooms"))
+                .withMessageContaining(speaksTls ? "is not trusted" : "does not use TLS")
+                .withCauseInstanceOf(UntrustedNodeException.class);
+    }
+
+    @Test
+    void connectedClientIsToldOfBothTheStrangerAndTheLostNode() {
+        ClusterHttp http = answeredOnce(true, lostNode());
+        http.outlastStrangers();
+
+        assertThatExceptionOfType(UnreachableException.class)
+                .isThrownBy(() -> http.get("/nodes"))
+                .withMessageContainingAll("is not trusted", "connection refused");
+    }
+
+    private static ClusterHttp answeredOnce(boolean speaksTls, NodeHttp.Transport afterwards) {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        NodeAnswer answer = new NodeAnswer(new AnswerHead(200, true, Map.of()), new byte[0], Optional.empty());
+        ClusterHttp http =
+                strangerBefore(speaksTls, request -> isFirst.getAndSet(false) ? answer : afterwards.send(request));
+        http.get("/nodes");
+        return http;
+    }
+
+    private static NodeHttp.Transport lostNode() {
+        return request -> {
+            throw new ConnectException("connection refused");
+        };
     }
 
     private static ClusterHttp strangerBefore(boolean speaksTls, NodeHttp.Transport other) {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
@@ -34,6 +35,10 @@ public final class ClusterHttp {
     @GuardedBy("this")
     private boolean isUndecided;
 
+    private volatile boolean outlastsStrangers;
+    private volatile boolean wasAnswered;
+    private final AtomicBoolean hasWarnedOfStranger = new AtomicBoolean();
+
     public ClusterHttp(URI first, Function<URI, NodeHttp> connector) {
         this(first, connector, CheckedClock.ofSystem());
     }
@@ -47,6 +52,14 @@ public final class ClusterHttp {
 
     public CheckedClock clock() {
         return clock;
+    }
+
+    /**
+     * Lets an untrusted server count as an unreachable node once a trusted one has answered. The caller then has the right
+     * authority, and the stranger may be a captive portal, which goes away.
+     */
+    public void outlastStrangers() {
+        outlastsStrangers = true;
     }
 
     private static boolean isTls(URI url) {
@@ -148,7 +161,7 @@ public final class ClusterHttp {
     private <T> T tryNodes(Function<NodeHttp, T> request) {
         Optional<ClientException> failure = Optional.empty();
         Optional<ClientException> wrongClock = Optional.empty();
-        Optional<ClientException> distrust = Optional.empty();
+        Optional<UntrustedNodeException> distrust = Optional.empty();
         String answered = ""; // says more than the silence of the others, as when the quorum is lost
         for (NodeHttp node : orderedNodes()) {
             try {
@@ -156,6 +169,8 @@ public final class ClusterHttp {
                 if (!clock.isSettled()) { // the next node may have the right time
                     putLast(node);
                 }
+                wasAnswered = true;
+                hasWarnedOfStranger.set(false);
                 return answer;
             } catch (UnreachableException e) {
                 failure = Optional.of(answered.isEmpty() ? e : new UnreachableException(answered + e.getMessage(), e));
@@ -179,11 +194,24 @@ public final class ClusterHttp {
                 putLast(node);
             }
         }
-        // A client that has been answered before waits for the other nodes; a new one probably lacks the authority.
-        if (distrust.isPresent() && (!clock.wasConfirmed() || (failure.isEmpty() && wrongClock.isEmpty()))) {
+        if (distrust.isPresent() && !(outlastsStrangers && wasAnswered)) { // the caller probably lacks the authority
             throw distrust.get();
+        }
+        if (distrust.isPresent() && answered.isEmpty() && wrongClock.isEmpty()) {
+            throw unreachableBehind(distrust.get(), failure);
         }
         // If no node has accepted the time, the wrong clock is probably that of this host.
         throw answered.isEmpty() && wrongClock.isPresent() ? wrongClock.get() : failure.orElseThrow();
+    }
+
+    /** Returns the failure, and warns once in each outage, since work in the background waits without a word. */
+    private UnreachableException unreachableBehind(UntrustedNodeException stranger, Optional<ClientException> other) {
+        String message =
+                other.map(ClientException::getMessage).orElse("no trusted node answers") + "; and " + stranger.finding()
+                        + ": check the network, or restart this program with the node's new CA certificate if that has changed";
+        if (!hasWarnedOfStranger.getAndSet(true)) {
+            ClientLog.warn("{0}", message);
+        }
+        return new UnreachableException(message, stranger);
     }
 }
