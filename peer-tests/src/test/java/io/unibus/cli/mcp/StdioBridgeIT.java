@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.cli.call.ServiceScene;
 import io.unibus.client.BusRoom;
+import io.unibus.client.Polling;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.call.OutgoingCall;
 import io.unibus.client.call.ServiceHandle;
@@ -328,6 +329,7 @@ final class StdioBridgeIT {
     @Tag("exhaustive")
     void silentWorkerIsNotAwaitedBeyondTheTimeout() throws IOException {
         opened.push(scene.bob.serve(offer(), call -> new CountDownLatch(1).await()));
+        awaitOfferAtAlice();
 
         assertThat(refusal(scene.alice, List.of(), "unreachable")).contains("--wait");
     }
@@ -350,6 +352,17 @@ final class StdioBridgeIT {
 
         assertThat(refusal(scene.alice, List.of(), "busy")).contains("--concurrency");
         assertThat(refusal(scene.bob, List.of(), "not-allowed")).contains("--allow");
+    }
+
+    /** Waits until the offer of another member has arrived, which a bridge without time to wait would miss. */
+    private void awaitOfferAtAlice() {
+        Polling.everyMillis(10)
+                .await(
+                        "the offer",
+                        SOON,
+                        () -> scene.alice.present().stream()
+                                .flatMap(instance -> instance.services().stream())
+                                .anyMatch(offered -> offered.name().equals(service.service())));
     }
 
     private static Endpoint alice() {
