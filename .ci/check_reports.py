@@ -10,6 +10,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 SLOWEST = 30
+LAST_LINES = 15
 ALLOWED = Path(".ci/allowed-skips.txt")
 
 
@@ -24,12 +25,13 @@ def skipped_tests(suite: ElementTree.Element) -> Iterator[tuple[str, str]]:
 
 
 def failed_tests(suite: ElementTree.Element) -> Iterator[str]:
-    """Yields the name of each failed test of a report, with the beginning of its message and its place."""
+    """Yields the name of each failed test of a report, with the beginning of its message, its place and the end of its output."""
     for case in suite.iter("testcase"):
         for problem in case.findall("failure") + case.findall("error"):
             message = " ".join(problem.get("message", "").split())
             frames = [line for line in (problem.text or "").splitlines() if line.startswith("\tat io.unibus.")]
-            yield "\n".join([f"{case.get('classname')}#{case.get('name')}: {message[:900]}", *frames[:4]])
+            output = [f"\t> {line[:250]}" for line in case.findtext("system-out", "").splitlines()[-LAST_LINES:]]
+            yield "\n".join([f"{case.get('classname')}#{case.get('name')}: {message[:900]}", *frames[:4], *output])
 
 
 def failed_runs(root: Path) -> Iterator[str]:

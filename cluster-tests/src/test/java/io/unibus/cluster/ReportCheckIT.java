@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,6 +49,16 @@ final class ReportCheckIT {
 
         assertThat(checked.exitCode()).isOne();
         assertThat(checked.output()).contains("ci: FAILED");
+    }
+
+    @Test
+    void failedTestShowsTheEndOfItsOutput() throws IOException {
+        write(
+                "store/target/failsafe-reports/TEST-b.xml",
+                "<testsuite><testcase><failure/><system-out>early" + "\n".repeat(100)
+                        + "WARN no quorum</system-out></testcase></testsuite>");
+
+        assertThat(check("a.PageIT#shows").output()).contains("WARN no quorum").doesNotContain("early");
     }
 
     private Unibus.Result check(String allowedSkips) throws IOException {
