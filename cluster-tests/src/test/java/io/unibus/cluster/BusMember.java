@@ -3,6 +3,7 @@ package io.unibus.cluster;
 import io.nats.client.AuthHandler;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
+import io.nats.client.Dispatcher;
 import io.nats.client.ErrorListener;
 import io.nats.client.Message;
 import io.nats.client.Nats;
@@ -10,6 +11,7 @@ import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import io.unibus.client.Identity;
+import io.unibus.client.Polling;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.GrantRequest;
 import io.unibus.protocol.RoomId;
@@ -17,6 +19,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -194,21 +198,28 @@ final class BusMember implements AutoCloseable {
         }
     }
 
+    /** Waits until what it publishes on a subject comes back to it. A late echo counts too, so that attempts can be short. */
+    void awaitEcho(String subject, Duration limit) {
+        CountDownLatch heard = new CountDownLatch(1);
+        Dispatcher dispatcher = connected().createDispatcher();
+        try {
+            Polling.everyMillis(50).await("an echo on " + subject, limit, () -> {
+                dispatcher.subscribe(subject, message -> heard.countDown());
+                publish(subject, "echo");
+                return heard.await(5, TimeUnit.MILLISECONDS);
+            });
+        } finally {
+            connected().closeDispatcher(dispatcher);
+        }
+    }
+
     /** Returns whether what it publishes to its own inbox comes back to it. */
     boolean hearsOwnInbox(Identity identity) {
-        return hearsItself("_INBOX." + identity.endpoint().nkey() + ".echo", Duration.ofSeconds(10));
-    }
-
-    /** Returns whether what it publishes on a subject comes back to it at once. */
-    boolean hearsItself(String subject) {
-        return hearsItself(subject, Duration.ofMillis(100));
-    }
-
-    private boolean hearsItself(String subject, Duration limit) {
+        String subject = "_INBOX." + identity.endpoint().nkey() + ".echo";
         try {
             Subscription subscription = connected().subscribe(subject);
             publish(subject, "echo");
-            boolean heard = subscription.nextMessage(limit) != null;
+            boolean heard = subscription.nextMessage(Duration.ofSeconds(10)) != null;
             subscription.unsubscribe();
             return heard;
         } catch (IllegalStateException notConnected) {

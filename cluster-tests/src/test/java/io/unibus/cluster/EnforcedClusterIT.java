@@ -367,13 +367,11 @@ final class EnforcedClusterIT {
             for (int round = 0; round < Settings.revocations(); round++) {
                 Identity guest = newUser(1);
                 Room room = newRoom(owner, "round." + round);
+                // The owner's grant is timed by itself. The guest's would otherwise wait for it, and count both.
+                millis.addAll(millisUntilHeard(List.of(speaker), room));
                 List<BusMember> members = connectToEach(guest);
                 new Rooms(api(1 + round % 3, owner), owner).invite(room.roomId(), guest.endpoint(), MemberRole.MEMBER);
-                long answered = System.nanoTime();
-                for (BusMember member : members) {
-                    Await.until("a message in the room", LIMIT, () -> member.hearsItself("round." + number(room)));
-                    millis.add((System.nanoTime() - answered) / 1_000_000);
-                }
+                millis.addAll(millisUntilHeard(members, room));
                 assertThat(members).allMatch(member -> member.losses() == 0);
             }
             echoes.end();
@@ -385,8 +383,14 @@ final class EnforcedClusterIT {
         assertThat(crowd.lost()).isZero();
     }
 
-    private static String number(Room room) {
-        return room.subject().value().replace("round.", "");
+    private static List<Long> millisUntilHeard(List<BusMember> members, Room room) {
+        long answered = System.nanoTime();
+        List<Long> millis = new ArrayList<>();
+        for (BusMember member : members) {
+            member.awaitEcho(room.subject().value(), LIMIT);
+            millis.add((System.nanoTime() - answered) / 1_000_000);
+        }
+        return millis;
     }
 
     @Test
