@@ -95,7 +95,7 @@ public final class DamageKeeper implements AutoCloseable {
                 .map(it -> new ReplicaRepair(ownName, config.repairsDisk(), child, servers, known, check));
         CleaningRestart cleaning = new CleaningRestart(child, this::lookForAllTruncations);
         this.suspicions = new SuspicionCheck(guard, check, cleaning::hurry);
-        this.stalls = new StallWatch(ownName, System::nanoTime);
+        this.stalls = new StallWatch(ownName);
         this.background = new BackgroundCheck(check, period);
         this.exchange = new DamageExchange(ownName, child::controlConnection, known, this::ownReplicas, this::answer);
         this.runaways = new RunawayWatch(child);
