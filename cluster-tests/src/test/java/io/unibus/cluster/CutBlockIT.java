@@ -3,11 +3,15 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Connection;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
+import io.nats.client.api.StreamConfiguration;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ClientListener;
 import io.unibus.client.From;
 import io.unibus.client.Identity;
 import io.unibus.client.MessageLoss;
+import io.unibus.client.Polling;
 import io.unibus.client.RoomSubscription;
 import io.unibus.client.UnibusClient;
 import io.unibus.protocol.HistoryPolicy;
@@ -41,6 +45,7 @@ final class CutBlockIT {
     private static final Duration CACHE_LIFETIME = Duration.ofSeconds(25);
 
     private static final List<String> TEXTS = List.of("1", "2", "3", "4", "5", "6");
+    private static final String STREAMS = "jetstream/jetstream/HISTORY/streams";
     private static final String FINDING = "is damaged on this node's disk";
 
     private static final int LOW_BYTE = 1;
@@ -70,7 +75,7 @@ final class CutBlockIT {
                 .with("--history-streams", ownStreams)
                 .start();
         try (UnibusClient client = connect(node.awaitReady().http())) {
-            BusRoom room = restedRoom(client);
+            BusRoom room = rested(newRoom(client));
             flipSequence(data, stream, fourth, LOW_BYTE);
 
             List<String> texts = new CopyOnWriteArrayList<>();
@@ -89,20 +94,27 @@ final class CutBlockIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, " + LOW_BYTE, "false, " + LOW_BYTE, "true, " + HIGH_BYTE})
-    void clusterGivesAllMessagesAndHealsTheReplica(boolean isLeader, int flipped) throws Exception {
+    @CsvSource({
+        "true, false, " + LOW_BYTE,
+        "false, false, " + LOW_BYTE,
+        "true, false, " + HIGH_BYTE,
+        "false, true, " + LOW_BYTE
+    })
+    void clusterGivesAllMessagesAndHealsTheReplica(boolean isLeader, boolean isFirstOfRenewed, int flipped)
+            throws Exception {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         cluster.awaitReplicas(3);
         ClusterNode victim;
         try (UnibusClient client = connect(cluster.node(1).url())) {
-            BusRoom room = restedRoom(client);
+            BusRoom room = rested(
+                    isFirstOfRenewed ? renewedRoom(client, cluster.node(1).nats(), cluster.key()) : newRoom(client));
             String leader = leaderOf(room, cluster);
             victim = cluster.nodes().stream()
                     .filter(node -> node.name().equals(leader) == isLeader)
                     .findFirst()
                     .orElseThrow();
-            File block =
-                    flipSequence(victim.dataDirectory(), "ROOM_", 4, flipped).toFile();
+            File block = flipSequence(victim.dataDirectory(), "ROOM_", isFirstOfRenewed ? 1 : 4, flipped)
+                    .toFile();
             long size = block.length();
 
             Await.until("a read to meet the damaged replica", LIMIT, () -> {
@@ -124,7 +136,7 @@ final class CutBlockIT {
         Path data = scenario.directory("single");
         NodeProcess node = scenario.aNode().withStableBusPort().in(data).start();
         try (UnibusClient client = connect(node.awaitReady().http())) {
-            BusRoom room = restedRoom(client);
+            BusRoom room = rested(newRoom(client));
             flipSequence(data, "ROOM_", 4, HIGH_BYTE);
             List<String> texts = new CopyOnWriteArrayList<>();
             var unused = room.subscribe(From.beginning(), message -> texts.add(message.text()));
@@ -134,6 +146,59 @@ final class CutBlockIT {
             assertThat(losses).map(MessageLoss::cause).contains(MessageLoss.Cause.DAMAGED);
         }
         assertThat(node.log()).contains("hangs in a damaged block");
+    }
+
+    /** A block keeps the records that were trimmed, also when it is cut off after them. */
+    @Test
+    void singleNodeEndsTheServerThatHasEmptiedATrimmedBlockOfHighPositions() throws Exception {
+        Path data = scenario.directory("single");
+        NodeProcess node = scenario.aNode().withStableBusPort().in(data).start();
+        NodeProcess.Ready ready = node.awaitReady();
+        String bus = ready.nats().replace("nats://", "");
+        try (UnibusClient client = connect(ready.http())) {
+            BusRoom room = renewedRoom(client, bus, data.resolve("cluster.key"));
+            keepNewest(TEXTS.size() - 2, room, bus, data.resolve("cluster.key"));
+            rested(room);
+            long last = recordOf(data, "ROOM_", TEXTS.size()).sequence();
+            flipSequence(data, "ROOM_", 3, LOW_BYTE);
+            List<String> texts = new CopyOnWriteArrayList<>();
+            var unused = room.subscribe(From.beginning(), message -> texts.add(message.text()));
+
+            Await.until("the restart", LIMIT, () -> node.log().contains("hangs in a damaged block"));
+            assertThat(room.publish("7").thenApply(receipt -> receipt.position().orElseThrow()))
+                    .succeedsWithin(LIMIT)
+                    .matches(position -> position > last, "is a new position");
+            Await.until("the reader to go on", LIMIT, () -> texts.contains("7"));
+            Await.until("the reader to be told", LIMIT, () -> !losses.isEmpty());
+            assertThat(losses).map(MessageLoss::cause).contains(MessageLoss.Cause.DAMAGED);
+        }
+        assertThat(node.log()).contains(FINDING);
+    }
+
+    @Test
+    void badFirstRecordOfHighPositionsIsTakenOutBeforeTheStart() throws Exception {
+        Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
+        cluster.awaitReplicas(3);
+        ClusterNode victim = cluster.node(3);
+        try (UnibusClient client = connect(cluster.node(1).url())) {
+            BusRoom room = renewedRoom(client, cluster.node(1).nats(), cluster.key());
+            fill(room);
+            Path folder = victim.dataDirectory().resolve(STREAMS).resolve("ROOM_" + room.id());
+            Polling.everyMillis(50)
+                    .await(
+                            "a record in the replica",
+                            LIMIT,
+                            () -> StoredRecord.nearest(folder, 1).isPresent());
+            victim.stop();
+            flipSequence(victim.dataDirectory(), "ROOM_", 1, LOW_BYTE);
+
+            victim.restart();
+
+            Await.until("the repair", LIMIT, () -> victim.log().contains("is whole again"));
+            assertAllAreRead(room);
+        }
+        assertThat(victim.log()).contains("are taken out");
+        assertThat(losses).isEmpty();
     }
 
     private static String leaderOf(BusRoom room, Cluster cluster) throws Exception {
@@ -171,24 +236,76 @@ final class CutBlockIT {
                 .connect();
     }
 
-    private static BusRoom restedRoom(UnibusClient client) {
-        BusRoom room = client.createRoom(
+    private static BusRoom newRoom(UnibusClient client) {
+        return client.createRoom(
                 Optional.empty(), RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofDays(1), 16 << 20)));
+    }
+
+    /** Returns a room whose lost history the node has made anew. Its positions are beyond 10^15, as after a restore without histories. */
+    private static BusRoom renewedRoom(UnibusClient client, String bus, Path key) throws Exception {
+        BusRoom room = newRoom(client);
+        String stream = "ROOM_" + room.id();
+        Connection connection = ControlLogin.toHistory(bus, key);
+        try {
+            JetStreamManagement streams = connection.jetStreamManagement();
+            awaitHistory(streams, stream);
+            streams.deleteStream(stream);
+            awaitHistory(streams, stream);
+        } finally {
+            connection.close();
+        }
+        return room;
+    }
+
+    private static void keepNewest(int messages, BusRoom room, String bus, Path key) throws Exception {
+        Connection connection = ControlLogin.toHistory(bus, key);
+        try {
+            JetStreamManagement streams = connection.jetStreamManagement();
+            StreamConfiguration present =
+                    streams.getStreamInfo("ROOM_" + room.id()).getConfiguration();
+            streams.updateStream(
+                    StreamConfiguration.builder(present).maxMessages(messages).build());
+        } finally {
+            connection.close();
+        }
+    }
+
+    private static void awaitHistory(JetStreamManagement streams, String stream) {
+        Await.until("the history", LIMIT, () -> {
+            try {
+                return streams.getStreamNames().contains(stream);
+            } catch (IOException | JetStreamApiException withoutLeader) {
+                return false;
+            }
+        });
+    }
+
+    private static void fill(BusRoom room) {
         TEXTS.forEach(text -> assertThat(room.publish(text)).succeedsWithin(LIMIT));
+    }
+
+    private static BusRoom rested(BusRoom room) {
+        fill(room);
         Await.pause(CACHE_LIFETIME);
         return room;
     }
 
-    /** Damages a record of the one stream whose name has this beginning, and returns its block. */
-    private static Path flipSequence(Path data, String stream, long sequence, int flipped) throws IOException {
-        try (Stream<Path> streams = Files.list(data.resolve("jetstream/jetstream/HISTORY/streams"))) {
+    /** Damages a record, and returns its block. */
+    private static Path flipSequence(Path data, String stream, int number, int flipped) throws IOException {
+        StoredRecord record = recordOf(data, stream, number);
+        byte[] bytes = Files.readAllBytes(record.file());
+        bytes[record.offset() + Integer.BYTES + flipped] ^= 1;
+        return Files.write(record.file(), bytes, StandardOpenOption.WRITE);
+    }
+
+    /** Returns a record of the one stream whose name has this beginning. The first has the number 1, whatever its sequence. */
+    private static StoredRecord recordOf(Path data, String stream, int number) throws IOException {
+        try (Stream<Path> streams = Files.list(data.resolve(STREAMS))) {
             Path folder = streams.filter(it -> it.toFile().getName().startsWith(stream))
                     .findAny()
                     .orElseThrow();
-            StoredRecord record = StoredRecord.nearest(folder, sequence).orElseThrow();
-            byte[] bytes = Files.readAllBytes(record.file());
-            bytes[record.offset() + Integer.BYTES + flipped] ^= 1;
-            return Files.write(record.file(), bytes, StandardOpenOption.WRITE);
+            long first = StoredRecord.nearest(folder, 1).orElseThrow().sequence();
+            return StoredRecord.nearest(folder, first + number - 1).orElseThrow();
         }
     }
 }

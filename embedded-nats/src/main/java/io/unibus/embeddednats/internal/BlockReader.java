@@ -106,6 +106,15 @@ final class BlockReader implements AutoCloseable {
         }
     }
 
+    /** Reads past tombstones, and past the whole records before the first sequence of the stream. */
+    Kind nextLive(long first) throws IOException {
+        Kind kind = next();
+        while (kind == Kind.TOMBSTONE || ((kind == Kind.MESSAGE || kind == Kind.SKIP) && sequence < first)) {
+            kind = next();
+        }
+        return kind;
+    }
+
     /** Returns whether a bad record claims a sequence far beyond the one before it. */
     boolean hasRunawaySequence() throws IOException {
         long previous = 0;

@@ -1,5 +1,6 @@
 package io.unibus.embeddednats.internal;
 
+import io.unibus.embeddednats.internal.BlockReader.Kind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
@@ -32,6 +33,9 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
     private static final Pattern SNAPSHOT = Pattern.compile("snap\\.\\d+\\.\\d+");
     private static final Pattern STREAM_OF_GROUP = Pattern.compile("\"stream\":\"([-\\w]+)\"");
     private static final String DESCRIPTION = "meta.inf";
+
+    /** A server's list of this many lost sequences takes 256 MiB. */
+    private static final long MAX_LISTABLE_SEQUENCE = 1 << 25;
 
     /** Returns all folders of a store. */
     public static List<ReplicaFolder> in(Path store) throws IOException {
@@ -143,12 +147,40 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
 
     /**
      * Returns whether a high bit of a sequence has flipped. A server that reads such a block makes an entry for each sequence in the gap,
-     * and so hangs until the host's memory is used up.
+     * and so hangs until the host's memory is used up. A {@linkplain #hasRunawayFirstRecord bad first record} counts too.
      */
     public boolean hasRunawaySequence() throws IOException {
+        return hasRunawayFirstRecord() || anyBlock(BlockReader::hasRunawaySequence);
+    }
+
+    /**
+     * Returns whether a block of a stream with high sequences has a bad record before its first live one. A server that cuts the block off
+     * there lists all sequences from 1 on as lost.
+     */
+    public boolean hasRunawayFirstRecord() throws IOException {
+        Optional<StreamIndex> high = index().filter(index -> index.last() > MAX_LISTABLE_SEQUENCE);
+        return high.isPresent()
+                && anyBlock(block -> Set.of(Kind.BAD, Kind.UNREADABLE)
+                        .contains(block.nextLive(high.get().first())));
+    }
+
+    /**
+     * Returns whether a stream with high sequences has a block without live records, as after the cut at a bad first record.
+     * A whole stream can have such a block too.
+     */
+    public boolean mayHaveRunawayCut(long first, long last) throws IOException {
+        return !isRaft && last > MAX_LISTABLE_SEQUENCE && anyBlock(block -> block.nextLive(first) == Kind.END);
+    }
+
+    @FunctionalInterface
+    private interface BlockCondition {
+        boolean holds(BlockReader block) throws IOException;
+    }
+
+    private boolean anyBlock(BlockCondition condition) throws IOException {
         for (Map.Entry<Long, Path> block : blocks().descendingMap().entrySet()) {
             try (BlockReader reader = BlockReader.open(block.getValue(), owner(), block.getKey(), hasKeys())) {
-                if (reader.hasRunawaySequence()) {
+                if (condition.holds(reader)) {
                     return true;
                 }
             } catch (NoSuchFileException trimmed) {

@@ -42,6 +42,7 @@ public final class DamageKeeper implements AutoCloseable {
     private static final long LEAD_MILLIS = 250;
     private static final long REPAIR_MILLIS = 500;
     private static final long ENDS_MILLIS = 3_000;
+    private static final long GROWTH_MILLIS = 500;
     private static final long NAMING_MILLIS = 500;
     private static final Duration COMPARISON_PAUSE = Duration.ofSeconds(15);
     private static final Duration STATUS_LIMIT = Duration.ofSeconds(2);
@@ -100,12 +101,15 @@ public final class DamageKeeper implements AutoCloseable {
         this.exchange = new DamageExchange(ownName, child::controlConnection, known, this::ownReplicas, this::answer);
         this.runaways = new RunawayWatch(child);
         PeriodicTask ends = task("disk-ends", this::checkEnds, ENDS_MILLIS);
+        EmptiedBlockWatch emptied = new EmptiedBlockWatch(child, servers, truncations::latestReport);
+        PeriodicTask growth = task("disk-growth", emptied::look, GROWTH_MILLIS);
         this.tasks = repair.map(it -> List.of(
                         ends,
+                        growth,
                         task("disk-leads", it::yieldLeads, LEAD_MILLIS),
                         task("disk-repair", it::advance, REPAIR_MILLIS),
                         task("disk-comparison", this::compareCounts, COMPARISON_PAUSE.toMillis())))
-                .orElseGet(() -> List.of(ends, task("disk-repair", cleaning::step, REPAIR_MILLIS)));
+                .orElseGet(() -> List.of(ends, growth, task("disk-repair", cleaning::step, REPAIR_MILLIS)));
     }
 
     private static PeriodicTask task(String name, PeriodicTask.Check work, long pauseMillis) {

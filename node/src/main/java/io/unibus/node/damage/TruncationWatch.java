@@ -1,6 +1,5 @@
 package io.unibus.node.damage;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.bootstrap.ServerReport;
 import io.unibus.bootstrap.StreamReport;
 import io.unibus.embeddednats.internal.ReplicaFolder;
@@ -36,8 +35,7 @@ final class TruncationWatch {
     /** The streams that have not reached an earlier end again. */
     private final Map<String, EarlierEnd> goneBack = new ConcurrentHashMap<>();
 
-    @GuardedBy("this")
-    private Optional<ServerReport> previous = Optional.empty();
+    private volatile Optional<ServerReport> previous = Optional.empty();
 
     TruncationWatch(StoreGuard guard, ServerSurveys servers, TruncationCheck check, boolean isAlone) {
         this.guard = guard;
@@ -65,6 +63,10 @@ final class TruncationWatch {
         if (!asked.isEmpty()) {
             checkEach(asked);
         }
+    }
+
+    Optional<ServerReport> latestReport() {
+        return previous;
     }
 
     /** Goes on after the failure of one stream while the server answers, since a restart erases the proof for all. */

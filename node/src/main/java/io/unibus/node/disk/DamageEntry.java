@@ -41,7 +41,7 @@ public record DamageEntry(String stream, List<FileFault> faults, Instant foundAt
     }
 
     /** Returns whether a fault is known already. Its range can change when its neighbours are trimmed. */
-    boolean covers(FileFault fault) {
+    public boolean covers(FileFault fault) {
         return faults.stream()
                 .anyMatch(known -> known.text().equals(fault.text())
                         ? !fault.hasRecords()

@@ -36,6 +36,7 @@ final class StoppedCheck {
                     && record.shortenedBlocks(folder).isEmpty()
                     && folder.isIndexCurrent()
                     && folder.hasSoundLastBlock()
+                    && !folder.hasRunawayFirstRecord()
                     && folder.checkHeads().isEmpty();
             return canWait ? List.of() : read(folder, ReadListener.NONE);
         } catch (IOException e) {
