@@ -148,14 +148,23 @@ final class JoinPolicy {
             DiskRecord own, List<JoinClaim> members, List<JoinClaim> starting, int needed, List<String> silent) {
         boolean haveQuorum = members.stream().anyMatch(JoinClaim::quorum);
         long running = members.stream().filter(JoinClaim::running).count();
-        if (running >= needed && members.stream().noneMatch(member -> member.remembers(true))) {
-            if (haveQuorum && members.stream().anyMatch(member -> member.remembers(false))) {
+        boolean isUnconfirmed = members.stream().noneMatch(member -> member.remembers(true));
+        boolean isForgotten = isUnconfirmed && members.stream().anyMatch(member -> member.remembers(false));
+        if (running >= needed && isUnconfirmed) {
+            if (haveQuorum && isForgotten) {
                 return Optional.of(DIVERGED);
             }
             if (unchangedMillis < ELECTION_MILLIS) {
                 return Optional.of(new Decision.Wait(
                         "the other nodes run, but have not reported yet whether they have all data of this node"));
             }
+        }
+        boolean mayHaveMajority =
+                haveQuorum || (running + silent.size() >= needed && unchangedMillis < ELECTION_MILLIS);
+        if (isForgotten && mayHaveMajority) {
+            return Optional.of(new Decision.Wait(
+                    "a running node lacks data of this one, and may have a majority with nodes that have not answered yet"
+                            + missing(silent)));
         }
         if (haveQuorum) {
             return Optional.empty();

@@ -246,6 +246,22 @@ class JoinPolicyTest {
                 .contains("lack data that this node has served");
     }
 
+    @Test
+    void nodeWaitsForTheSecondAnswerIfTheFirstLacksItsData() {
+        DiskRecord own = served("n1", "x");
+        List<String> late = List.of("n3:6222");
+
+        assertThat(waitsFor(decide("n1", own, List.of(forgets("n2", false)), late, 300)))
+                .contains("lacks data of this one", "n3:6222");
+        assertThat(waitsFor(decide("n1", own, List.of(forgets("n2", true)), late, LONG)))
+                .as("a quorum shows that the silent one runs")
+                .contains("lacks data of this one");
+        assertThat(admission(decide("n1", own, List.of(runs("n2", served("n2", "x"), false)), late, 300))
+                        .served())
+                .as("an ordinary restart does not wait")
+                .isTrue();
+    }
+
     private static JoinClaim forgets(String name, boolean quorum) {
         return new JoinClaim(
                 name,
