@@ -43,7 +43,7 @@ final class JetStreamStoreClusterContractIT extends StoreContract {
         Connection connection = servers.connect(server);
         if (!emptied) {
             emptied = true;
-            Servers.emptyBuckets(connection);
+            servers.emptyBuckets();
         }
         return JetStreamStore.open(
                 () -> connection, JetStreamStoreOptions.of("n" + server, Duration.ofSeconds(5), Duration.ofSeconds(2)));

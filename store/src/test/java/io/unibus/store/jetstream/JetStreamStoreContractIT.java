@@ -37,7 +37,7 @@ final class JetStreamStoreContractIT extends StoreContract {
         Connection connection = servers.connect(0);
         if (!emptied) {
             emptied = true;
-            Servers.emptyBuckets(connection);
+            servers.emptyBuckets();
         }
         return JetStreamStore.open(
                 () -> connection,

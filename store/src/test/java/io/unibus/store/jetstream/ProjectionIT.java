@@ -83,7 +83,7 @@ final class ProjectionIT {
 
     @BeforeEach
     void empty() throws Exception {
-        Servers.emptyBuckets(servers.connect(0));
+        servers.emptyBuckets();
     }
 
     @Test

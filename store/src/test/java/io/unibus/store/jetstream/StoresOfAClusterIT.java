@@ -89,7 +89,7 @@ final class StoresOfAClusterIT {
 
     @BeforeEach
     void open() throws Exception {
-        Servers.emptyBuckets(servers.connect(0));
+        servers.emptyBuckets();
         first = open(0);
         second = open(1);
     }

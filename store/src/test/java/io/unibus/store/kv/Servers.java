@@ -1,13 +1,21 @@
 package io.unibus.store.kv;
 
+import static io.nats.client.support.JsonValueUtils.readLong;
+import static io.nats.client.support.JsonValueUtils.readString;
+import static io.nats.client.support.JsonValueUtils.readValue;
+
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.KeyValueManagement;
 import io.nats.client.KeyValueOptions;
+import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.nats.client.support.JsonParser;
+import io.nats.client.support.JsonValue;
 import io.unibus.embeddednats.ClusterConfig;
 import io.unibus.embeddednats.HostPort;
 import io.unibus.embeddednats.InstalledBinary;
@@ -24,10 +32,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Queue;
@@ -215,10 +226,49 @@ public final class Servers implements AutoCloseable {
         }
     }
 
-    /** Removes all entries from the five buckets; their revisions continue. */
-    public static void emptyBuckets(Connection connection) throws IOException, JetStreamApiException {
-        for (Bucket bucket : Bucket.values()) {
-            connection.jetStreamManagement().purgeStream(bucket.stream());
+    /**
+     * Removes all entries from every replica of the five buckets; their revisions continue. The leader confirms a purge before the
+     * other replicas have applied it, and a store that read one of those would keep the old entries.
+     */
+    @SuppressWarnings("try") // an interrupted close is handled below
+    public void emptyBuckets() throws IOException, JetStreamApiException {
+        Options asSystem =
+                options(0).userInfo("system", SYSTEM_PASSWORD.reveal()).build();
+        try (Connection control = connect(0);
+                Connection system = connect(asSystem)) {
+            JetStreamManagement streams = control.jetStreamManagement(within(MANAGEMENT_LIMIT));
+            Map<String, Long> firstRevisions = new HashMap<>();
+            for (Bucket bucket : Bucket.values()) {
+                streams.purgeStream(bucket.stream());
+                firstRevisions.put(
+                        bucket.stream(),
+                        streams.getStreamInfo(bucket.stream()).getStreamState().getFirstSequence());
+            }
+            await(
+                    "the purge on every server",
+                    () -> IntStream.range(0, count()).allMatch(index -> hasPurged(system, index, firstRevisions)));
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    /** Returns whether the replicas of one server have nothing before these revisions of their streams. */
+    private static boolean hasPurged(Connection system, int index, Map<String, Long> firstRevisions) {
+        String request = "{\"server_name\":\"n" + index + "\",\"account\":\"CONTROL\",\"streams\":true}";
+        try {
+            Message answer = system.request(
+                    "$SYS.REQ.SERVER.PING.JSZ", request.getBytes(StandardCharsets.UTF_8), MANAGEMENT_LIMIT);
+            if (answer == null) {
+                return false;
+            }
+            JsonValue data = readValue(JsonParser.parseUnchecked(answer.getData()), "data");
+            List<JsonValue> replicas =
+                    readValue(readValue(data, "account_details").array.get(0), "stream_detail").array;
+            return replicas.stream()
+                    .allMatch(replica -> readLong(readValue(replica, "state"), "first_seq", 0)
+                            >= firstRevisions.getOrDefault(readString(replica, "name"), 0L));
+        } catch (InterruptedException e) {
+            throw interrupted(e);
         }
     }
 
