@@ -60,17 +60,23 @@ public final class SharedReader {
             Predicate<RecordMark> isLive =
                     mark -> mark.time() > now - policy.maxAge().toMillis()
                             && head.total() - mark.totalBefore() <= policy.maxBytes();
-            Optional<RecordSearch.Step> live = search.step(room, oldest, head, isLive, deadline)
-                    .filter(step ->
-                            step.found().sequence() <= head.sequence()); // a purge may have passed the head since
-            return new HistoryExtent(
-                    oldest,
-                    live.filter(step ->
-                                    step.before().position() + 1 < step.found().firstPosition())
-                            .map(RecordSearch.Step::before),
-                    live.map(RecordSearch.Step::found),
-                    head);
+            return extentBetween(room, oldest, head, isLive, deadline);
         });
+    }
+
+    /** A purge during the search looks like a hole, but also takes the record before it. The search then begins at the new oldest one. */
+    private HistoryExtent extentBetween(
+            SharedRoom room, RecordMark oldest, RecordMark head, Predicate<RecordMark> isLive, Deadline deadline) {
+        Optional<RecordSearch.Step> live = search.step(room, oldest, head, isLive, deadline)
+                .filter(step -> step.found().sequence() <= head.sequence()); // a purge may have passed the head since
+        Optional<RecordMark> beforeHole = live.filter(
+                        step -> step.before().position() + 1 < step.found().firstPosition())
+                .map(RecordSearch.Step::before);
+        Optional<RecordMark> oldestAfterPurge = beforeHole.flatMap(before ->
+                streams.nextOfLeader(room, 1, deadline).filter(first -> first.sequence() > before.sequence()));
+        return oldestAfterPurge.isPresent()
+                ? extentBetween(room, oldestAfterPurge.get(), head, isLive, deadline)
+                : new HistoryExtent(oldest, beforeHole, live.map(RecordSearch.Step::found), head);
     }
 
     /** Returns the range of a history without the messages after a sequence of its shard. */

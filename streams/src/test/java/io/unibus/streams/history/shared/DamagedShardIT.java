@@ -27,6 +27,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.IntToLongFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,7 @@ final class DamagedShardIT {
     private static final SharedRoom CUT = new SharedRoom(new RoomId("cut"), 1);
     private static final SharedRoom BAD_HEAD = new SharedRoom(new RoomId("head"), 2);
     private static final SharedRoom GONE = new SharedRoom(new RoomId("gone"), 3);
+    private static final SharedRoom PURGED = new SharedRoom(new RoomId("purged"), 4);
     private static final ToldDamage DAMAGE = new ToldDamage();
 
     private static BadDiskServer server;
@@ -62,7 +64,7 @@ final class DamagedShardIT {
                 new KeeperServices(KeeperServices.DEFAULT_PERIOD, System::nanoTime),
                 System::nanoTime,
                 new NodeClock(InstantSource.system(), System::nanoTime, false));
-        for (SharedRoom room : Set.of(HOLES, CUT, BAD_HEAD, GONE)) {
+        for (SharedRoom room : Set.of(HOLES, CUT, BAD_HEAD, GONE, PURGED)) {
             histories.created(room, LIMIT);
             for (int i = 0; i < 5; i++) {
                 append(room);
@@ -115,6 +117,21 @@ final class DamagedShardIT {
         assertThat(extent.flatMap(HistoryExtent::firstKept).map(RecordMark::sequence))
                 .as("a purge spares what another replica may have")
                 .contains(1L);
+    }
+
+    /** The reader asks its clock after it has found the oldest record, and before it looks for the first live one. */
+    @Test
+    void purgeDuringTheSearchIsNoHole() {
+        Deadline deadline = Deadline.in(LIMIT, System::nanoTime);
+        IntToLongFunction purgingClock = shard -> {
+            streams.purge(PURGED, 4, deadline);
+            return InstantSource.system().millis();
+        };
+
+        Optional<HistoryExtent> extent =
+                new SharedReader(streams, System::nanoTime, purgingClock).extent(PURGED, POLICY, deadline);
+
+        assertThat(extent.map(HistoryExtent::range)).contains(new HistoryRange(3, 5));
     }
 
     @Test
