@@ -64,7 +64,7 @@ public final class SharedReader {
         });
     }
 
-    /** A purge during the search looks like a hole, but also takes the record before it. The search then begins at the new oldest one. */
+    /** Finds the first live record. It searches again after a purge, which looks like a hole but also takes the record before it. */
     private HistoryExtent extentBetween(
             SharedRoom room, RecordMark oldest, RecordMark head, Predicate<RecordMark> isLive, Deadline deadline) {
         Optional<RecordSearch.Step> live = search.step(room, oldest, head, isLive, deadline)
