@@ -130,4 +130,10 @@ public interface Store extends UserStore {
      * sees every write that returned before this call, through whichever store.
      */
     void confirmWritable();
+
+    /**
+     * Returns when {@link #findRoom} sees every change that returned before this call, through whichever store. A store whose
+     * reads are never stale has nothing to do.
+     */
+    default void refreshRooms() {}
 }

@@ -43,6 +43,7 @@ public final class MemoryStore implements Store {
     private long changes;
     private Runnable onCall = () -> {};
     private Runnable onCommit = () -> {};
+    private Runnable onRefresh = () -> {};
 
     private record KeyName(RoomId room, Epoch epoch, Endpoint endpoint) {}
 
@@ -54,6 +55,11 @@ public final class MemoryStore implements Store {
     /** Sets an action that runs after a decision and before its commit. */
     public synchronized void beforeEachCommit(Runnable action) {
         onCommit = action;
+    }
+
+    /** Sets an action that the next {@link #refreshRooms} runs, in place of a change that another node has made before. */
+    public synchronized void atNextRefresh(Runnable action) {
+        onRefresh = action;
     }
 
     /** Makes the next commit fail, as if another change had been committed first. */
@@ -451,6 +457,13 @@ public final class MemoryStore implements Store {
     @Override
     public void confirmWritable() {
         called();
+    }
+
+    @Override
+    public synchronized void refreshRooms() {
+        Runnable action = onRefresh;
+        onRefresh = () -> {};
+        action.run();
     }
 
     @Override

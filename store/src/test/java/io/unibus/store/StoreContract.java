@@ -1396,6 +1396,18 @@ public abstract class StoreContract {
     }
 
     @Test
+    void readAfterRefreshRoomsSeesWhatAnotherStoreWrote() throws Exception {
+        try (Store other = open()) {
+            RoomState state = roomOf(endpoint(0));
+            for (int number = 1; number <= ROUNDS; number++) {
+                state = commit(invitation(state, endpoint(number), MemberRole.MEMBER, NOW));
+                other.refreshRooms();
+                assertThat(other.findRoom(ROOM)).contains(state);
+            }
+        }
+    }
+
+    @Test
     void confirmWritableChangesNothingThatIsRead() {
         RoomState state = roomOf(ALICE, BOB);
         Race.run(Collections.nCopies(8, () -> {

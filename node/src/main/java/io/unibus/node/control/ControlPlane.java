@@ -220,7 +220,7 @@ public final class ControlPlane {
                         () -> change(
                                 caller,
                                 id,
-                                () -> caller.isAdmin() ? find(id) : findAsOwner(caller, id),
+                                () -> caller.isAdmin() ? find(id, state -> true) : findAsOwner(caller, id),
                                 state -> store.deleteRoom(state, now()) ? Optional.of(state) : Optional.empty()),
                         state -> OptionalLong.empty())
                 .map(deleted -> {
@@ -466,8 +466,13 @@ public final class ControlPlane {
         }
     }
 
-    private Outcome<RoomState> find(RoomId id) {
-        Optional<RoomState> room = store.findRoom(id);
+    /** Returns a room that the caller may see. Looks again before it refuses, since the caller may come from a node that is ahead. */
+    private Outcome<RoomState> find(RoomId id, Predicate<RoomState> isVisible) {
+        Optional<RoomState> room = store.findRoom(id).filter(isVisible);
+        if (room.isEmpty() && !store.isDeleted(id)) {
+            store.refreshRooms();
+            room = store.findRoom(id).filter(isVisible);
+        }
         if (room.isEmpty() && store.isDeleted(id)) {
             return Outcome.refused(new Rejection.RoomDeleted(id));
         }
@@ -476,9 +481,7 @@ public final class ControlPlane {
 
     /** Returns a room if the caller is a member of it. */
     public Outcome<RoomState> findAsMember(AdmittedCaller caller, RoomId id) {
-        return find(id).flatMap(state -> state.member(caller.endpoint()).isPresent()
-                ? Outcome.done(state)
-                : Outcome.refused(new Rejection.RoomNotFound(id)));
+        return find(id, state -> state.member(caller.endpoint()).isPresent());
     }
 
     /** Returns a room if the caller is a member with a right, which the refusal names. */

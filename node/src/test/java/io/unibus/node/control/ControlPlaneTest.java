@@ -133,6 +133,47 @@ class ControlPlaneTest {
         assertThat(hinted).hasSize(1);
     }
 
+    // A view that lags.
+
+    @Test
+    void roomThatAnotherNodeHasJustCreatedIsFound() {
+        RoomId created = createElsewhere();
+
+        assertThat(valueOf(control.room(as(OWNER), created)).roomId()).isEqualTo(created);
+    }
+
+    @Test
+    void adminDeletesARoomThatAnotherNodeHasJustCreated() {
+        RoomId created = createElsewhere();
+
+        assertThat(valueOf(control.deleteRoom(as(ADMIN), created))).isEqualTo(created);
+    }
+
+    private RoomId createElsewhere() {
+        SignedRoom other = new SignedRoom(OWNER_IDENTITY, new Subject("other"), KEY);
+        store.atNextRefresh(() -> valueOf(control.createRoom(as(OWNER), other.creation())));
+        return other.id();
+    }
+
+    @Test
+    void memberThatAnotherNodeHasJustAddedFindsItsRoom() {
+        store.atNextRefresh(() -> valueOf(control.invite(as(OWNER), room, invitationOf(STRANGER))));
+
+        assertThat(valueOf(control.room(as(STRANGER), room)).roomId()).isEqualTo(room);
+    }
+
+    @Test
+    void withoutAQuorumHiddenAndMissingRoomsFailAlike() {
+        for (RoomId id : List.of(room, NO_ROOM)) {
+            store.atNextRefresh(() -> {
+                throw new StoreUnavailableException("no quorum", null);
+            });
+
+            assertThat(valueOf(control.room(as(MEMBER), room)).roomId()).isEqualTo(room);
+            assertThatThrownBy(() -> control.room(as(STRANGER), id)).hasMessage("no quorum");
+        }
+    }
+
     // Permissions.
 
     @Test

@@ -427,6 +427,12 @@ public final class JetStreamStore implements Store {
         refresher.start();
     }
 
+    @Override
+    public void refreshRooms() {
+        requireOpen();
+        buckets.confirmNow(ROOMS, deadline());
+    }
+
     /** Writes to all five buckets. Concurrent callers share the writes. */
     @Override
     public void confirmWritable() {
