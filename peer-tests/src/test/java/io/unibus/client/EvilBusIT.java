@@ -160,7 +160,7 @@ final class EvilBusIT extends EvilSceneBase {
         bob.awaitShown("just now");
         byte[] frame = scene.lastHeard().data();
 
-        scene.evil.answer("GET /members/[^/]+/rooms", (request, truth) -> "[]".getBytes(UTF_8));
+        scene.evil.hide(scene.room.id());
         client.acceptInvitationsFrom(scene.alice.endpoint()); // makes the client look
         WatchedPeer.await(() -> isOver(before), "the room is used on");
         scene.evil.repent();

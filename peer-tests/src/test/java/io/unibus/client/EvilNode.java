@@ -11,6 +11,7 @@ import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRoom;
+import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomKey;
 import io.unibus.protocol.RoomLinks;
 import java.io.ByteArrayOutputStream;
@@ -48,6 +49,7 @@ final class EvilNode implements AutoCloseable {
     private final HttpClient client = HttpClient.newHttpClient();
     private final Map<String, Lie> lies = new ConcurrentHashMap<>();
     private final Map<String, List<String>> headers = new ConcurrentHashMap<>();
+    private final Set<String> hiddenPaths = ConcurrentHashMap.newKeySet();
     private final Queue<String> requests = new ConcurrentLinkedQueue<>();
     private final ByteArrayOutputStream passed = new ByteArrayOutputStream();
 
@@ -117,6 +119,12 @@ final class EvilNode implements AutoCloseable {
                         MemberRoom::writeFields));
     }
 
+    /** Lists no rooms, and answers for this one as for a room that does not exist. */
+    void hide(RoomId room) {
+        hiddenPaths.add("/rooms/" + room);
+        answer("GET /members/[^/]+/rooms", (request, truth) -> "[]".getBytes(UTF_8));
+    }
+
     /** Gives out another sealed key. */
     void showKey(UnaryOperator<RoomKey> lie) {
         answer(
@@ -137,6 +145,7 @@ final class EvilNode implements AutoCloseable {
     void repent() {
         lies.clear();
         headers.clear();
+        hiddenPaths.clear();
         answer(
                 "GET /nodes",
                 (request, truth) -> new String(truth, UTF_8)
@@ -186,7 +195,9 @@ final class EvilNode implements AutoCloseable {
     private HttpResponse<byte[]> ask(HttpExchange exchange) throws IOException {
         byte[] body = exchange.getRequestBody().readAllBytes();
         passed.writeBytes(body);
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(honest.http() + "" + exchange.getRequestURI()))
+        String path = exchange.getRequestURI().toString();
+        URI target = URI.create(honest.http() + (hiddenPaths.contains(path) ? "/rooms/nowhere" : path));
+        HttpRequest.Builder request = HttpRequest.newBuilder(target)
                 .version(HttpClient.Version.HTTP_1_1)
                 .method(
                         exchange.getRequestMethod(),

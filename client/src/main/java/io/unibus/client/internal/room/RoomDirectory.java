@@ -20,6 +20,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainRoomId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -183,6 +184,7 @@ public final class RoomDirectory {
 
     private MemberRoom entryOf(RoomId id) {
         return listing.find(id)
+                .or(() -> refusalOf(id).isEmpty() ? listing.find(id) : Optional.empty())
                 .orElseThrow(() -> new ProblemException(
                         404, "room-not-found", "Room " + id + " does not exist, or you are not a member of it."));
     }
@@ -243,9 +245,7 @@ public final class RoomDirectory {
         RoomListing.Part part = reading.get();
         List<MemberRoom> listed = part.entries();
         Set<RoomId> ids = listed.stream().map(MemberRoom::roomId).collect(Collectors.toSet());
-        Predicate<RoomId> isGone = part.covers().and(room -> !ids.contains(room));
-        table.remove(isGone, time).forEach(this::ended);
-        table.known().stream().filter(isGone).forEach(this::updateOnceReleased);
+        endUnlisted(part.covers().and(room -> !ids.contains(room)), time);
         Set<RoomId> joined = opensAll && !listed.isEmpty() ? client.memory().joined() : Set.of();
         List<MemberRoom> invited = new ArrayList<>();
         for (MemberRoom room : listed) {
@@ -271,6 +271,23 @@ public final class RoomDirectory {
                 invited.stream().collect(Collectors.partitioningBy(this::needsVerification));
         unverified.skip(part.covers(), byNeed.getOrDefault(false, List.of()));
         unverified.replace(part.covers(), byNeed.getOrDefault(true, List.of()), room -> verifyInvitation(room, time));
+    }
+
+    /** Ends the rooms that a list lacks. A joined room stays until a node refuses it, since the list can be of a node that lags. */
+    private void endUnlisted(Predicate<RoomId> isUnlisted, long listedAt) {
+        Set<RoomId> stillShown = new HashSet<>();
+        for (RoomId id : table.joinedBy(isUnlisted, listedAt)) {
+            refusalOf(id)
+                    .ifPresentOrElse(
+                            reason -> table.remove(id::equals, listedAt).forEach(room -> ended(room, reason)),
+                            () -> stillShown.add(id));
+        }
+        Predicate<RoomId> isGone = isUnlisted.and(id -> !stillShown.contains(id));
+        table.remove(isGone, listedAt).forEach(this::ended);
+        table.known().stream().filter(isGone).forEach(this::updateOnceReleased);
+        if (!stillShown.isEmpty()) {
+            secondLooks.add(List.copyOf(stillShown));
+        }
     }
 
     /** Returns whether an invitation costs no request, or its signer matters. As an owner, this identity may have created the room. */
@@ -395,8 +412,12 @@ public final class RoomDirectory {
     }
 
     private void ended(JoinedRoom room) {
+        ended(room, reasonOfEnd(room.ref().roomId()));
+    }
+
+    private void ended(JoinedRoom room, String reason) {
         RoomId id = room.ref().roomId();
-        room.close(new ClientClosedException(reasonOfEnd(id)));
+        room.close(new ClientClosedException(reason));
         try {
             client.memory().leave(id);
         } catch (StateDirectoryException e) { // as on a full disk; the other rooms must end all the same
@@ -408,14 +429,28 @@ public final class RoomDirectory {
 
     private String reasonOfEnd(RoomId room) {
         try {
-            client.control().room(room);
-        } catch (ProblemException e) {
-            if (e.hasCode("room-deleted")) {
-                return e.detail();
-            }
+            return refusalOf(room).orElseGet(() -> noMemberOf(room));
         } catch (ClientException e) {
             ClientLog.debug("cannot find out why room {0} is gone: {1}", room, e.getMessage());
+            return noMemberOf(room);
         }
+    }
+
+    /** Returns why a node refuses a room; empty if it shows the room. The node brings its view up to date before it refuses. */
+    private Optional<String> refusalOf(RoomId room) {
+        try {
+            client.control().room(room);
+            return Optional.empty();
+        } catch (ProblemException e) {
+            return switch (e.code()) {
+                case "room-deleted" -> Optional.of(e.detail());
+                case "room-not-found" -> Optional.of(noMemberOf(room));
+                default -> throw e;
+            };
+        }
+    }
+
+    private static String noMemberOf(RoomId room) {
         return "you are not a member of room " + room + " any more";
     }
 

@@ -113,6 +113,15 @@ final class RoomTable {
         return joined();
     }
 
+    /** Returns the joined rooms for which a test holds, unless they were joined after a time. */
+    synchronized List<RoomId> joinedBy(Predicate<RoomId> isWanted, long time) {
+        return entries.entrySet().stream()
+                .filter(each -> each.getValue() instanceof Entry.Joined joined && joined.since() <= time)
+                .map(Map.Entry::getKey)
+                .filter(isWanted)
+                .toList();
+    }
+
     /** Forgets the rooms for which a test holds, unless they were joined after a time. Returns those that were joined. */
     synchronized List<JoinedRoom> remove(Predicate<RoomId> isGone, long time) {
         List<JoinedRoom> removed = new ArrayList<>();

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Two nodes as one identity sees them, over HTTP and on the bus. The test sets their answers before it lets tasks run. */
 public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
@@ -43,6 +44,10 @@ public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
 
     /** Runs while a list of rooms is on its way to the client. */
     public Runnable onListing = () -> {};
+
+    public volatile Function<RoomId, Room> onRoom = room -> {
+        throw new ProblemException(404, "room-not-found", "There is no such room.");
+    };
 
     public Consumer<RecordingLink> onLogin = link -> {};
 
@@ -103,7 +108,7 @@ public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
 
     @Override
     public Room room(RoomId room) {
-        throw new ProblemException(404, "room-not-found", "There is no such room.");
+        return onRoom.apply(room);
     }
 
     @Override

@@ -3,16 +3,23 @@ package io.unibus.client.internal.room;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.unibus.client.Identity;
 import io.unibus.client.ProblemException;
 import io.unibus.client.StateDirectoryException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.runtime.ManualRuntime;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.MemberRoom;
+import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +35,19 @@ final class RoomDirectoryTest {
     private void hint() {
         client.hint();
         runtime.runReady();
+    }
+
+    private static Room roomOf(MemberRoom entry) {
+        Endpoint owner = Identity.generate(new SecureRandom()).endpoint();
+        return new Room(
+                entry.roomId(),
+                entry.subject(),
+                entry.epoch(),
+                entry.policy(),
+                owner,
+                false,
+                Instant.EPOCH,
+                Instant.EPOCH);
     }
 
     private static void findNoNode() {
@@ -158,6 +178,54 @@ final class RoomDirectoryTest {
         assertThat(room.closeReason().orElseThrow()).hasMessageContaining("not a member");
         assertThat(client.listener.events).containsExactly("left room");
         assertThat(client.nodes.link().subscriptions).doesNotContain("room");
+    }
+
+    @Test
+    void aListOfANodeThatLagsDoesNotEndTheRoom() {
+        RoomId id = client.addJoined("room");
+        client.start();
+        JoinedRoom room = directory.join(id);
+        MemberRoom entry = client.nodes.rooms.get(0);
+        client.nodes.onRoom = asked -> roomOf(entry);
+
+        client.nodes.rooms.clear();
+        hint();
+
+        assertThat(room.closeReason()).isEmpty();
+        assertThat(directory.rooms()).containsExactly(room);
+        assertThat(client.listener.events).isEmpty();
+    }
+
+    @Test
+    void aRoomThatALaggingNodeDoesNotListYetCanBeJoined() {
+        client.start();
+        RoomId id = client.addInvitation("room");
+        MemberRoom entry = client.nodes.rooms.remove(0);
+        client.nodes.onRoom = asked -> {
+            client.nodes.rooms.add(entry);
+            return roomOf(entry);
+        };
+
+        assertThat(directory.join(id).isClosed()).isFalse();
+    }
+
+    @Test
+    void anUnlistedRoomEndsOnceANodeCanConfirmThat() {
+        client.addJoined("room");
+        client.start();
+        Function<RoomId, Room> refusal = client.nodes.onRoom;
+        client.nodes.onRoom = asked -> {
+            throw new ProblemException(503, "quorum-unconfirmed", "There is no quorum.");
+        };
+
+        client.nodes.rooms.clear();
+        hint();
+        runtime.pass(Duration.ofSeconds(4));
+        assertThat(client.listener.events).isEmpty();
+
+        client.nodes.onRoom = refusal;
+        runtime.pass(Duration.ofSeconds(10));
+        assertThat(client.listener.events).containsExactly("left room");
     }
 
     @Test
