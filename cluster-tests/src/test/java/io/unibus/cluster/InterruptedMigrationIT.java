@@ -20,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests migrations that do not get to their end, because somebody stops them or there is no space left. */
 @Tag("long")
+@Tag("alone")
 final class InterruptedMigrationIT {
     private static final int RECORDS = 40_000;
     /** More records than nodes write to the bucket of the rooms while there are no rooms. */
