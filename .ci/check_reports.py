@@ -10,7 +10,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 SLOWEST = 30
-LAST_LINES = 15
+LAST_LINES = 24
 ALLOWED = Path(".ci/allowed-skips.txt")
 
 

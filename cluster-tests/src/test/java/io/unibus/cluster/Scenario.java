@@ -34,6 +34,8 @@ final class Scenario implements BeforeAllCallback, BeforeEachCallback, AfterEach
     private static final Pattern TROUBLE =
             Pattern.compile("^\\S+Z ERROR .*|^Exception in thread .*|.*unexpected failure; please report.*");
     private static final Pattern WARNING = Pattern.compile("^\\S+Z (WARN|ERROR) ");
+    private static final Pattern ACTION = Pattern.compile("(WARN|ERROR) +(\\w+Guard|Supervisor) ");
+    private static final int SHOWN_ACTIONS = 8;
     private static final int SHOWN_WARNINGS = 40;
     private static final Duration END_LIMIT = Duration.ofSeconds(5);
 
@@ -165,7 +167,13 @@ final class Scenario implements BeforeAllCallback, BeforeEachCallback, AfterEach
                         .map(line -> line + " (" + node.logFile().getFileName() + ")"))
                 .sorted()
                 .toList();
-        lines.stream().skip(Math.max(0, lines.size() - SHOWN_WARNINGS)).forEach(System.out::println);
+        printLast(lines, SHOWN_WARNINGS);
+        System.out.println("the last actions of guards and supervisors:");
+        printLast(lines.stream().filter(ACTION.asPredicate()).toList(), SHOWN_ACTIONS);
+    }
+
+    private static void printLast(List<String> lines, int count) {
+        lines.stream().skip(Math.max(0, lines.size() - count)).forEach(System.out::println);
     }
 
     private void stopAll() {
