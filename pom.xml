@@ -5,7 +5,7 @@
 
   <groupId>io.unibus</groupId>
   <artifactId>unibus-parent</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>unibus</name>
   <description>An all-in-one message bus for bots, agents and services: one jar per host.</description>
@@ -18,6 +18,7 @@
 
   <!-- In the order of their dependencies; ARCHITECTURE.md has the map. -->
   <modules>
+    <module>test-support</module>
     <module>protocol</module>
     <module>embedded-nats</module>
     <module>store</module>
@@ -45,11 +46,14 @@
     <nullaway.version>0.14.3</nullaway.version>
     <dagger.version>2.61</dagger.version>
     <palantir-java-format.version>2.102.0</palantir-java-format.version>
-    <!-- Classes of tests that run at once: most wait for servers. A property of Surefire and Failsafe. -->
-    <forkCount>2</forkCount>
-    <!-- JUnit's tags of the integration tests that the profiles of these names add. -->
-    <excluded.tests>long,exhaustive</excluded.tests>
-    <excluded.unit.tests/>
+    <!-- The parts of dev/test-parts.txt that run. A test that is named with -Dtest or -Dit.test runs whatever its part. -->
+    <unibus.parts>quick</unibus.parts>
+    <unit.parts>${unibus.parts}</unit.parts>
+    <integration.parts>${unibus.parts}</integration.parts>
+    <!-- Integration tests of a module that run at once: most wait for servers. Its unit tests share one JVM. -->
+    <integration.forks>3</integration.forks>
+    <!-- False in the profile "checks". -->
+    <enforcer.skip>true</enforcer.skip>
     <!--
       For the JVMs of tests, and those that they start. Most code ends before Java's second compiler has paid off, but signatures
       and ciphers are many times slower without it. So it gets only very hot code, and AES, SHA-256 and Curve25519 early. Code that
@@ -263,6 +267,11 @@
 
       <!-- Tests. -->
       <dependency>
+        <groupId>io.unibus</groupId>
+        <artifactId>unibus-test-support</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
         <version>5.14.5</version>
@@ -398,7 +407,9 @@
             <includes>
               <include>**/*Test.java</include>
             </includes>
-            <excludedGroups>${excluded.unit.tests}</excludedGroups>
+            <systemPropertyVariables>
+              <unibus.parts>${unit.parts}</unibus.parts>
+            </systemPropertyVariables>
             <!-- No test finds a profile of the person who runs it. -->
             <excludedEnvironmentVariables>UNIBUS_PROFILE,UNIBUS_PROFILE_SECRET</excludedEnvironmentVariables>
             <environmentVariables>
@@ -415,12 +426,13 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>${test.jvm.arguments} ${test.jit.arguments}</argLine>
-            <excludedGroups>${excluded.tests}</excludedGroups>
+            <forkCount>${integration.forks}</forkCount>
             <systemPropertyVariables>
+              <unibus.parts>${integration.parts}</unibus.parts>
               <unibus.compiler.options>${test.compiler.options}</unibus.compiler.options>
             </systemPropertyVariables>
             <properties>
-              <!-- The first turns on MachineSlots of the client's tests. The second keeps a runOrder from sorting methods. -->
+              <!-- The first turns on MachineSlots. The second keeps a runOrder from sorting methods. -->
               <configurationParameters>
                 junit.jupiter.extensions.autodetection.enabled=true
                 junit.jupiter.testmethod.order.default=
@@ -549,37 +561,6 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>declared-and-used</id>
-            <goals>
-              <goal>analyze-only</goal>
-            </goals>
-            <configuration>
-              <failOnWarning>true</failOnWarning>
-              <ignoreNonCompile>true</ignoreNonCompile>
-              <!-- Parts of libraries that are declared under another name. -->
-              <ignoredUsedUndeclaredDependencies>
-                <ignoredUsedUndeclaredDependency>org.junit.jupiter</ignoredUsedUndeclaredDependency>
-                <ignoredUsedUndeclaredDependency>org.opentest4j</ignoredUsedUndeclaredDependency>
-                <ignoredUsedUndeclaredDependency>ch.qos.logback:logback-core</ignoredUsedUndeclaredDependency>
-                <ignoredUsedUndeclaredDependency>org.jboss.xnio:xnio-api</ignoredUsedUndeclaredDependency>
-                <ignoredUsedUndeclaredDependency>javax.inject:javax.inject</ignoredUsedUndeclaredDependency>
-                <ignoredUsedUndeclaredDependency>io.prometheus:prometheus-metrics-model</ignoredUsedUndeclaredDependency>
-                <ignoredUsedUndeclaredDependency>tools.jackson*</ignoredUsedUndeclaredDependency>
-                <ignoredUsedUndeclaredDependency>org.snakeyaml</ignoredUsedUndeclaredDependency>
-              </ignoredUsedUndeclaredDependencies>
-              <!-- Annotations that all modules have. -->
-              <ignoredNonTestScopedDependencies>
-                <ignoredNonTestScopedDependency>org.jspecify</ignoredNonTestScopedDependency>
-              </ignoredNonTestScopedDependencies>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <configuration>
@@ -590,15 +571,6 @@
             <removeUnusedImports/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -609,8 +581,14 @@
 
   <profiles>
     <profile>
-      <!-- Error Prone and NullAway, which make compiling four times as slow. They see only what is compiled: use "clean". -->
+      <!--
+        The checks of format and dependencies, Error Prone and NullAway. The last two make compiling four times as slow, and see
+        only what is compiled: use "clean".
+      -->
       <id>checks</id>
+      <properties>
+        <enforcer.skip>false</enforcer.skip>
+      </properties>
       <build>
         <pluginManagement>
           <plugins>
@@ -639,96 +617,55 @@
             </plugin>
           </plugins>
         </pluginManagement>
-      </build>
-    </profile>
-    <profile>
-      <!-- Adds the integration tests that take long: each kind of fault once. -->
-      <id>long</id>
-      <properties>
-        <excluded.tests>exhaustive</excluded.tests>
-      </properties>
-      <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <unibus.simulation.seeds>1000</unibus.simulation.seeds>
-              </systemPropertyVariables>
-            </configuration>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>declared-and-used</id>
+                <goals>
+                  <goal>analyze-only</goal>
+                </goals>
+                <configuration>
+                  <failOnWarning>true</failOnWarning>
+                  <ignoreNonCompile>true</ignoreNonCompile>
+                  <!-- Parts of libraries that are declared under another name. -->
+                  <ignoredUsedUndeclaredDependencies>
+                    <ignoredUsedUndeclaredDependency>org.junit.jupiter</ignoredUsedUndeclaredDependency>
+                    <ignoredUsedUndeclaredDependency>org.opentest4j</ignoredUsedUndeclaredDependency>
+                    <ignoredUsedUndeclaredDependency>ch.qos.logback:logback-core</ignoredUsedUndeclaredDependency>
+                    <ignoredUsedUndeclaredDependency>org.jboss.xnio:xnio-api</ignoredUsedUndeclaredDependency>
+                    <ignoredUsedUndeclaredDependency>javax.inject:javax.inject</ignoredUsedUndeclaredDependency>
+                    <ignoredUsedUndeclaredDependency>io.prometheus:prometheus-metrics-model</ignoredUsedUndeclaredDependency>
+                    <ignoredUsedUndeclaredDependency>tools.jackson*</ignoredUsedUndeclaredDependency>
+                    <ignoredUsedUndeclaredDependency>org.snakeyaml</ignoredUsedUndeclaredDependency>
+                  </ignoredUsedUndeclaredDependencies>
+                  <!-- Annotations that all modules have. -->
+                  <ignoredNonTestScopedDependencies>
+                    <ignoredNonTestScopedDependency>org.jspecify</ignoredNonTestScopedDependency>
+                  </ignoredNonTestScopedDependencies>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
     </profile>
     <profile>
-      <!-- All tests: also the variants of each fault, and more repetitions. -->
-      <id>exhaustive</id>
-      <properties>
-        <excluded.tests/>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <unibus.simulation.seeds>1000</unibus.simulation.seeds>
-                <unibus.store.rounds.factor>4</unibus.store.rounds.factor>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <unibus.bot.kills>5</unibus.bot.kills>
-                <unibus.kill.rounds>6</unibus.kill.rounds>
-                <unibus.load.seconds>8</unibus.load.seconds>
-                <unibus.migration.kills>4</unibus.migration.kills>
-                <unibus.orphan.rounds>10</unibus.orphan.rounds>
-                <unibus.races>50</unibus.races>
-                <unibus.removals>2</unibus.removals>
-                <unibus.renewals>2</unibus.renewals>
-                <unibus.revocations>5</unibus.revocations>
-                <unibus.store.rounds.factor>4</unibus.store.rounds.factor>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- An integration test that is named with -Dit.test runs whatever its tag. -->
-      <id>named-it</id>
-      <activation>
-        <property>
-          <name>it.test</name>
-        </property>
-      </activation>
-      <properties>
-        <excluded.tests/>
-      </properties>
-    </profile>
-    <profile>
-      <!--
-        The edit loop: compiles and tests, and leaves the checks of style and of dependencies, and the unit tests that go
-        through very many cases, to the whole build.
-      -->
-      <id>fast</id>
-      <properties>
-        <spotless.check.skip>true</spotless.check.skip>
-        <enforcer.skip>true</enforcer.skip>
-        <mdep.analyze.skip>true</mdep.analyze.skip>
-        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
-        <excluded.unit.tests>thorough</excluded.unit.tests>
-      </properties>
-    </profile>
-    <profile>
-      <!-- A unit test that is named with -Dtest runs whatever its tag. -->
       <id>named</id>
       <activation>
         <property>
@@ -736,18 +673,57 @@
         </property>
       </activation>
       <properties>
-        <excluded.unit.tests/>
+        <unit.parts/>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
     <profile>
+      <id>named-it</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <integration.parts/>
+        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- For .ci/run and dev/full: tests the classes and jars of the last build, whose class data thus stays valid. -->
+      <id>prebuilt</id>
+      <properties>
+        <maven.resources.skip>true</maven.resources.skip>
+        <maven.main.skip>true</maven.main.skip>
+        <exec.skip>true</exec.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-shade-plugin</artifactId>
+              <configuration>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
       <!--
-        For bin/unibus: the executable jar and nothing else. Checks and tests are taken out and not just skipped, so that a
+        For bin/unibus: the executable jar and nothing else. Tests are taken out and not just skipped, so that a
         first build does not download their tools.
       -->
       <id>launcher</id>
-      <properties>
-        <enforcer.skip>true</enforcer.skip>
-      </properties>
       <build>
         <!-- Apart, or the next whole build would find these classes up to date and not check them. -->
         <directory>${project.basedir}/target/launcher</directory>
@@ -784,26 +760,6 @@
             <executions>
               <execution>
                 <id>default</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>format</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>declared-and-used</id>
                 <phase>none</phase>
               </execution>
             </executions>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.unibus</groupId>
     <artifactId>unibus-parent</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>unibus-cluster-tests</artifactId>
   <name>unibus cluster tests</name>
@@ -14,8 +14,6 @@
   <properties>
     <!-- The analysis needs classes besides those of tests. -->
     <mdep.analyze.skip>true</mdep.analyze.skip>
-    <!-- This module ends last. While peer-tests runs beside it, MachineSlots lets three classes of both run at once. -->
-    <forkCount>3</forkCount>
   </properties>
 
   <dependencies>
@@ -80,33 +78,15 @@
       <artifactId>slf4j-nop</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.unibus</groupId>
+      <artifactId>unibus-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Tests start hundreds of nodes. With class data, which the launcher records here, each takes half the time. -->
-            <id>record-class-data</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${project.basedir}/../bin/unibus</executable>
-              <arguments>
-                <argument>version</argument>
-              </arguments>
-              <environmentVariables>
-                <JAVA_HOME>${java.home}</JAVA_HOME>
-              </environmentVariables>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
@@ -138,7 +118,7 @@
               <execution>
                 <id>default</id>
                 <configuration>
-                  <excludedGroups>alone,${excluded.tests}</excludedGroups>
+                  <excludedGroups>alone</excludedGroups>
                   <!-- Starts the longest classes early: TypeScriptSdkIT, ReleasedPeersIT and PythonSdkIT. -->
                   <runOrder>reversealphabetical</runOrder>
                 </configuration>
@@ -168,7 +148,7 @@
         </property>
       </activation>
       <properties>
-        <forkCount>1</forkCount>
+        <integration.forks>1</integration.forks>
       </properties>
     </profile>
   </profiles>

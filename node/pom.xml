@@ -5,16 +5,11 @@
   <parent>
     <groupId>io.unibus</groupId>
     <artifactId>unibus-parent</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>unibus-node</artifactId>
   <name>unibus node</name>
   <description>The node process and its command line: one executable jar.</description>
-
-  <properties>
-    <!-- All later modules wait for this one, so it has the machine to itself. -->
-    <forkCount>3</forkCount>
-  </properties>
 
   <dependencies>
     <dependency>
@@ -125,6 +120,11 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.unibus</groupId>
+      <artifactId>unibus-test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

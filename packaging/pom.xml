@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.unibus</groupId>
     <artifactId>unibus-parent</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>unibus-packaging</artifactId>
   <packaging>pom</packaging>
@@ -16,6 +16,11 @@
     <jar>${project.basedir}/../node/target/unibus.jar</jar>
     <!-- That of the nats-server in the jar. -->
     <deb.architecture>amd64</deb.architecture>
+    <!-- The packages are built only with -Ppackages. -->
+    <packages.skip>true</packages.skip>
+    <exec.skip>${packages.skip}</exec.skip>
+    <assembly.skipAssembly>${packages.skip}</assembly.skipAssembly>
+    <jdeb.skip>${packages.skip}</jdeb.skip>
   </properties>
 
   <dependencies>
@@ -176,6 +181,12 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>packages</id>
+      <properties>
+        <packages.skip>false</packages.skip>
+      </properties>
+    </profile>
     <profile>
       <id>arm64</id>
       <activation>

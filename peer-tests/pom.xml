@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.unibus</groupId>
     <artifactId>unibus-parent</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>unibus-peer-tests</artifactId>
   <name>unibus peer tests</name>
@@ -14,8 +14,6 @@
   <properties>
     <!-- The analysis needs classes besides those of tests. -->
     <mdep.analyze.skip>true</mdep.analyze.skip>
-    <!-- Enough of the three MachineSlots to end before cluster-tests begins the classes that run alone. -->
-    <forkCount>3</forkCount>
   </properties>
 
   <dependencies>
@@ -54,33 +52,10 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.unibus</groupId>
+      <artifactId>unibus-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Tests start many commands. With class data, which the launcher records here, each takes half the time. -->
-            <id>record-class-data</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${project.basedir}/../bin/unibus</executable>
-              <arguments>
-                <argument>version</argument>
-              </arguments>
-              <environmentVariables>
-                <JAVA_HOME>${java.home}</JAVA_HOME>
-              </environmentVariables>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

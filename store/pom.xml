@@ -5,16 +5,11 @@
   <parent>
     <groupId>io.unibus</groupId>
     <artifactId>unibus-parent</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>unibus-store</artifactId>
   <name>unibus store</name>
   <description>Domain rules of rooms and users, the Store interface and its implementations.</description>
-
-  <properties>
-    <!-- Its integration tests mostly wait for elections, and all later modules wait for them. -->
-    <forkCount>3</forkCount>
-  </properties>
 
   <dependencies>
     <dependency>
@@ -42,6 +37,11 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.unibus</groupId>
+      <artifactId>unibus-test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.unibus</groupId>
     <artifactId>unibus-parent</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>unibus-streams</artifactId>
   <name>unibus streams</name>
@@ -56,6 +56,11 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.unibus</groupId>
+      <artifactId>unibus-test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

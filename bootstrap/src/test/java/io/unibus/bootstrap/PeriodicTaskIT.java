@@ -17,12 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
-@Tag("long")
 class PeriodicTaskIT {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.protocol.SimulationSeeds;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Test;
  */
 final class CallSimulationTest {
     @Test
-    @Tag("thorough")
     void callsKeepTheirPromises() {
         Map<String, Integer> outcomes = new TreeMap<>();
         SimulationSeeds.of(20).playEach(seed -> {

@@ -14,11 +14,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests in simulated time how the windows of calls follow the line. Alice downloads from Bob. */
-@Tag("thorough")
 final class CallWindowsTest {
     private static final int PART_BYTES = 128 << 10;
     private static final int PARTS_IN_MIB = 8;

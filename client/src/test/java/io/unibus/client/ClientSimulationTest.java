@@ -3,7 +3,6 @@ package io.unibus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.protocol.SimulationSeeds;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,7 +24,6 @@ final class ClientSimulationTest {
     private static final int FIXED_SEEDS = Integer.getInteger("unibus.simulation.seeds", 200);
 
     @Test
-    @Tag("thorough")
     void clientsKeepTheirPromises() {
         SimulationSeeds.of(FIXED_SEEDS).playEach(seed -> new RandomScenario(seed).assertPromises());
     }

@@ -31,13 +31,11 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests children, signals and values in simulated time. */
-@Tag("thorough")
 final class FlowPromisesTest {
     private static final JobRequest CHILD = JobRequest.to("child");
 

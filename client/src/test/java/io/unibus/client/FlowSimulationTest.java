@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.protocol.SimulationSeeds;
 import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Children, signals and values keep their promises under the random faults of {@link FlowScenario}. */
-@Tag("thorough")
 final class FlowSimulationTest {
     @Test
     void flowsKeepTheirPromises() {

@@ -20,13 +20,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests in simulated time that a full queue neither fails its jobs nor repeats their steps. */
-@Tag("thorough")
 final class FullQueueTest {
     private static final Duration NAP = Duration.ofSeconds(25);
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.protocol.SimulationSeeds;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.Test;
  */
 final class JobSimulationTest {
     @Test
-    @Tag("thorough")
     void jobsKeepTheirPromises() {
         Map<String, Integer> outcomes = new TreeMap<>();
         SimulationSeeds.of(10).playEach(seed -> {

@@ -7,7 +7,6 @@ import io.unibus.protocol.SimulationSeeds;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@link SimulationSeeds} says how to choose other seeds.
  */
-@Tag("thorough")
 final class QueueSimulationTest {
     @Test
     void queueKeepsItsPromises() {

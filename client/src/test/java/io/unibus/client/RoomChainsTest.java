@@ -33,7 +33,6 @@ import java.util.function.UnaryOperator;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests a client whose node lies about a room of three members: link 1 created it, link 2 added {@code bot}, link 3
  * added {@code other} as a second owner.
  */
-@Tag("thorough")
 final class RoomChainsTest {
     private final SeededRandom random = SeededRandom.fresh();
     private final Identity owner = Identity.generate(random);

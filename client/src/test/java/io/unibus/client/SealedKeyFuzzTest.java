@@ -9,14 +9,12 @@ import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.SealedKey;
 import java.util.Arrays;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests damaged sealed keys. {@code -Dunibus.fuzz.keys=N} for more than the usual 10,000 cases, which take about 150 µs
  * each.
  */
-@Tag("thorough")
 final class SealedKeyFuzzTest {
     private static final RoomId ROOM = new RoomId("fuzz");
 

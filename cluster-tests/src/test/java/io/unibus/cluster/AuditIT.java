@@ -27,12 +27,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that each of three nodes logs the requests that it was sent, and every change of the cluster. */
-@Tag("long")
 final class AuditIT {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final int ROOMS = 10;
@@ -113,7 +111,6 @@ final class AuditIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void nodeThatWasDownWritesWhatHasChangedMeanwhile() {
         cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         cluster.awaitReplicas(3);

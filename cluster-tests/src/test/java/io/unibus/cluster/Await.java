@@ -1,6 +1,6 @@
 package io.unibus.cluster;
 
-import io.unibus.client.Polling;
+import io.unibus.testsupport.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -21,12 +21,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node backs itself up. */
-@Tag("long")
 final class BackupIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int TRY_AGAIN = 75;
@@ -44,7 +42,6 @@ final class BackupIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void backupOfBucketsRestoresTheMessages() {
         backUpAndRestore("kv");
     }

@@ -22,12 +22,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An operator follows the page "A disk has gone bad". */
-@Tag("long")
 final class BadDiskIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 

@@ -13,12 +13,10 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that a node refuses to start with bad input, with the right exit code and a sentence that helps. */
-@Tag("long")
 final class BadInputIT {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int USAGE = 2;

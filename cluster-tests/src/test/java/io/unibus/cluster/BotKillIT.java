@@ -34,7 +34,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>Long variant: {@code -Dunibus.bot.kills=50} (a bot with a saved position is killed).
  */
-@Tag("long")
 @Tag("alone")
 final class BotKillIT {
     private static final Duration PAUSE = Duration.ofMillis(10);
@@ -91,7 +90,6 @@ final class BotKillIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void whatIsTooOldIsNotHandled() throws Exception {
         int said = speakWhileKilling(SHORT_AGE);
 

@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that no client of the bus can read or write the buckets of the control plane, in any mode and with any kind of
  * login.
  */
-@Tag("long")
 final class BucketAccessIT {
     /** A text that is in records of the control plane, and nowhere else. */
     private static final String NEEDLE = "needle";

@@ -8,13 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Builds the packages that contain a Java runtime, installs them, and uses them where no other Java can be found. */
-@Tag("long")
 final class BundlesIT {
     private static final int FIRST_JDK_WITH_CACHE = 25;
     private static final String PYTHON_BOT = """

@@ -7,12 +7,10 @@ import io.unibus.protocol.JsonObject;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests what peers can do on the bus, and what they cannot. */
-@Tag("long")
 final class BusIT {
     private static final int FORBIDDEN_MESSAGES = 20_000;
     private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Requests and streams cross three nodes while frames are lost and repeated, the key changes, and workers and a node are killed. */
-@Tag("long")
 @Tag("alone")
 final class CallFaultsIT {
     private static final int WORKERS = 4;

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that a node which has missed much of a history fetches it over a slow link without breaking its routes, and that an upload breaks none either. */
-@Tag("long")
 @Tag("alone")
 final class CatchUpIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);

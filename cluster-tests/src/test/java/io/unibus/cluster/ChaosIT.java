@@ -29,7 +29,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Every fourth fault is {@code PAUSE_LEADER}: the server that leads a bucket is paused until the others have elected
  * another, and then answers from its stale state, while pairs of clients race to rekey.
  */
-@Tag("long")
 @Tag("alone")
 final class ChaosIT {
     private static final int CLIENTS = 5;

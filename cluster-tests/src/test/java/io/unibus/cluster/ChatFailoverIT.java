@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two people write in the room page, in Chromium, while the node that both use is killed. The script compares what they see. */
-@Tag("exhaustive")
 @Tag("alone")
 final class ChatFailoverIT {
     private static final RoomPolicy KEPT =

@@ -7,12 +7,10 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The nats-server child dies: the node brings up another, and gives up when that does not help. */
-@Tag("long")
 final class ChildKillIT {
     private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(10);
     static final int FAILURES_IN_A_ROW = 5;

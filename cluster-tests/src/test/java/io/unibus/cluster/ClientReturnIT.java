@@ -36,7 +36,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>Long variant: {@code -Dunibus.quorum.seconds=30} (decisions and clients without a quorum).
  */
-@Tag("exhaustive")
 @Tag("alone")
 final class ClientReturnIT {
     private static final int EACH = 20;

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>Long variant: {@code -Dunibus.rounds=6} {@code -Dunibus.late.seconds=60} (every order of start; a late node).
  */
-@Tag("long")
 final class ClusterFormationIT {
     private static final List<List<Integer>> ORDERS = List.of(
             List.of(1, 2, 3), List.of(3, 2, 1), List.of(2, 3, 1), List.of(1, 3, 2), List.of(2, 1, 3), List.of(3, 1, 2));
@@ -36,7 +34,6 @@ final class ClusterFormationIT {
     private final AtomicInteger rooms = new AtomicInteger();
 
     @Test
-    @Tag("exhaustive")
     void nodesFormAClusterInEveryOrderOfStart() {
         Cluster cluster = scenario.aCluster().withNodes(3).prepare();
         List<List<Integer>> orders = new ArrayList<>(ORDERS);
@@ -59,7 +56,6 @@ final class ClusterFormationIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void aNewClusterWaitsForItsThirdNodeAndSaysSo() {
         Cluster cluster = scenario.aCluster().withNodes(3).prepare();
         cluster.node(1).start();
@@ -99,7 +95,6 @@ final class ClusterFormationIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void aNodeThatLostItsDataGetsItFromTheOthers() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         List<RoomId> written = new ArrayList<>(List.of(createRoom(cluster.node(1))));

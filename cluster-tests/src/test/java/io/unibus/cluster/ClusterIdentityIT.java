@@ -28,7 +28,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,7 +39,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * less than was acknowledged. With {@code -Dunibus.identity.all=true} it tries every subset of three nodes, and of five
  * nodes one subset of each size, in several orders of start.
  */
-@Tag("long")
 final class ClusterIdentityIT {
     private static final boolean ALL = Boolean.getBoolean("unibus.identity.all");
     private static final Duration REASON_LIMIT = Duration.ofSeconds(10);
@@ -137,7 +135,6 @@ final class ClusterIdentityIT {
 
     @ParameterizedTest
     @MethodSource("losses")
-    @Tag("exhaustive")
     void nobodyServesLessThanWasAcknowledged(Loss loss) {
         Cluster cluster = scenario.aCluster().withNodes(loss.nodes()).start().awaitReady();
         serveSomething(cluster);
@@ -172,7 +169,6 @@ final class ClusterIdentityIT {
 
     @ParameterizedTest
     @MethodSource("lossesBehindACut")
-    @Tag("exhaustive")
     void nobodyServesLessWhileANodeIsCutOff(List<Integer> emptied, int cutOff) {
         Cluster cluster =
                 scenario.aCluster().withNodes(3).withPartitions().start().awaitReady();
@@ -196,7 +192,6 @@ final class ClusterIdentityIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void nodesServeOnWithTheDisksOfEachOther() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         serveSomething(cluster);
@@ -214,7 +209,6 @@ final class ClusterIdentityIT {
 
     /** nats-server deletes its copies of all buckets when it is started under a name that has none. */
     @Test
-    @Tag("exhaustive")
     void nodesDoNotStartUnderNewNames() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         serveSomething(cluster);
@@ -234,7 +228,6 @@ final class ClusterIdentityIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void aNodeWhoseStoreIsNotMountedWaitsForIt() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         serveSomething(cluster);
@@ -255,7 +248,6 @@ final class ClusterIdentityIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void oldCopyOfADiskCatchesUp() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         ClusterNode restored = cluster.node(3);
@@ -280,7 +272,6 @@ final class ClusterIdentityIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void nodeDoesNotJoinOldCopiesOfTheOtherDisks() {
         Cluster cluster = clusterWithOldCopiesOfTwoDisks();
         ClusterNode newest = cluster.node(1);

@@ -25,12 +25,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests {@code bin/unibus-cluster}, which runs a cluster on one machine to try it out. */
-@Tag("long")
 final class ClusterScriptIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final int USAGE = 2;
@@ -63,7 +61,6 @@ final class ClusterScriptIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void rollLosesNoMessageAndNoNodeMayStopWhileAReplicaIsMissing() {
         assertThat(cluster("up").exitCode()).isZero();
         Identity admin = Identity.generate(Randoms.secure(Settings.random()));
@@ -156,7 +153,6 @@ final class ClusterScriptIT {
 
     /** Two nodes of a new cluster would wait for the third for ever. */
     @Test
-    @Tag("exhaustive")
     void nothingIsLeftRunningWhenOneNodeCannotStart() throws IOException {
         Files.createDirectories(data(2).getParent());
         Files.writeString(data(2), "no directory");

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Types the main examples of the guides for scripts, as they stand in the pages. */
-@Tag("long")
 final class CommandGuidesIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();

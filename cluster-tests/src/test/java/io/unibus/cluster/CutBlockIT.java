@@ -11,11 +11,11 @@ import io.unibus.client.ClientListener;
 import io.unibus.client.From;
 import io.unibus.client.Identity;
 import io.unibus.client.MessageLoss;
-import io.unibus.client.Polling;
 import io.unibus.client.RoomSubscription;
 import io.unibus.client.UnibusClient;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.Polling;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -30,14 +30,12 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A running server reads a flipped sequence before the node's check does, and cuts the block off there without a word. */
-@Tag("long")
 final class CutBlockIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 

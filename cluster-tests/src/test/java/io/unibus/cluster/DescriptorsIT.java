@@ -7,12 +7,10 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a node that has no file descriptors left when its nats-server dies. */
-@Tag("long")
 final class DescriptorsIT {
     private static final Duration SHORTAGE = Duration.ofSeconds(5);
     private static final Duration BACK_WITHIN = Duration.ofSeconds(2);

@@ -45,7 +45,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * <p>Long variant: {@code -Dunibus.revocations=50} {@code -Dunibus.crowd=1000} (revocations and grants beside other
  * connections).
  */
-@Tag("long")
 @Tag("alone")
 final class EnforcedClusterIT {
     private static final Duration LOSS_BOUND = Duration.ofSeconds(1);
@@ -234,7 +233,6 @@ final class EnforcedClusterIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void revocationClosesConnectionsToANodeWhoseJavaProcessIsPaused() throws IOException {
         useSharedCluster();
         IdleConnections crowd = crowd(Settings.crowd());
@@ -324,7 +322,6 @@ final class EnforcedClusterIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void revocationDuringAGapOfTheViewAndRightAfterItClosesConnections() {
         cluster = begin(scenario.aCluster().withPartitions());
         Identity duringGap = newUser(1);
@@ -412,7 +409,6 @@ final class EnforcedClusterIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void whileTheJavaProcessIsPausedNobodyNewGetsInAndAllComeBackByThemselves() {
         useSharedCluster();
         Identity user = newUser(1);
@@ -432,7 +428,6 @@ final class EnforcedClusterIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void loginsThatWaitAreBoundedAndTold() throws IOException {
         useSharedCluster();
         Identity user = newUser(1);

@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>Long variant: {@code -Dunibus.refused.logins=10000} (refused logins and forbidden messages).
  */
-@Tag("long")
 final class EnforcedFloodIT {
     private static final int ATTACKERS = 128;
     private static final int FORBIDDEN_MESSAGES = 100_000;

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * -Dunibus.rounds=20}. {@code -Dunibus.chaos.kinds=STOP,KILL_HOST} runs only those kinds. {@code -Dunibus.harms=30} causes
  * so many harms of all kinds, and no other fault.
  */
-@Tag("long")
 @Tag("alone")
 final class FaultSuiteIT {
     private static final int QUEUE_LOGS = 4;

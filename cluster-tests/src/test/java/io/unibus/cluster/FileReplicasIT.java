@@ -13,12 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that files get more replicas when the buckets do, survive a node, and count for health and for a safe stop. */
-@Tag("long")
 final class FileReplicasIT {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 

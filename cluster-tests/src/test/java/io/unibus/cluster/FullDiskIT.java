@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The disk of one node of a cluster fills up. */
-@Tag("exhaustive")
 @Tag("alone")
 final class FullDiskIT {
     private static final int CLIENTS = 3;

@@ -15,12 +15,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The disk of a single node fills up. */
-@Tag("long")
 final class FullDiskOfSingleNodeIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();

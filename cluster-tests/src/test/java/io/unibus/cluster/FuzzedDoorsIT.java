@@ -9,7 +9,6 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>Long variant: {@code -Dunibus.fuzz.requests=500000} (damaged HTTP requests and NATS lines).
  */
-@Tag("long")
 final class FuzzedDoorsIT {
     private static final int HTTP_FUZZERS = 3;
     private static final int BUS_FUZZERS = 2;

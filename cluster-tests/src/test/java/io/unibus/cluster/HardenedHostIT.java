@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests a node in a container as orchestrators make them: with a user without a name, a {@code /tmp} from which nothing
  * can be loaded, no locale, the variables of a Service, and a volume that is opened to a group before each start.
  */
-@Tag("long")
 final class HardenedHostIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String USER = "12345";

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A store with more records than fit into the memory of a node. */
-@Tag("exhaustive")
 @Tag("alone")
 final class HeapLimitIT {
     private static final int ROOMS = 100;

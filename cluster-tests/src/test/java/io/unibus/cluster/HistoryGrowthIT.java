@@ -31,7 +31,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,7 +38,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests that histories of rooms get more replicas when the buckets do, and can be read and written when a node is lost.
  */
-@Tag("long")
 final class HistoryGrowthIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int MESSAGES = 200;

@@ -18,12 +18,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that the answer which a replicated stream sends to a duplicate reaches no subject that its publisher has named. */
-@Tag("long")
 final class HistoryIsolationIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final RoomPolicy KEPT =

@@ -24,7 +24,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -54,7 +53,6 @@ final class HistoryMoveIT {
     private final Queue<MessageLoss> losses = new ConcurrentLinkedQueue<>();
 
     @Test
-    @Tag("exhaustive")
     void snapshotUnderLoadHasEveryEarlierMessage() {
         NodeProcess old = scenario.aNode().start();
         String file = scenario.directory("backup.unibus").toString();
@@ -85,7 +83,6 @@ final class HistoryMoveIT {
     }
 
     @Test
-    @Tag("long")
     void onlineMigrationHasEveryMessageWithAReceipt() {
         NodeProcess old = scenario.aNode().start();
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();

@@ -28,7 +28,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -36,7 +35,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Replaces hosts that are lost with their disks, one after the other, while rooms are created. With
  * {@code -Dunibus.replaced.hosts=3} none of the first hosts is left at the end.
  */
-@Tag("long")
 final class HostReplacementIT {
     private static final int HOSTS = 3;
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -91,7 +89,6 @@ final class HostReplacementIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void nodesComeBackUnderTheirNamesWithEmptyDisks() throws Exception {
         Cluster cluster = scenario.aCluster().withNodes(HOSTS).start().awaitReady();
         whileRoomsAreCreated(cluster, cluster.node(1), () -> {
@@ -106,7 +103,6 @@ final class HostReplacementIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void fiveHostsBecomeThree() {
         Cluster cluster = scenario.aCluster().withNodes(5).start().awaitReady();
         cluster.addAdmin(admin.endpoint());
@@ -145,7 +141,6 @@ final class HostReplacementIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void removalDoesNotWaitForAReplacementThatIsNotThere() {
         Cluster cluster = scenario.aCluster().withNodes(HOSTS).start().awaitReady();
         cluster.addAdmin(admin.endpoint());

@@ -10,12 +10,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests three hosts that were set up only as {@code unibus init} says. */
-@Tag("long")
 final class InitCommandIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests migrations that do not get to their end, because somebody stops them or there is no space left. */
-@Tag("long")
 @Tag("alone")
 final class InterruptedMigrationIT {
     private static final int RECORDS = 40_000;

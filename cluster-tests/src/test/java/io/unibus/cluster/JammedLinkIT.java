@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A variant of {@link FaultKind#CONGEST} in which a leader keeps sending more than its link carries. */
-@Tag("exhaustive")
 @Tag("alone")
 final class JammedLinkIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);

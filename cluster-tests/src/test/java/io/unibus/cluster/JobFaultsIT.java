@@ -38,7 +38,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>Long variant: {@code -Dunibus.jobs=1000} (workers, the submitter and a node are killed).
  */
-@Tag("exhaustive")
 @Tag("alone")
 final class JobFaultsIT {
     private static final int JOBS = Settings.jobs();

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>Long variant: {@code -Dunibus.kill.rounds=50} (the JVM is killed at random moments).
  */
-@Tag("long")
 @Tag("alone")
 final class JvmKillIT {
     private static final int WRITERS = 4;

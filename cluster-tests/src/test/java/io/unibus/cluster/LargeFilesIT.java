@@ -22,12 +22,10 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a large job and a large file through the launcher, on one cluster. Long variant: {@code -Dunibus.file.mebibytes=2048}. */
-@Tag("long")
 final class LargeFilesIT {
 
     private static final long FILE_BYTES = (Long.getLong("unibus.file.mebibytes", 48) << 20) + 1;

@@ -13,7 +13,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Runs the guides' examples for curl, Flask, OpenAI, A2A and OpenTelemetry from their pages, with those programs and libraries. An unused
  * loopback address stands in for {@code 127.0.0.1}. Needs the packages that {@code .ci/run} installs in {@code $MCP_TEST_TOOLS}.
  */
-@Tag("long")
 final class LibraryGuidesIT {
     private static final Path SCRIPTS = Path.of("src/test/ports");
 

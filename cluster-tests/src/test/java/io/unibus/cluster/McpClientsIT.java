@@ -37,7 +37,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * rooms}, while the node of all bridges is killed. The scripts in {@code mcp/src/test/interop/clients} check the results. Needs
  * Node.js 22, and Python with the package {@code mcp}, in {@code $MCP_TEST_TOOLS/bin}.
  */
-@Tag("exhaustive")
 @Tag("alone")
 final class McpClientsIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three nodes go from bus-auth off over soft to enforce, one after the other, while a user reads and writes. */
-@Tag("exhaustive")
 @Tag("alone")
 final class ModeRolloutIT {
     private static final Duration LIMIT = Duration.ofSeconds(20);

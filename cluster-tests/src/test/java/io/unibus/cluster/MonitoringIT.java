@@ -13,12 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests what a node and its nats-server show of themselves. */
-@Tag("long")
 final class MonitoringIT {
     private static final String LOOPBACK = "0100007F:"; // 127.0.0.1 as the kernel writes it
 
@@ -28,7 +26,6 @@ final class MonitoringIT {
     final Scenario scenario = new Scenario();
 
     @Test
-    @Tag("exhaustive")
     void whenDebuggedItAnswersOnLoopbackAndShowsOneRouteForEachPeer() {
         Cluster cluster = scenario.aCluster()
                 .withNodes(3)
@@ -53,7 +50,6 @@ final class MonitoringIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void otherwiseItsMonitoringIsClosed() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         for (ClusterNode node : cluster.nodes()) {

@@ -18,12 +18,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** All nodes know which rooms a connection has named, since each may close the connections to the others. */
-@Tag("long")
 final class NamedRoomsClusterIT {
     private static final Duration SOON = Duration.ofSeconds(20);
 

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the network whose paths other tests cut. */
-@Tag("long")
 final class NamespaceNetworkIT {
     @Test
     void packetsVanishBetweenTwoNodesWhenTheirPathIsCutAndReturnWhenItHeals() {

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A single node moves into a cluster while clients change its rooms, and nobody stops it. */
-@Tag("exhaustive")
 @Tag("alone")
 final class OnlineMigrationIT {
     private static final int CLIENTS = 6;

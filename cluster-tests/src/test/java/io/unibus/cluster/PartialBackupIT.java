@@ -18,12 +18,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A cluster is backed up while one of its histories has no leader. */
-@Tag("long")
 final class PartialBackupIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final RoomPolicy KEPT =

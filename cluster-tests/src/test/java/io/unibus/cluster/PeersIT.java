@@ -7,12 +7,10 @@ import io.unibus.client.UnibusClient;
 import io.unibus.protocol.JsonObject;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that each node lists the peers of the whole cluster. */
-@Tag("exhaustive")
 final class PeersIT {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Unchanged clients use their servers through ports on three nodes, also while their node is killed. The scripts in {@code
  * src/test/ports} check the results. Needs PostgreSQL, git, Chromium, and Node.js 22 in {@code $MCP_TEST_TOOLS/bin}.
  */
-@Tag("long")
 @Tag("alone")
 final class PortClientsIT {
     private static final Path SCRIPTS = Path.of("src/test/ports");

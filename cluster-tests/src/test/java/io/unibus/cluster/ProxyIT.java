@@ -31,7 +31,6 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -39,7 +38,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Signed requests and the bus through real reverse proxies, set up with the lines of {@code docs/operation/tls.md}. */
-@Tag("long")
 final class ProxyIT {
     private static final String NAME = "bus.example";
     private static final String SUBJECT = "team.chat";
@@ -218,7 +216,6 @@ final class ProxyIT {
     }
 
     @Test
-    @Tag("exhaustive")
     @Timeout(value = 4, unit = TimeUnit.MINUTES)
     void quietConnectionsOutlastTheLimitsOfTheProxies() throws IOException {
         for (Proxy kind : Proxy.values()) {

@@ -26,7 +26,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>Long variant: {@code -Dunibus.quorum.seconds=30} (decisions and clients without a quorum).
  */
-@Tag("long")
 @Tag("alone")
 final class QuorumLossIT {
     private static final int DECIDERS = 16;
@@ -46,14 +45,12 @@ final class QuorumLossIT {
     private final History storeHistory = new History();
 
     @Test
-    @Tag("exhaustive")
     void whenTheTwoOthersAreKilledNobodyIsAdmitted() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         loseTwo(cluster, new FaultRound(cluster, FaultKind.KILL_HOST, cluster.others(cluster.node(LONELY))), false);
     }
 
     @Test
-    @Tag("exhaustive")
     void whenTheTwoOthersArePausedNobodyIsAdmitted() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         loseTwo(cluster, new FaultRound(cluster, FaultKind.PAUSE_HOST, cluster.others(cluster.node(LONELY))), false);

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -36,7 +35,6 @@ final class ReadmeTourIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void everyCommandWithoutInvitationStringsWorks() throws IOException {
         Path directory = Files.createDirectory(scenario.directory("reader"));
 

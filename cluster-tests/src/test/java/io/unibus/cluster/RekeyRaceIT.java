@@ -15,7 +15,6 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>Long variant: {@code -Dunibus.races=1000} (two nodes race to rekey).
  */
-@Tag("long")
 final class RekeyRaceIT {
     private static final int RACERS = 2;
 

@@ -24,14 +24,12 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Peers of the {@linkplain ReleasedTree last release} work with those of this build, and its libraries with this gateway. */
-@Tag("long")
 final class ReleasedPeersIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String OLDER_COMMIT = "97c37d5";
@@ -62,7 +60,6 @@ final class ReleasedPeersIT {
 
     @ParameterizedTest(name = "the worker is of the release: {0}")
     @ValueSource(booleans = {true, false})
-    @Tag("exhaustive")
     void callsJobsAndMcpPassWithTheOlderRelease(boolean isWorkerReleased) throws Exception {
         Team team = meet(ReleasedTree.ofCommit(scenario.unibus(), OLDER_COMMIT), "0.2.0", isWorkerReleased);
 
@@ -252,7 +249,6 @@ final class ReleasedPeersIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void librariesOfTheOlderReleasePassTheirTestsWithThisGateway() throws IOException, InterruptedException {
         Path release = ReleasedTree.ofCommit(scenario.unibus(), OLDER_COMMIT);
 

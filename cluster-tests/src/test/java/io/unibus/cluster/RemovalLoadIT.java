@@ -34,7 +34,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>Long variant: {@code -Dunibus.removals=50} (a member is removed while 16 publish).
  */
-@Tag("long")
 @Tag("alone")
 final class RemovalLoadIT {
     private static final int MEMBERS = 16;

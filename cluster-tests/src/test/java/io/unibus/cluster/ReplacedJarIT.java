@@ -6,12 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An upgrade that writes into the jar of a running node, as {@code cp} does, instead of replacing it. */
-@Tag("long")
 final class ReplacedJarIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>Long variant: {@code -Dunibus.records=50000} (from one replica to three, under writes).
  */
-@Tag("exhaustive")
 @Tag("alone")
 final class ReplicaGrowthIT {
     private static final int CLIENTS = 3;

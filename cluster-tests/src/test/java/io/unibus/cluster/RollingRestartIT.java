@@ -14,7 +14,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>Long variant: {@code -Dunibus.rounds=20} (nodes are stopped or killed under load; prints write gaps).
  */
-@Tag("long")
 @Tag("alone")
 final class RollingRestartIT {
     private static final int CLIENTS = 4;

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Upgrades a cluster of the {@linkplain ReleasedTree last release} host by host, by the steps of {@code compatibility.md}. It has
  * {@code --bus-auth enforce}, TLS, and the traffic of the {@linkplain FaultSuiteIT fault suite}.
  */
-@Tag("long")
 @Tag("alone")
 final class RollingUpgradeIT {
     private static final int QUEUE_LOGS = 1;

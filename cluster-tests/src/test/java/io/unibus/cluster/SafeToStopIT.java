@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Holds the verdict of {@code unibus cluster safe-to-stop} against what the nats-server of a returning node says of itself. */
-@Tag("exhaustive")
 @Tag("alone")
 final class SafeToStopIT {
     private static final Duration LIMIT = Duration.ofSeconds(90);

@@ -38,7 +38,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -46,7 +45,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests that three nodes with bus-auth {@code enforce} show none of their secrets to others, even with the most verbose
  * log.
  */
-@Tag("long")
 final class SecretsIT {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final String PASSWORD = "a-password-of-a-client";

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests the Debian package on a host with a real systemd, whose unit forbids more than any test of a plain process
  * does. The host is a container with the files of this machine. What it writes goes into a directory of the test.
  */
-@Tag("exhaustive")
 final class ServiceIT {
     /** The commands that an operator types on a new host, and the faults that the service must bear. */
     private static final String OPERATOR = """

@@ -20,12 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that a node in the launcher's heap outlives clients that request several times as much, and read nothing. */
-@Tag("long")
 final class SlowHistoryReadersIT {
     private static final int MESSAGES = 8;
     private static final int MESSAGE_BYTES = 512 << 10;

@@ -17,12 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a client that asks a node that was just cut off, and so does not know the newest links of a room. */
-@Tag("long")
 final class StaleNodeIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

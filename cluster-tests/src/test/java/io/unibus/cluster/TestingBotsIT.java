@@ -7,13 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the examples of {@code docs/guides/testing-bots.md} for Python and JavaScript. The module {@code testing} runs those for Java. */
-@Tag("long")
 final class TestingBotsIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();

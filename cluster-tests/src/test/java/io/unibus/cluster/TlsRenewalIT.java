@@ -36,7 +36,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>Long variant: {@code -Dunibus.renewals=10} {@code -Dunibus.crowd=200} (certificates are renewed under traffic).
  */
-@Tag("exhaustive")
 @Tag("alone")
 final class TlsRenewalIT {
     private static final Duration LIMIT = Duration.ofSeconds(40);

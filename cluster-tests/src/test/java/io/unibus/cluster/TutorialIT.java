@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Types the commands of the tutorial, and compares their output with the page. Each machine is a directory with its own profiles.
  * {@link BundlesIT} tests the installation of the wheel.
  */
-@Tag("long")
 final class TutorialIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Pattern BLOCK_AND_OUTPUT =

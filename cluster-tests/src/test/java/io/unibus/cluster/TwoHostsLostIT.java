@@ -15,7 +15,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>Long variant: {@code -Dunibus.rounds=20} (nodes are stopped or killed under load; prints write gaps).
  */
-@Tag("exhaustive")
 @Tag("alone")
 final class TwoHostsLostIT {
     private static final int CLIENTS = 2;

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes whose standard error is a full pipe that nobody reads, as after Ctrl-S or behind a log driver that hangs. */
-@Tag("long")
 final class UnreadLogIT {
     private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(10);
 
@@ -36,7 +34,6 @@ final class UnreadLogIT {
 
     /** The node must end its server although it first reports that to a log that takes nothing. */
     @Test
-    @Tag("exhaustive")
     void nodeThatIsCutOffEndsItsServer() {
         Cluster cluster = scenario.aCluster().withNodes(3).withPartitions().prepare();
         cluster.node(3).through(unreadLog());

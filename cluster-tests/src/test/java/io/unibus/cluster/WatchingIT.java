@@ -20,7 +20,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * An admin with a profile uses {@code unibus console}, on a desktop, and {@code unibus check}, while a cluster with TLS and
  * bus-auth {@code enforce} loses two nodes and gets them back. Leaves pictures in {@code target/browser}.
  */
-@Tag("exhaustive")
 @Tag("alone")
 final class WatchingIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -23,12 +23,10 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A sender and a reader that reach the bus only through {@code /bus} lose the node that both were given. */
-@Tag("exhaustive")
 final class WebSocketFailoverIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int LINES_EACH_SIDE = 200;

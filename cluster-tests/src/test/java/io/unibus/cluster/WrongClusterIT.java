@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that a node that does not fit into a cluster soon says why in its log. */
-@Tag("long")
 final class WrongClusterIT {
     private static final Duration DIAGNOSIS_LIMIT = Duration.ofSeconds(10);
 
@@ -30,7 +28,6 @@ final class WrongClusterIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void aNodeOfAnotherClusterNameIsToldSo() {
         Cluster cluster = readyPair();
         cluster.node(3).option("--cluster-name", "elsewhere").start();
@@ -39,7 +36,6 @@ final class WrongClusterIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void twoNodesOfOneNameAreToldSo() {
         Cluster cluster = readyPair();
         cluster.node(3).option("--name", cluster.node(2).name()).start();
@@ -65,7 +61,6 @@ final class WrongClusterIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void aCommandWithAnotherClusterKeyIsToldSo() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         Path copy = scenario.directory("copy.unibus");

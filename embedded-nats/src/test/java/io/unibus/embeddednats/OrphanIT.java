@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>Long variant: {@code -Dunibus.orphan.rounds=50} (the JVM is killed, and its child must end).
  */
-@Tag("long")
 class OrphanIT {
     private static final Duration GONE_WITHIN = Duration.ofSeconds(1);
     private static final int ROUNDS = Integer.getInteger("unibus.orphan.rounds", 2);

@@ -18,11 +18,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Provokes problems between real servers, and of their stores, and checks how their log lines are interpreted. */
-@Tag("long")
 class ServerTroubleIT {
     private static final Duration SOON = Duration.ofSeconds(10);
 

@@ -8,10 +8,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("thorough")
 final class LayersTest {
     private static final String ROOT = "io.unibus.gateway";
     private static final JavaClasses MODULE = new ClassFileImporter()

@@ -26,12 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-@Tag("thorough")
 class ArchitectureTest {
     private static final List<Path> SOURCES =
             List.of(Path.of("src/main/java"), Path.of("../cli/src/main/java"), Path.of("../streams/src/main/java"));

@@ -24,14 +24,12 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Holds the first word of every Javadoc in the sources and tests of all modules to the house style. The comments of
  * test methods are exempt: they give reasons.
  */
-@Tag("thorough")
 class JavadocTest {
     private static final Pattern THIRD_PERSON = Pattern.compile("[A-Z][a-z]*s");
     private static final Set<String> NO_VERBS = Set.of("This", "Its", "As", "Whose", "Always", "Unless", "Times", "Us");

@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -158,7 +157,6 @@ final class ProfileCommandsIT {
     }
 
     @Test
-    @Tag("long")
     void defaultProfileAppliesOnlyWhereNothingElseIsMeant() throws Exception {
         Path seed = directory.resolve("stranger.seed");
         Identity.create(seed);

@@ -27,7 +27,6 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +39,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(90)
 @SuppressWarnings("NullAway.Init")
-@Tag("long")
 final class DepartingMembersIT {
     private static final Duration PROMISED = Duration.ofSeconds(5);
     private static final Map<NodeOption, String> ENFORCE = Map.of(NodeOption.BUS_AUTH, "enforce");

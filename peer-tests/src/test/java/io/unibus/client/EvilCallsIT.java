@@ -35,7 +35,6 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -237,7 +236,6 @@ final class EvilCallsIT extends EvilSceneBase {
     }
 
     @Test
-    @Tag("long")
     @Threat("drop parts of a stream, or cut it short")
     void streamIsWholeOrEndsInAnError() throws Exception {
         scene.room.serve("count", call -> {
@@ -326,7 +324,6 @@ final class EvilCallsIT extends EvilSceneBase {
 
     @Test
     @Threat("go on with calls after a removal")
-    @Tag("long")
     void removedMemberLosesItsCallsAndMakesNoMore() throws Exception {
         InstanceAddress bob = serve(scene.victim, "echo");
         CompletableFuture<String> ended = new CompletableFuture<>();
@@ -358,7 +355,6 @@ final class EvilCallsIT extends EvilSceneBase {
     }
 
     @Test
-    @Tag("long")
     @Threat("begin instances without end")
     void floodOfInstancesCostsOnlyTheNewOnesOfItsSender() throws Exception {
         InstanceAddress bob = serve(scene.victim, "echo");

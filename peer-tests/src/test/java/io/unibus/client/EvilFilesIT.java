@@ -40,7 +40,6 @@ import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -118,7 +117,6 @@ final class EvilFilesIT {
 
     /** Takes the minute for which a transfer asks again. */
     @Test
-    @Tag("exhaustive")
     @Timeout(180)
     void chunkThatNeverArrivesGivesAnErrorAndNoFile() {
         String id = put("one");

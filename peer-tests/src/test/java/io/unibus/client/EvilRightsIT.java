@@ -18,6 +18,7 @@ import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.frame.FrameRefusal;
+import io.unibus.testsupport.Polling;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -29,13 +29,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the cost of a room for an orchestrator that has many others. */
-@Tag("long")
 @Timeout(180)
 final class RoomPerTaskIT {
     private static final RoomPolicy KEPT =

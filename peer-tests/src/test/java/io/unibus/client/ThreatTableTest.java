@@ -2,8 +2,8 @@ package io.unibus.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.PartTable;
 import java.io.IOException;
-import java.lang.reflect.AnnotatedElement;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,6 +32,7 @@ final class ThreatTableTest {
         rows.addAll(rows(document, "| attack on files |"));
         rows.addAll(rows(document, "| attack on rights |"));
 
+        PartTable parts = PartTable.load();
         Set<String> tested = Stream.of(
                         EvilNodeIT.class,
                         EvilBusIT.class,
@@ -43,19 +43,14 @@ final class ThreatTableTest {
                         EvilFilesIT.class,
                         EvilRightsIT.class,
                         EvilQueueTest.class)
-                .filter(ThreatTableTest::runsInCi)
                 .flatMap(tests -> Arrays.stream(tests.getDeclaredMethods()))
-                .filter(ThreatTableTest::runsInCi)
+                .filter(test -> parts.runsInCi(test.getDeclaringClass().getSimpleName(), test.getName()))
                 .map(test -> test.getAnnotation(Threat.class))
                 .filter(Objects::nonNull)
                 .flatMap(threat -> Arrays.stream(threat.value()))
                 .collect(Collectors.toCollection(TreeSet::new));
 
         assertThat(tested).isEqualTo(rows);
-    }
-
-    private static boolean runsInCi(AnnotatedElement test) {
-        return Stream.of(test.getAnnotationsByType(Tag.class)).map(Tag::value).noneMatch("exhaustive"::equals);
     }
 
     /** Returns the first column of the table that begins with {@code head}. */

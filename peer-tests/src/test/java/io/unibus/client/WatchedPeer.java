@@ -3,6 +3,7 @@ package io.unibus.client;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.frame.FrameRefusal;
+import io.unibus.testsupport.Polling;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;

@@ -38,14 +38,12 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the client's TLS against a node whose certificate names {@code localhost}, but not its address. */
 @Timeout(60)
-@Tag("long")
 final class BusHostNameIT {
     private final Identity identity = Identity.generate(new SecureRandom());
 

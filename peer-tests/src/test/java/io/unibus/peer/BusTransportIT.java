@@ -35,7 +35,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -163,7 +162,6 @@ final class BusTransportIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void failureNamesEachAddressWithItsReason() throws IOException {
         try (ForwardingFront front = announcing(ApiLevel.V1, refused)) {
             assertThatExceptionOfType(UnreachableException.class)
@@ -174,7 +172,6 @@ final class BusTransportIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void forcedPortIsNotReplacedByTheWebSocket() throws IOException {
         try (ForwardingFront front = announcing(ApiLevel.V2, refused)) {
             assertThatExceptionOfType(UnreachableException.class)

@@ -30,7 +30,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,7 +89,6 @@ final class ClientExamplesIT {
     }
 
     @Test
-    @Tag("long")
     void theBotOfTheReadmeAnswersACall() throws Exception {
         var unused = user("bob");
         Path seed = directory.resolve("bob.seed");
@@ -113,7 +111,6 @@ final class ClientExamplesIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void anOrchestratorThatIsKilledGoesOnWithItsJobs() throws Exception {
         Endpoint alice = new Endpoint(user("alice"));
         var unused = user("bob");

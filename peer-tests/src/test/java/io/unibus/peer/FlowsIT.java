@@ -3,7 +3,6 @@ package io.unibus.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.BusRoom;
-import io.unibus.client.Polling;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnibusClientBuilder;
 import io.unibus.client.job.ChildJob;
@@ -16,6 +15,7 @@ import io.unibus.client.job.SharedValue;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.testing.TestBus;
+import io.unibus.testsupport.Polling;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.unibus.peer;
 
 import io.unibus.client.BusRoom;
-import io.unibus.client.Polling;
 import io.unibus.client.RoomMessage;
+import io.unibus.testsupport.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

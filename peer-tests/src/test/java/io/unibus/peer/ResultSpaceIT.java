@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.client.BusRoom;
 import io.unibus.client.Identity;
-import io.unibus.client.Polling;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.file.StoredFile;
@@ -17,6 +16,7 @@ import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.testsupport.Polling;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -24,13 +24,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests large results on a node whose space for files holds two of them. */
-@Tag("long")
 @Timeout(120)
 final class ResultSpaceIT {
     private static final Duration SOON = Duration.ofSeconds(60);

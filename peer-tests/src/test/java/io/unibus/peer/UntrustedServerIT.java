@@ -29,13 +29,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Puts a server of another authority at the addresses of a client's only node, as a captive portal does. */
-@Tag("long")
 @Timeout(180)
 final class UntrustedServerIT {
     /** No other test uses this address, so its ports stay free between two nodes. */

@@ -6,13 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests damaged JSON of each record of the protocol. {@code -Dunibus.fuzz.json=N} for more than the usual 20,000 cases.
  */
-@Tag("thorough")
 final class JsonFuzzTest {
     private static final byte[] SIGNS = "{}[]\",:-+.eE0129ntf \\u\u00e9\u0000".getBytes(UTF_8);
 

@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("thorough")
 final class MessageHeaderFilterTest {
     private static final String VALID = "INFO {\"a\":1}\r\nPING\r\nMSG a.b 1 5\r\nhe\r\no\r\nMSG a 1 r.s 0\r\n\r\n"
             + hmsg("NATS/1.0\r\nNats-Msg-Id: x\r\n\r\n", "HMSG in\r\npayload")

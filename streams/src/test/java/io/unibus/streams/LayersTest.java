@@ -6,10 +6,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("thorough")
 class LayersTest {
     private static final JavaClasses STREAMS = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())

@@ -19,14 +19,12 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the Java examples of the manual's guides, as they stand in the pages. */
-@Tag("long")
 @Timeout(180)
 final class GuidesIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);

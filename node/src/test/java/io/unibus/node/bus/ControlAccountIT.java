@@ -23,14 +23,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests logins of commands to a nats-server with and without TLS. */
 @Timeout(60)
-@Tag("long")
 class ControlAccountIT {
     private static final String PASSWORD = "of no worth";
 

@@ -7,7 +7,6 @@ import io.nats.client.AuthenticationException;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.unibus.client.Identity;
-import io.unibus.client.Polling;
 import io.unibus.client.Rooms;
 import io.unibus.node.TestNode;
 import io.unibus.node.bus.login.BusPermissions;
@@ -21,6 +20,7 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.UserRole;
 import io.unibus.protocol.chain.MemberRights;
+import io.unibus.testsupport.Polling;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -32,14 +32,12 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a complete node with bus-auth {@code enforce}, using plain NATS clients. */
 @Timeout(120)
-@Tag("long")
 final class EnforcedBusIT {
     private static final Duration SOON = Duration.ofSeconds(1);
     private static final Duration WHILE = Duration.ofMillis(200);

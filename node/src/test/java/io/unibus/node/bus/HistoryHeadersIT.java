@@ -36,7 +36,6 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +47,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * -Dunibus.seed=N} repeats a run, and {@code -Dunibus.header.blocks=N} makes it longer.
  */
 @Timeout(600)
-@Tag("long")
 final class HistoryHeadersIT {
     private static final int RANDOM_BLOCKS = Integer.getInteger("unibus.header.blocks", 200);
     private static final RoomPolicy KEPT =
@@ -82,7 +80,6 @@ final class HistoryHeadersIT {
 
     /** The server of 0.1 stored blocks as they came. One of a single byte ended it. */
     @Test
-    @Tag("exhaustive")
     void blocksThatWereStoredUnchangedHideNoOtherMessage() throws Exception {
         BusKeys keys = BusKeys.user(ClusterKey.loadExisting(data.resolve("cluster.key")), BusAccounts.HISTORY);
         try (RawBusClient inside = RawBusClient.begin(node.bus(), keys.publicKey(), keys::signNonce, "")) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ClientListener;
 import io.unibus.client.Identity;
-import io.unibus.client.Polling;
 import io.unibus.client.Rooms;
 import io.unibus.client.UnibusClient;
 import io.unibus.node.TestNode;
@@ -19,6 +18,7 @@ import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -36,14 +36,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests connections that name their rooms, on a node with bus-auth {@code enforce}. */
 @Timeout(60)
-@Tag("long")
 final class NamedRoomsIT {
     private static final SecureRandom random = new SecureRandom();
     private static final Duration SOON = Duration.ofSeconds(20);

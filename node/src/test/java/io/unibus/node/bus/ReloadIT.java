@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nats.client.Dispatcher;
 import io.nats.client.Message;
 import io.unibus.client.Identity;
-import io.unibus.client.Polling;
 import io.unibus.client.Rooms;
 import io.unibus.node.TestNode;
 import io.unibus.node.config.NodeOption;
@@ -16,6 +15,7 @@ import io.unibus.protocol.RoomHint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +41,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a node with bus-auth {@code enforce} whose nats-server reloads while members subscribe and publish. */
 @Timeout(180)
-@Tag("long")
 final class ReloadIT {
     private static final int RELOADS = 60;
     private static final Duration LONGER_THAN_MISSED_PINGS = Duration.ofSeconds(8);

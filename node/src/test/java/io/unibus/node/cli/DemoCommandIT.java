@@ -2,7 +2,7 @@ package io.unibus.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.client.Polling;
+import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,14 +15,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code unibus demo} as a process, and tests what it prints and that nothing of it stays. */
 @Timeout(120)
-@Tag("long")
 final class DemoCommandIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int WIDTH = 100;

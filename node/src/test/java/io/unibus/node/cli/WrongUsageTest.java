@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code $ unibus ...} there. To write the file anew, run this test with {@code -Dunibus.golden.write=true}, and read
  * what has changed.
  */
-@Tag("thorough")
 class WrongUsageTest {
     private static final Path GOLDEN = Path.of("src/test/resources/io/unibus/node/cli/wrong-usage.txt");
     private static final String ENDPOINT = "UDXU4RCSJNZOIQHZNWXHXORDPRTGNJAHAHFRGZNEEJCPQTT2M7NLCNF4";

@@ -48,11 +48,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("thorough")
 class LinkCheckTest {
     private static final Instant NOW = Instant.parse("2026-11-21T08:50:00Z");
     private static final SealedKey KEY = SealedKey.of(new byte[] {1});

@@ -13,7 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -70,7 +69,6 @@ final class ReplicaComparisonTest {
     /** The server of n3 has failed to delete a record with a flipped bit, and n3 does not know that yet. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("thorough")
     void replicaWithMoreRecordsCountsOnlyIfItsNodeFindsItWhole(boolean isWhole) throws InterruptedException {
         List<ServerReport> reports = Replicas.of(SHARD, firstExpiry, range(1, 100, 1), range(1, 100, 1), WHOLE);
         ReplicaComparison comparison = new ReplicaComparison(

@@ -13,7 +13,6 @@ import io.unibus.cli.trust.PinnedTrust;
 import io.unibus.cli.trust.TrustedCa;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
-import io.unibus.client.Polling;
 import io.unibus.client.StatusClient;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
@@ -26,6 +25,7 @@ import io.unibus.node.config.OptionValues;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.tls.TestAuthority;
 import io.unibus.protocol.JsonObject;
+import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigInteger;
@@ -54,14 +54,12 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a complete node with TLS for HTTP and bus, with clients of the JDK, of NATS and of unibus. */
 @Timeout(120)
-@Tag("long")
 final class TlsIT {
     private static final byte HANDSHAKE = 22;
     private static final int ALERT = 21;

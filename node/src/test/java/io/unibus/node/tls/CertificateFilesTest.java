@@ -18,7 +18,6 @@ import java.time.InstantSource;
 import java.util.Set;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,7 +56,6 @@ final class CertificateFilesTest {
 
     @ParameterizedTest
     @CsvSource({"EC, 256", "EC, 384", "RSA, 2048", "Ed25519, 0"})
-    @Tag("thorough")
     void keyOfEachKindThatServersShowIsTaken(String algorithm, int bits) throws IOException {
         AUTHORITY
                 .issue(TestAuthority.keyPair(algorithm, bits), TestAuthority.validFor(Duration.ofDays(90)), "10.0.0.1")
@@ -66,7 +64,6 @@ final class CertificateFilesTest {
     }
 
     @Test
-    @Tag("thorough")
     void olderFormsOfKeysAreReadAsPkcs8() throws IOException {
         KeyPair rsa = TestAuthority.keyPair("RSA", 2048);
         KeyPair ec = TestAuthority.keyPair("EC", 256);
@@ -98,7 +95,6 @@ final class CertificateFilesTest {
     }
 
     @Test
-    @Tag("thorough")
     void keyOfAnotherCertificateIsRefused() throws IOException {
         AUTHORITY.issue("bus.example").writeTo(certificate, key);
         TestAuthority.writeKey(key, AUTHORITY.issue("bus.example").keyPem());

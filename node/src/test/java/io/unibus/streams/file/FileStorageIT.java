@@ -59,14 +59,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the routes, the limits and the freeing of files on a complete node. A second sweep runs at made-up times. */
 @Timeout(120)
-@Tag("long")
 final class FileStorageIT {
     private static final Identity ALICE = Identity.generate(new SecureRandom());
     private static final Identity BOB = Identity.generate(new SecureRandom());

@@ -21,14 +21,12 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that snapshots, backups and a migration carry stored files. */
 @Timeout(180)
-@Tag("long")
 final class FileTransferIT {
     private static final Identity ALICE = Identity.generate(new SecureRandom());
 

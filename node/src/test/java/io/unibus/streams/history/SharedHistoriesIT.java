@@ -43,14 +43,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what only shared histories have: their placement, purges, budget and copies. {@code SharedRoomHistoryIT} has the contract. */
 @Timeout(180)
-@Tag("long")
 @SuppressWarnings("NullAway.Init") // each test starts its own node
 final class SharedHistoriesIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -11,14 +11,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads the access log of a real {@code serve}. */
 @Timeout(90)
-@Tag("long")
 final class AccessLogIT {
     @Test
     void logHasEachCallAndRefusalAndSurvivesItsRotation(@TempDir Path directory) throws Exception {

@@ -24,7 +24,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs {@code serve}, {@code call}, {@code who} and {@code job} against a node, as processes where signals or pipes matter. */
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init")
-@Tag("long")
 final class CallCommandsIT {
     private static ServiceScene scene;
 
@@ -118,7 +116,6 @@ final class CallCommandsIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void endOfTheGraceCancelsCallsAndEndsTheirProcesses() throws Exception {
         Process serve = scene.serve("endless", "--grace 0s", "sleep 300 & echo $$ $!; wait");
         OutgoingCall call = scene.alice.stream("endless", "");

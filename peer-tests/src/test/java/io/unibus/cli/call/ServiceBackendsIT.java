@@ -46,7 +46,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -199,7 +198,6 @@ final class ServiceBackendsIT {
     }
 
     @Test
-    @Tag("long")
     void cancelEndsOrphansOtherSessionsAndThoseThatIgnoreSigterm() throws Exception {
         String script = """
                 orphan=$(env -i sleep 300 >/dev/null & echo $!)

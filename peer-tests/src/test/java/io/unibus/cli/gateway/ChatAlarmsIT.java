@@ -15,12 +15,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Bob's room page, in Chromium, after the node's store has lost a change that he has seen. Leaves pictures in {@code target/browser}. */
-@Tag("exhaustive")
 class ChatAlarmsIT {
     private static final List<String> TABLES = List.of("rooms", "members", "sealed_keys", "links");
 

@@ -29,12 +29,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import javax.imageio.ImageIO;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Alice looks at Markdown, files and a queue in Chromium. The script has most of the assertions. */
-@Tag("long")
 class ChatContentIT {
     private static final MessageType PNG = new MessageType("image/png");
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

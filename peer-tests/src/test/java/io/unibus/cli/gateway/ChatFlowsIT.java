@@ -23,12 +23,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Alice follows children and live output in Chromium, and answers a job. The script has most of the assertions. */
-@Tag("long")
 class ChatFlowsIT {
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

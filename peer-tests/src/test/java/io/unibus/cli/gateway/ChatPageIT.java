@@ -16,12 +16,10 @@ import java.sql.Statement;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Alice uses {@code unibus chat} in Chromium. The script has most of the assertions. */
-@Tag("long")
 class ChatPageIT {
     private static final String MARKUP = "<img src=x onerror=\"alert(1)\"><script>alert(2)</script> &amp; <b>b</b>";
     private static final String NAME = "<b>Eve</b> &lt;<img src=x>";

@@ -36,7 +36,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -389,7 +388,6 @@ final class StdioGatewayIT {
     }
 
     @Test
-    @Tag("long")
     void cancelledJobEndsAlthoughItsProgramNeverSaysSo() throws Exception {
         alice.ask("rooms.create", "'subject':'silent','queue':true");
         alice.ask("jobs.submit", "'room':'silent','service':'sum'");
@@ -550,7 +548,6 @@ final class StdioGatewayIT {
     }
 
     @Test
-    @Tag("long")
     void endOfInputEndsTheProcessAfterItsMessages() throws Exception {
         roomWithBob("last", true);
         Process gateway = process("last", "--identity=" + directory.resolve("alice.seed"));
@@ -570,8 +567,6 @@ final class StdioGatewayIT {
     }
 
     @Test
-    @Tag("long")
-    @Tag("exhaustive")
     void largestPartsAndRepliesAtOnceDoNotEndTheProcess() throws Exception {
         byte[] largest = ("€" + "x".repeat((16 << 20) - 3)).getBytes(UTF_8);
         roomWithBob("large", false).serve("large", call -> {
@@ -605,7 +600,6 @@ final class StdioGatewayIT {
     }
 
     @Test
-    @Tag("long")
     void missingIdentityIsTheAnswerAndSigtermEndsTheProcess() throws Exception {
         Process gateway = process("missing", "--identity=");
         try (PipeProgram program = new PipeProgram(gateway.getOutputStream(), gateway.getInputStream())) {

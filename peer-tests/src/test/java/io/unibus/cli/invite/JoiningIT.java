@@ -45,7 +45,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,7 +113,6 @@ final class JoiningIT {
     }
 
     @Test
-    @Tag("long")
     void aLaterCommandAdmitsAndASecondStringAddsARoom() {
         done("room create later.one", "alice");
         done("room create later.two --unencrypted", "alice");
@@ -266,7 +264,6 @@ final class JoiningIT {
     }
 
     @Test
-    @Tag("long")
     void onlyThePinnedAuthorityIsTrustedAndOnlyForItsNames() throws IOException {
         TestAuthority authority = new TestAuthority();
         Path ca = Files.writeString(directory.resolve("ca.pem"), authority.certificatePem());

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.unibus.client.BusRoom;
 import io.unibus.client.Identity;
-import io.unibus.client.Polling;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.internal.http.ClusterHttp;
@@ -29,6 +28,7 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.cli.call.ServiceScene;
 import io.unibus.cli.job.move.QueueMove;
 import io.unibus.client.BusRoom;
-import io.unibus.client.Polling;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQueue;
@@ -17,6 +16,7 @@ import io.unibus.client.job.JobSchedule;
 import io.unibus.client.job.SharedValue;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.protocol.chain.RightsTable;
+import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -28,14 +28,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs the commands that upgrade and move a queue, and those for children, signals, output and values. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init")
-@Tag("long")
 final class FlowCommandsIT {
     private static final ZoneId TOKYO = ZoneId.of("Asia/Tokyo");
     private static final String RARELY = "0 9 29 2 *";

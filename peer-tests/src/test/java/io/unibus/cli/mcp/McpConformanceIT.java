@@ -12,13 +12,11 @@ import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the official conformance suite against a server, directly and through the two commands. */
-@Tag("long")
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init")
 final class McpConformanceIT {
@@ -67,7 +65,6 @@ final class McpConformanceIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void statelessRevisionGivesTheSameResultsThroughARoom() throws IOException, InterruptedException {
         // The suite of this revision has scenarios in which the server needs roots.
         assertSameResults("2026-07-28", 164, throughRoom("stateless", "--pass-roots"));

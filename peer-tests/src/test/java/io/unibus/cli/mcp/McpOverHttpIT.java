@@ -56,7 +56,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -260,7 +259,6 @@ final class McpOverHttpIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void requestWithoutANodeIsToldSo(@TempDir Path directory) throws Exception {
         URI url;
         try (TestNode node = TestNode.start(directory, Map.of())) {
@@ -343,7 +341,6 @@ final class McpOverHttpIT {
     }
 
     @Test
-    @Tag("long")
     void sessionSticksToItsWorkerAndEndsWithIt() throws Exception {
         AutoCloseable first = expose(withSessions("first"));
         URI url = connect(scene.alice);
@@ -366,7 +363,6 @@ final class McpOverHttpIT {
     }
 
     @Test
-    @Tag("long")
     void sessionOutlivesAWorkerThatReconnectsLate() throws Exception {
         Process worker =
                 scene.start("bob", "mcp expose team " + service.name() + " --http " + listen(withSessions("one")));

@@ -10,13 +10,11 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Shares a folder with the official {@code server-filesystem}, and reads it with an official client whose root is another folder. */
-@Tag("long")
 @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class SharedFolderIT {
     private static final String SERVER = "node_modules/@modelcontextprotocol/server-filesystem/dist/index.js";

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.cli.call.ServiceScene;
 import io.unibus.client.BusRoom;
-import io.unibus.client.Polling;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.call.OutgoingCall;
 import io.unibus.client.call.ServiceHandle;
@@ -19,6 +18,7 @@ import io.unibus.mcp.RootsPolicy;
 import io.unibus.mcp.stdio.StdioBridge;
 import io.unibus.mcp.stdio.StdioExposure;
 import io.unibus.protocol.Endpoint;
+import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
@@ -36,7 +36,6 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -220,7 +219,6 @@ final class StdioBridgeIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void serverThatClosesItsOutputIsEnded() throws Exception {
         expose();
         McpPipes client = connect();
@@ -266,7 +264,6 @@ final class StdioBridgeIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void serverThatIgnoresTheEndOfItsInputIsEnded() throws IOException {
         expose(scene.bob, offer(), List.of("sleep", "600"));
         McpPipes client = connect();
@@ -278,7 +275,6 @@ final class StdioBridgeIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void tooLargeMessagesFailAlone() throws IOException {
         expose();
         McpPipes client = connect();
@@ -326,7 +322,6 @@ final class StdioBridgeIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void silentWorkerIsNotAwaitedBeyondTheTimeout() throws IOException {
         opened.push(scene.bob.serve(offer(), call -> new CountDownLatch(1).await()));
         awaitOfferAtAlice();

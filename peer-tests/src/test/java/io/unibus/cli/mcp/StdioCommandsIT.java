@@ -12,13 +12,11 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code mcp expose} and {@code mcp connect} as processes, and kills them. */
-@Tag("long")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init")
 final class StdioCommandsIT {
@@ -56,7 +54,6 @@ final class StdioCommandsIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void clientOutlivesAnExposeThatIsKilledOrStopped() throws Exception {
         Process killed = expose("restarted");
         Process connect = connect("restarted");

@@ -45,7 +45,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -54,7 +53,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests TCP ports between real sockets. Bob exposes, and Carol connects. */
 @Timeout(120)
-@Tag("long")
 final class TcpPortIT {
     private static final int SOON_MILLIS = 30_000;
 

@@ -9,7 +9,6 @@ import io.unibus.client.ChangedClient;
 import io.unibus.client.ClientException;
 import io.unibus.client.ClientListener;
 import io.unibus.client.Identity;
-import io.unibus.client.Polling;
 import io.unibus.client.Profile;
 import io.unibus.client.Receipt;
 import io.unibus.client.UnibusClient;
@@ -26,6 +25,7 @@ import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.UserRole;
 import io.unibus.protocol.chain.MemberRights;
+import io.unibus.testsupport.Polling;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -40,14 +40,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests rights with bus-auth {@code enforce}. Alice owns the room, and Bob is limited. */
 @Timeout(300)
-@Tag("long")
 final class RightsIT {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final Polling POLL = Polling.everyMillis(20);

@@ -4,18 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.cli.call.ServiceScene;
 import io.unibus.client.Identity;
-import io.unibus.client.Polling;
 import io.unibus.protocol.Endpoint;
+import io.unibus.testsupport.Polling;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code room keep} for Bob, a spare owner. */
 @Timeout(90)
-@Tag("long")
 final class RoomKeepIT {
     @Test
     void spareOwnerRekeysAfterTheCreatorHasLeft(@TempDir Path directory) throws Exception {

@@ -9,11 +9,9 @@ import io.unibus.protocol.MemberRole;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests damaged links. {@code -Dunibus.fuzz.links=N} for more than the usual 200,000 cases. */
-@Tag("thorough")
 final class RoomLinkFuzzTest {
     @Test
     void damagedLinkIsMalformedOrCanonical() throws Exception {

@@ -19,14 +19,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests damaged direct frames, and damaged messages of calls and presence, which only a member can send.
  * {@code -Dunibus.fuzz.calls=N} for more than the usual 30,000 cases.
  */
-@Tag("thorough")
 final class CallFuzzTest {
     private static final String PROPERTY = "unibus.fuzz.calls";
     private static final int USUAL = 30_000;

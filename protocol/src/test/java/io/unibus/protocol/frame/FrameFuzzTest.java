@@ -13,14 +13,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests damaged frames, and damaged messages in frames. {@code -Dunibus.fuzz.frames=N} for more than the usual 200,000
  * cases.
  */
-@Tag("thorough")
 final class FrameFuzzTest {
     private static final String PROPERTY = "unibus.fuzz.frames";
     private static final int USUAL = 200_000;

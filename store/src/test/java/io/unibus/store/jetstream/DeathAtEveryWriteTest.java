@@ -38,7 +38,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -46,7 +45,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Lets a node die before or after each single write of an operation. For another node, the operation then either
  * happened or did not, everything continues to work, and a repair removes all remains.
  */
-@Tag("thorough")
 final class DeathAtEveryWriteTest {
     private static final Endpoint ALICE = endpoint(1);
     private static final Endpoint BOB = endpoint(2);

@@ -33,7 +33,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Asks a store continuously whether there is an admin and whether a user is active, while its server loses the two
  * others, or while the store loses its server. {@code -Dunibus.quorum.seconds} makes it longer.
  */
-@Tag("long")
 final class DecisionsWithoutQuorumIT {
     private static final Duration OPERATION = Duration.ofSeconds(2);
     private static final Duration STALENESS = Duration.ofSeconds(2);
@@ -88,7 +86,6 @@ final class DecisionsWithoutQuorumIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void nobodyIsToldYesWhenTheTwoOtherServersAreKilled() {
         lose(
                 "two servers killed",

@@ -10,14 +10,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the contract on three servers. Each bucket has a replica on all of them, and each store is connected to another
  * one.
  */
-@Tag("long")
 final class JetStreamStoreClusterContractIT extends StoreContract {
     @TempDir
     private static Path directory;

@@ -4,9 +4,7 @@ import io.unibus.store.Store;
 import io.unibus.store.StoreContract;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 
-@Tag("thorough")
 final class LateFollowersContractTest extends StoreContract {
     private final InMemoryStores stores = new InMemoryStores(InMemoryBuckets.toldLate(Duration.ofMillis(2)));
 

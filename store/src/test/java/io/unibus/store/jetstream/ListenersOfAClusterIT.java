@@ -33,7 +33,6 @@ import io.unibus.store.records.UserRecord;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests which writes the listeners of one store receive from a store on another server, while nobody reads from theirs.
  */
-@Tag("long")
 final class ListenersOfAClusterIT {
     private static final Endpoint ALICE = endpoint(1);
     private static final Endpoint BOB = endpoint(2);

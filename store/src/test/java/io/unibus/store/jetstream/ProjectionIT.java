@@ -47,7 +47,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,7 +56,6 @@ import org.junit.jupiter.api.io.TempDir;
  * stays usable.
  */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Tag("long")
 final class ProjectionIT {
     private static final Endpoint ALICE = endpoint(1);
     private static final RoomId ROOM = new RoomId("room");
@@ -87,7 +85,6 @@ final class ProjectionIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void projectionsFollowTenThousandChanges() {
         try (JetStreamStore first = open(0);
                 JetStreamStore second = open(1)) {

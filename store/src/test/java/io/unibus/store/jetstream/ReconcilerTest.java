@@ -28,11 +28,9 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the repair of what dead or very late nodes left behind. */
-@Tag("thorough")
 final class ReconcilerTest {
     private static final Endpoint ALICE = endpoint(1);
     private static final Endpoint BOB = endpoint(2);

@@ -47,7 +47,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,7 +55,6 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Long variant: {@code -Dunibus.handles=500} (two users race for each handle).
  */
-@Tag("long")
 final class StoresOfAClusterIT {
     private static final Endpoint ALICE = endpoint(1);
     private static final Endpoint BOB = endpoint(2);

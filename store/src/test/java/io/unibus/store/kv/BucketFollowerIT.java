@@ -30,13 +30,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows a bucket on real servers while messages and servers are lost. */
-@Tag("long")
 class BucketFollowerIT {
     private static final Duration OPERATION = Duration.ofSeconds(2);
     private static final Bucket BUCKET = Bucket.ROOMS;

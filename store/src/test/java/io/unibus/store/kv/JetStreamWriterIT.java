@@ -30,14 +30,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes and reads through one real server, with requests that are answered, refused and lost. */
-@Tag("long")
 class JetStreamWriterIT {
     private static final Duration OPERATION = Duration.ofSeconds(2);
     private static final Bucket BUCKET = Bucket.USERS;

@@ -19,13 +19,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests read barriers on real servers: when reads succeed, and how soon they fail without a quorum. */
-@Tag("long")
 class ReadBarrierIT {
     private static final Duration OPERATION = Duration.ofSeconds(2);
 

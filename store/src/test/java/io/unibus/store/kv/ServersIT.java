@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nats.client.Connection;
 import io.unibus.store.records.Bucket;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the servers that the other tests use. */
-@Tag("long")
 class ServersIT {
     @TempDir
     Path directory;

@@ -30,11 +30,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("thorough")
 final class SnapshotHistoriesTest {
     private static final Duration PATIENT = Duration.ofSeconds(20);
     private static final HistoryPolicy KEPT = new HistoryPolicy(Duration.ofHours(1), 1L << 24);

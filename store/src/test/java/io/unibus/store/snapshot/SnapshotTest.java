@@ -43,11 +43,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("thorough")
 final class SnapshotTest {
     private static final Duration PATIENT = Duration.ofSeconds(20);
 

@@ -28,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -143,7 +142,6 @@ final class RecordCacheTest {
 
     /** Two stores change a room alternately and concurrently, and two threads read it through each of them. */
     @Test
-    @Tag("thorough")
     void noReadIsOlderThanACommitThatReturnedBeforeIt() {
         done(store.createRoom(openRoom(ROOM, endpoint(0))));
         AtomicLong committed = new AtomicLong();

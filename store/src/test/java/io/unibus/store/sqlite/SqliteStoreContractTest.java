@@ -4,10 +4,8 @@ import io.unibus.store.Store;
 import io.unibus.store.StoreContract;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("thorough")
 final class SqliteStoreContractTest extends StoreContract {
     @TempDir
     private Path directory;

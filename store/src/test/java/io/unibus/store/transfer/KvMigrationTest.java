@@ -57,7 +57,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,7 +65,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests migrations to buckets in memory, with sources that change after an interrupted run. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Tag("thorough")
 final class KvMigrationTest {
     private static final Duration PATIENT = Duration.ofSeconds(20);
     private static final List<Endpoint> PEERS = ControlPlanes.peers();

@@ -57,7 +57,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,7 +65,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests snapshots of the buckets and imports into them, with buckets in memory. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Tag("thorough")
 final class KvSnapshotTest {
     private static final Duration PATIENT = Duration.ofSeconds(20);
     private static final List<Endpoint> PEERS = ControlPlanes.peers();

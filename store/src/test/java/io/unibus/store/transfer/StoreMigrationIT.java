@@ -53,7 +53,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,7 +63,6 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Long variant: {@code -Dunibus.migration.kills=30} (migrations are killed).
  */
 @Timeout(300)
-@Tag("long")
 final class StoreMigrationIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final RoomId TEAM = new RoomId("team");

@@ -29,10 +29,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("thorough")
 final class HistoryKeeperTest {
     private static final Duration LIMIT = Duration.ofSeconds(2);
     private static final Endpoint ALICE = Endpoint.ofPublicKey(new byte[32]);

@@ -3,7 +3,7 @@ package io.unibus.client.internal.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.unibus.client.Polling;
+import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

@@ -15,7 +15,6 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.bouncycastle.crypto.Digest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,7 +29,6 @@ final class RequiredLibraryTest {
 
     /** Before you add to this list, run a client with {@code bcprov-jdk15on} 1.70 first on its class path. */
     @Test
-    @Tag("thorough")
     void onlyMethodsOfTheOldestBouncyCastleAreCalled() {
         JavaClasses library = new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())

@@ -32,13 +32,11 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code unibus check} and {@code unibus console}, with a node that enforces logins. */
-@Tag("long")
 @SuppressWarnings("NullAway.Init")
 class MonitorCommandsIT {
     private static final HttpClient HTTP =

@@ -31,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.StreamSupport;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,7 +81,6 @@ final class HistoryTransferIT {
     }
 
     @Test
-    @Tag("long")
     void importCompletesABeginningAndNeverReplacesOtherMessages() {
         RoomId room;
         try (TestNode old = start("old", DATABASE);
@@ -116,7 +114,6 @@ final class HistoryTransferIT {
     }
 
     @Test
-    @Tag("long")
     void rescueReadsTheMessagesOnADiskUnlessTheyAreLeftOut() throws IOException {
         try (TestNode old = start("old", BUCKETS);
                 UnibusClient client = connect(old)) {
@@ -137,7 +134,6 @@ final class HistoryTransferIT {
     }
 
     @Test
-    @Tag("long")
     void stoppedNodeIsMigratedWithItsMessagesOnce() {
         RoomId room;
         try (TestNode old = start("old", DATABASE);
@@ -157,7 +153,6 @@ final class HistoryTransferIT {
     }
 
     @Test
-    @Tag("long")
     void pauseEndsWithItsCommandAndMigrationEndsTheClients() {
         try (TestNode old = start("old", Map.of(NodeOption.BUS_AUTH, "enforce"));
                 TestNode target = start("new", BUCKETS)) {

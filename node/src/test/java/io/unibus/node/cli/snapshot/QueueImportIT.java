@@ -16,14 +16,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that commands write no queue into a cluster with a node of an earlier release. */
 @Timeout(120)
-@Tag("long")
 final class QueueImportIT {
     @TempDir
     private Path directory;

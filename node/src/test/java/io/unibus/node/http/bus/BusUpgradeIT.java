@@ -2,7 +2,6 @@ package io.unibus.node.http.bus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.client.Polling;
 import io.unibus.client.RawWebSocket;
 import io.unibus.embeddednats.HostPort;
 import io.unibus.node.bus.system.ConnectionId;
@@ -13,6 +12,7 @@ import io.unibus.node.http.ServerParts;
 import io.unibus.node.http.transport.HttpLimits;
 import io.unibus.protocol.JsonObject;
 import io.unibus.store.MemoryStore;
+import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;

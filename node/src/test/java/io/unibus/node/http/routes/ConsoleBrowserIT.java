@@ -12,12 +12,10 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console of one node in Chromium. The assertions are in {@code src/test/browser/console.mjs}. */
-@Tag("long")
 class ConsoleBrowserIT {
     @Test
     void consoleShowsItsNodeToItsOwnOriginUntilTheNodeIsLost(@TempDir Path directory) throws Exception {

@@ -3,8 +3,8 @@ package io.unibus.node.http.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.undertow.server.HttpServerExchange;
-import io.unibus.client.Polling;
 import io.unibus.embeddednats.HostPort;
+import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;

@@ -27,14 +27,12 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that snapshots and migrations carry both streams of a queue. */
 @Timeout(120)
-@Tag("long")
 final class QueueTransferIT {
     private static final Identity ALICE = Identity.generate(new SecureRandom());
     private static final Map<NodeOption, String> BUCKETS = Map.of(NodeOption.STORE, "kv");

@@ -34,7 +34,6 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -168,7 +167,6 @@ final class QueueTrimIT {
     }
 
     @Test
-    @Tag("long")
     void trimThatDiesAnywhereIsCompletedByTheNext() {
         atEveryRequest(
                 () -> {
@@ -185,7 +183,6 @@ final class QueueTrimIT {
     }
 
     @Test
-    @Tag("long")
     void trimThatPausesAnywhereHarmsNoLaterOne() {
         atEveryRequest(
                 () -> {

@@ -3,7 +3,6 @@ package io.unibus.streams.history.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.Identity;
-import io.unibus.client.Polling;
 import io.unibus.client.internal.http.ClusterHttp;
 import io.unibus.client.internal.http.HttpQueueStorage;
 import io.unibus.client.internal.http.NodeHttp;
@@ -25,6 +24,7 @@ import io.unibus.streams.history.stream.HistorySubjects;
 import io.unibus.streams.history.stream.JetStreamHistory;
 import io.unibus.streams.history.stream.QueueKeys;
 import io.unibus.streams.history.stream.QueueStream;
+import io.unibus.testsupport.Polling;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the cards and requests of an A2A port. The JSON of these tests is written with single quotes. */
 @SuppressWarnings("NullAway.Init") // set before all tests
-@Tag("long")
 final class AgentPortIT {
     private static final String CARD = "/.well-known/agent-card.json";
 

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Both ends of HTTP ports, between sockets whose every byte the test writes and reads. */
 @SuppressWarnings("NullAway.Init") // set before all tests
-@Tag("long")
 final class HttpPortIT {
     private static final String TOKEN = "0123456789abcdef";
     private static final String CHUNKED = "HTTP/1.1 200 OK|Transfer-Encoding: chunked||";

@@ -3,7 +3,6 @@ package io.unibus.gateway.port.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.BusRoom;
-import io.unibus.client.Polling;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.gateway.forward.HttpTarget;
@@ -13,6 +12,7 @@ import io.unibus.gateway.port.a2a.AgentCards;
 import io.unibus.gateway.port.a2a.AgentResponder;
 import io.unibus.protocol.Endpoint;
 import io.unibus.testing.TestBus;
+import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

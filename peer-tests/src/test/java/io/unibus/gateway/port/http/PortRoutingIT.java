@@ -16,12 +16,10 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The routing of a request that some instances cannot take. */
-@Tag("long")
 @SuppressWarnings("NullAway.Init") // set before all tests
 final class PortRoutingIT {
     private static HttpScene scene;

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.protocol.SimulationSeeds;
 import io.unibus.streams.history.SimulatedTime;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Plays a {@link TrimScenario} for each seed. */
-@Tag("thorough")
 final class QueueTrimSimulationTest {
     @Test
     void nothingNeededIsRemovedAndAllElseIsFreed() {

@@ -10,14 +10,12 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs three sequencers against one shard with losses, delays, pauses, restarts and purges. The {@link HistoryJudge} checks what is
  * stored. Once the faults have ended, each message must get its receipt at the first attempt.
  */
-@Tag("thorough")
 final class SequencerSimulationTest {
     @Test
     void positionsHaveNoGapAndNoMessageIsStoredTwice() {

@@ -1,4 +1,4 @@
-package io.unibus.client;
+package io.unibus.testsupport;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -13,10 +13,13 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /**
  * Limits how many test classes run at once, over all forks of the modules that Maven builds side by side. A class takes one slot, and a
  * class with the tag {@code alone} takes all. A slot is a lock on one byte of a file, so a fork that dies frees it. The POM turns this
- * extension on for integration tests. {@code .ci/run} locks the last slot for the unit tests on another JDK.
+ * extension on for integration tests.
  */
 public final class MachineSlots implements BeforeAllCallback {
-    /** A class keeps most of a core busy. So three fill two cores, and a fourth only makes the others pass their time limits. */
+    /** The key of the report entry that tells the end of the wait. */
+    static final String TAKEN = "slots";
+
+    /** A class keeps most of a core busy. So three fill two cores, and a fourth only slows the others down. */
     private static final int SLOTS = 3;
 
     private static final Duration LIMIT = Duration.ofMinutes(30);
@@ -34,6 +37,7 @@ public final class MachineSlots implements BeforeAllCallback {
         FileLock turn = slots.lock(SLOTS, 1, false); // so that no class overtakes the one that waits
         Polling.everyMillis(100).await("the end of other test classes", LIMIT, () -> tryTake(slots, wanted));
         turn.release();
+        context.publishReportEntry(TAKEN, Integer.toString(wanted));
     }
 
     private static boolean tryTake(FileChannel slots, int count) throws IOException {

@@ -1,4 +1,4 @@
-package io.unibus.client;
+package io.unibus.testsupport;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -18,6 +18,11 @@ public record Polling(Duration interval) {
 
     public static Polling everyMillis(long millis) {
         return new Polling(Duration.ofMillis(millis));
+    }
+
+    /** Waits until a condition holds, and fails the test at the {@link HangLimit}. */
+    public void await(String what, Callable<Boolean> condition) {
+        await(what, HangLimit.DURATION, condition);
     }
 
     /** Waits until a condition holds, and fails the test at the limit. */

@@ -1,4 +1,4 @@
-package io.unibus.client;
+package io.unibus.testsupport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,0 +1,5 @@
+/** What the tests of all modules share: their tiers, the limit of their waits, and their turns on the machine. */
+@NullMarked
+package io.unibus.testsupport;
+
+import org.jspecify.annotations.NullMarked;
