@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.unibus.testsupport.HangLimit;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -105,7 +106,7 @@ final class BuildMachine implements AutoCloseable {
         builder.environment().putAll(environment);
         Process process = builder.start();
         try {
-            assertThat(process.waitFor(1, TimeUnit.MINUTES))
+            assertThat(process.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS))
                     .as("the script ends")
                     .isTrue();
         } finally {

@@ -4,6 +4,7 @@ import static io.unibus.embeddednats.BuildMachine.program;
 import static io.unibus.embeddednats.BuildMachine.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.embeddednats.internal.ReplicaFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,8 +66,30 @@ final class FetchNatsServerIT {
     }
 
     @Test
+    void takesANewerMinorVersionLastAndWarnsInEachBuild() throws Exception {
+        machine.publishPackage("2.16.0-1", "next");
+        String warning = "fetch-nats-server: WARNING: unibus does not check or repair the blocks of nats-server 2.16.0";
+        assertThat(build()).containsSubsequence("source \"release\"", "source \"path\"", warning, "What to do");
+        assertThat(bundled()).contains("version=2.16.0", digest("next"));
+        assertThat(build("offline=true")).startsWith(warning);
+    }
+
+    @Test
+    void buildWarnsOfTheVersionsThatTheNodeDoesNotCheckAndADistributionRefusesThem() throws Exception {
+        becomeMac("arm64");
+        for (String version : List.of("2.15.0", "2.15.12", "2.16.0", "2.150.1", "3.15.1")) {
+            String binary = "binary=" + machine.install("own", answering(version));
+            boolean isChecked = ReplicaFolder.isTestedVersion(version);
+            machine.export("REQUIRE_TESTED_SERVER", "");
+            assertThat(machine.fetch(0, binary).contains("WARNING")).as(version).isEqualTo(!isChecked);
+            machine.export("REQUIRE_TESTED_SERVER", "true");
+            machine.fetch(isChecked ? 0 : 1, binary);
+        }
+    }
+
+    @Test
     void takesAnythingElseOnlyWhenTold() throws Exception {
-        for (String version : List.of("2.16.0-1", "2.15.0-1", "3.15.2-1")) {
+        for (String version : List.of("2.14.9-1", "2.15.0-1", "3.15.2-1")) {
             machine.publishPackage(version, "other");
             assertThat(refusal()).contains(version, "names 2.15.1-1", "dev/fetch-nats-server --update");
         }
@@ -140,10 +163,11 @@ final class FetchNatsServerIT {
     }
 
     @Test
-    void takesTheProgramOnThePathLastAndOnlyWhenItIsNewEnough() throws Exception {
+    void takesTheProgramOnThePathAfterTheReleaseAndOnlyWhenItIsNewEnough() throws Exception {
         becomeMac("arm64");
         machine.install("nats-server", answering("2.9.25"));
-        assertThat(machine.fetch(1)).contains("is version 2.9.25", "NATS_SERVER_BINARY");
+        assertThat(machine.fetch(1))
+                .contains("passing over the source \"path\"", "is version 2.9.25", "NATS_SERVER_BINARY");
         Path installed = machine.install("nats-server", answering("2.16.0"));
         assertThat(machine.fetch(0)).contains("passing over the source \"release\"", "from " + installed);
         assertThat(bundled(NatsBinary.platform("Mac OS X", "aarch64"))).contains("version=2.16.0");

@@ -26,8 +26,8 @@ import java.util.regex.Pattern;
 public record ReplicaFolder(Path path, String stream, boolean isRaft) {
     public static final String META = "_meta_";
 
-    /** The versions of nats-server whose files these classes were tested with. */
-    public static final Set<String> TESTED_VERSIONS = Set.of("2.15.1");
+    /** The minor version of nats-server whose files these classes were tested with. {@code dev/fetch-nats-server} names it too. */
+    public static final String TESTED_MINOR = "2.15";
 
     private static final Pattern BLOCK = Pattern.compile("(\\d{1,10})\\.blk");
     private static final Pattern SNAPSHOT = Pattern.compile("snap\\.\\d+\\.\\d+");
@@ -36,6 +36,11 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
 
     /** A server's list of this many lost sequences takes 256 MiB. */
     private static final long MAX_LISTABLE_SEQUENCE = 1 << 25;
+
+    /** Returns whether these classes can read the files of a version. The server's formats change with its minor version. */
+    public static boolean isTestedVersion(String version) {
+        return version.startsWith(TESTED_MINOR + ".");
+    }
 
     /** Returns all folders of a store. */
     public static List<ReplicaFolder> in(Path store) throws IOException {

@@ -83,8 +83,12 @@ public final class StoreGuard implements StoreListener, LogListener {
 
     /** Returns why the server's files are neither checked nor repaired; mostly nothing. */
     public Optional<String> untestedVersion() {
-        String version = serverVersion.get();
-        return ReplicaFolder.TESTED_VERSIONS.contains(version)
+        return whyUnchecked(serverVersion.get());
+    }
+
+    /** Returns why the files of a version of nats-server are neither checked nor repaired, as a clause. */
+    public static Optional<String> whyUnchecked(String version) {
+        return ReplicaFolder.isTestedVersion(version)
                 ? Optional.empty()
                 : Optional.of("the blocks of nats-server " + version + " are not checked or repaired, " + UNTESTED);
     }

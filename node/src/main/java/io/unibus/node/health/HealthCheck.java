@@ -1,6 +1,7 @@
 package io.unibus.node.health;
 
 import io.unibus.bootstrap.health.ClusterState;
+import io.unibus.embeddednats.NatsBinary;
 import io.unibus.node.backup.BackupKeeper;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
@@ -24,6 +25,7 @@ public final class HealthCheck {
     private final Optional<BackupKeeper> backups;
     private final KnownDamage damage;
     private final InstantSource clock;
+    private final String serverVersion = NatsBinary.bundled().version();
 
     /**
      * The verdict together with the facts that it rests on, so that an answer which shows both agrees with itself.
@@ -74,6 +76,7 @@ public final class HealthCheck {
         histories.flatMap(all -> all.shared().lackOfSpace()).ifPresent(ofHost::add);
         tls.report().ifPresent(report -> ofHost.addAll(HostFindings.of(report, now)));
         backups.ifPresent(keeper -> ofHost.addAll(HostFindings.of(keeper.state())));
+        ofHost.addAll(HostFindings.ofServer(serverVersion));
         return new Report(
                 now,
                 Health.of(failedChecks, facts, histories, ofHost),

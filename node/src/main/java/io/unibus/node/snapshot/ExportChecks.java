@@ -19,26 +19,33 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
 
-/** Checks the disk from which an export reads. A node older than 0.4 cannot tell, and counts as whole. */
+/** Checks the disk from which one export reads. A node older than 0.4 cannot tell, and counts as whole. Not thread-safe. */
 public final class ExportChecks {
-    private ExportChecks() {}
+    private final Consumer<String> warnings;
+    private boolean hasWarned;
+
+    /** @param warnings is told once if the node cannot check the blocks of its version of nats-server */
+    public ExportChecks(Consumer<String> warnings) {
+        this.warnings = warnings;
+    }
 
     private interface Check {
         Optional<DiskReport> run() throws IOException, InterruptedException;
     }
 
     /** Has a running node check its disk, and returns the damage of all nodes. */
-    public static List<DamagedReplica> ofRunning(Connection control) {
+    public List<DamagedReplica> ofRunning(Connection control) {
         return replicasOf(() -> DiskRequest.of(Action.CHECK).ask(control, CheckProgress.NONE));
     }
 
-    public static List<DamagedReplica> ofStopped(Path dataDir) {
+    public List<DamagedReplica> ofStopped(Path dataDir) {
         return replicasOf(() -> Optional.of(StoppedNodeCheck.run(dataDir, CheckProgress.NONE)));
     }
 
     /** Has a running node check its buckets, and returns the replicas that must not be read. */
-    public static DamagedReplicas ofBuckets(Connection control) {
+    public DamagedReplicas ofBuckets(Connection control) {
         DiskRequest request = new DiskRequest(
                 Action.CHECK, Arrays.stream(Bucket.values()).map(Bucket::stream).toList());
         return run(() -> request.ask(control, CheckProgress.NONE))
@@ -63,16 +70,20 @@ public final class ExportChecks {
                 });
     }
 
-    private static List<DamagedReplica> replicasOf(Check check) {
+    private List<DamagedReplica> replicasOf(Check check) {
         return run(check).map(DiskReport::replicas).orElse(List.of());
     }
 
-    private static Optional<DiskReport> run(Check check) {
+    private Optional<DiskReport> run(Check check) {
         try {
             Optional<DiskReport> report = check.run();
             for (String clause : report.map(DiskReport::unchecked).orElse(List.of())) {
                 if (!clause.endsWith(StoreGuard.UNTESTED)) {
                     throw new IOException(clause);
+                }
+                if (!hasWarned) {
+                    hasWarned = true;
+                    warnings.accept("the copy is unchecked, and may lack what a bad disk has lost: " + clause);
                 }
             }
             return report;

@@ -46,12 +46,13 @@ public final class NodeSnapshots {
      * @throws io.unibus.store.errors.StoreException when the records or the list of histories cannot be read now
      */
     public void write(OutputStream out, ProgressListener progress) throws IOException {
+        ExportChecks checks = new ExportChecks(warning -> log.warn("backup: {}", warning));
         Path scratch = config.backup().map(BackupConfig::directory).orElse(config.dataDir());
         try (HistorySnapshot histories = HistorySnapshot.take(
                 Optional.of(scratch),
                 config.cluster().isEmpty() ? Optional.of(config.dataDir()) : Optional.empty(),
                 () -> Optional.of(HistoryAccount.of(bus)))) {
-            SnapshotSummary written = readRecords(records -> {
+            SnapshotSummary written = readRecords(checks, records -> {
                 try {
                     Map<RoomId, PlacedPolicy> rooms = SnapshotHistory.placesIn(records);
                     return SnapshotFile.write(
@@ -61,7 +62,7 @@ public final class NodeSnapshots {
                             new DamagedHistories(
                                     new HistoriesAndFiles(histories.of(rooms), histories.files(records, FileScope.ALL)),
                                     rooms,
-                                    () -> ExportChecks.ofRunning(bus.child().controlConnection())),
+                                    () -> checks.ofRunning(bus.child().controlConnection())),
                             progress);
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
@@ -75,11 +76,11 @@ public final class NodeSnapshots {
         }
     }
 
-    private <T> T readRecords(Function<SnapshotSource, T> work) {
+    private <T> T readRecords(ExportChecks checks, Function<SnapshotSource, T> work) {
         if (config.store() == StoreKind.KV) {
             SqliteLibrary.unpackInto(config.dataDir().resolve("bin")); // the records are sorted in a temporary database
             Connection control = bus.child().controlConnection();
-            return SnapshotStores.readCluster(control, ExportChecks.ofBuckets(control), work);
+            return SnapshotStores.readCluster(control, checks.ofBuckets(control), work);
         }
         try (SnapshotSource records = SnapshotStores.ofDatabase(config.dataDir().resolve("unibus.db"))) {
             return work.apply(records);

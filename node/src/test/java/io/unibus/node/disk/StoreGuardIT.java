@@ -26,11 +26,9 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Harms the files that a real server has written. Each test puts them back. */
-@Timeout(120)
 @SuppressWarnings("NullAway.Init") // set before all tests
 final class StoreGuardIT {
     private static final String SMALL = "ROOM_small";
@@ -259,6 +257,16 @@ final class StoreGuardIT {
             server.stop();
         }
         assertThat(directory.resolve("store/damaged/" + SMALL)).isDirectoryRecursivelyContaining("glob:**/1.blk");
+    }
+
+    @Test
+    void filesOfALaterPatchReleaseAreChecked() throws Exception {
+        flip(file("KV_keys", "meta.inf"), 5);
+        StoreGuard guard = new StoreGuard(dataDir, InstantSource.system(), () -> "2.15.12");
+
+        guard.checkBeforeStart();
+
+        assertThat(guard.damage().entries()).extracting(DamageEntry::stream).containsExactly("KV_keys");
     }
 
     @Test

@@ -43,6 +43,7 @@ final class BusMigration implements MessageMigration, AutoCloseable {
     private final ControlAccount cluster;
     private final boolean leavesHistories;
     private final FileScope fileScope;
+    private final ExportChecks checks;
     private final ProgressListener progress;
     private Optional<HistoryAccount> source = Optional.empty();
     private Optional<HistoryAccount> target = Optional.empty();
@@ -58,6 +59,7 @@ final class BusMigration implements MessageMigration, AutoCloseable {
             Optional<ControlAccount> node,
             ControlAccount cluster,
             HistoryOption option,
+            ExportChecks checks,
             ProgressListener progress) {
         this.database = database;
         this.node = node;
@@ -65,16 +67,17 @@ final class BusMigration implements MessageMigration, AutoCloseable {
         this.cluster = cluster;
         this.leavesHistories = option.isLeftOut();
         this.fileScope = option.files();
+        this.checks = checks;
         this.progress = progress;
     }
 
     /** Logs in to the node that uses a database, if one runs. */
-    static BusMigration open(Path database, ControlAccount cluster, HistoryOption option, ProgressListener progress) {
+    static BusMigration open(Path database, ControlAccount cluster, HistoryOption option, ExportChecks checks, ProgressListener progress) {
         Optional<ControlAccount> node = StoreChoice.dataDirOf(database)
                 .flatMap(DataDirectory::findRunning)
                 .map(StoreChoice::logIn);
         try {
-            return new BusMigration(database, node, cluster, option, progress);
+            return new BusMigration(database, node, cluster, option, checks, progress);
         } catch (RuntimeException e) {
             node.ifPresent(ControlAccount::close);
             throw e;
@@ -175,8 +178,8 @@ final class BusMigration implements MessageMigration, AutoCloseable {
         if (isDiskChecked) {
             return;
         }
-        List<DamagedReplica> damage = node.map(account -> ExportChecks.ofRunning(account.connection()))
-                .or(() -> directory.map(ExportChecks::ofStopped))
+        List<DamagedReplica> damage = node.map(account -> checks.ofRunning(account.connection()))
+                .or(() -> directory.map(checks::ofStopped))
                 .orElse(List.of());
         DamagedHistories.openDamage(damage, rooms).stream().findFirst().ifPresent(failure -> {
             throw new FatalException(

@@ -11,6 +11,7 @@ import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
 import io.unibus.node.bus.ControlAccount;
 import io.unibus.node.host.DataDirectory;
+import io.unibus.node.snapshot.ExportChecks;
 import io.unibus.node.snapshot.SnapshotStores;
 import io.unibus.store.records.Bucket;
 import io.unibus.store.snapshot.Comparison;
@@ -129,8 +130,9 @@ public final class MigrateCommand extends BaseCommand implements Callable<Intege
                 return printMissingBuckets(path, missing);
             }
             buckets.create(missing, replicas);
+            ExportChecks checks = new ExportChecks(warning -> StoreChoice.warn(spec, warning));
             try (KvSnapshotTarget target = SnapshotStores.ofCluster(account.connection());
-                    BusMigration bus = BusMigration.open(path, account, histories, progress)) {
+                    BusMigration bus = BusMigration.open(path, account, histories, checks, progress)) {
                 StoreMigration migration =
                         new StoreMigration(path, target, Clock.systemUTC(), SnapshotStores.TIMEOUT, progress).with(bus);
                 return migrate(replaceUsers ? migration.replacingUsers() : migration, bus);

@@ -316,7 +316,8 @@ public final class SnapshotCommand extends BaseCommand {
             Path directory = dataDir.toAbsolutePath().normalize();
             SnapshotOutput output = new SnapshotOutput(file, SnapshotFile.Coding.PLAIN, histories, progress);
             SnapshotOutput.Written written = RescuedBuckets.read(directory, records -> {
-                List<DamagedReplica> damage = ExportChecks.ofStopped(directory);
+                List<DamagedReplica> damage =
+                        new ExportChecks(warning -> StoreChoice.warn(spec, warning)).ofStopped(directory);
                 ExportChecks.requireWholeBuckets(damage);
                 try (HistorySnapshot messages = HistorySnapshot.take(
                         output.scratch(),

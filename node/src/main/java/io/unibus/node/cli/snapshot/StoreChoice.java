@@ -7,6 +7,7 @@ import io.unibus.cli.options.NodeAddress;
 import io.unibus.cli.options.SourceNote;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.PrintableText;
 import io.unibus.node.bus.ControlAccount;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
@@ -73,6 +74,12 @@ public final class StoreChoice {
     @Mixin
     private final CaOption ca = new CaOption();
 
+    private final ExportChecks checks = new ExportChecks(warning -> warn(command, warning));
+
+    static void warn(CommandSpec command, String warning) {
+        command.commandLine().getErr().println("unibus: " + PrintableText.of(warning));
+    }
+
     @Mixin
     private final SourceNote note = new SourceNote();
 
@@ -105,7 +112,7 @@ public final class StoreChoice {
             }
         }
         try (ControlAccount account = bus.get()) {
-            return SnapshotStores.readCluster(account.connection(), ExportChecks.ofBuckets(account.connection()), work);
+            return SnapshotStores.readCluster(account.connection(), checks.ofBuckets(account.connection()), work);
         }
     }
 
@@ -131,10 +138,10 @@ public final class StoreChoice {
         Optional<Path> directory = ownDirectory();
         Optional<ControlAccount> bus = logInToNode(directory);
         if (bus.isEmpty()) {
-            return directory.map(ExportChecks::ofStopped).orElse(List.of());
+            return directory.map(checks::ofStopped).orElse(List.of());
         }
         try (ControlAccount account = bus.get()) {
-            return ExportChecks.ofRunning(account.connection());
+            return checks.ofRunning(account.connection());
         }
     }
 
