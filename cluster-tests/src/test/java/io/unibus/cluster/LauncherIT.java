@@ -140,16 +140,33 @@ final class LauncherIT {
     }
 
     @Test
+    void demoLeavesClassDataToTheNextOtherCommand() throws IOException {
+        String[] version = inCloneWhereMavenDoes(": >\"$CLONE/node/target/unibus.jar\"");
+        String[] demo = version.clone();
+        demo[demo.length - 1] = "demo";
+        Path target = directory.resolve("clone/node/target");
+
+        assertThat(output(demo)).contains("unibus: building", "unibus.jar demo");
+        assertThat(output(demo)).doesNotContain("unibus: ");
+        assertThat(target).isDirectoryNotContaining("glob:**.jsa");
+
+        assertThat(output(version)).contains("to make later starts faster").doesNotContain("unibus: building");
+        assertThat(target).isDirectoryContaining("glob:**.jsa");
+    }
+
+    @Test
     void buildShowsItsStepsAndKeepsTheRestInALog() throws IOException {
         String[] command = inCloneWhereMavenDoes("""
                 echo '[INFO] Building unibus protocol 0.2.0          [2/7]'
                 echo '[INFO] Copying 1 resource'
+                echo 'fetch-nats-server: WARNING: unchecked'
                 echo '[ERROR] no space left'
                 exit 1""");
         Path log = directory.resolve("clone/node/target/build.log");
 
         assertThat(output(command))
                 .contains("unibus: [2/7] protocol\n", "[ERROR] no space left", "the build failed", log.toString())
+                .contains("WARNING: unchecked")
                 .doesNotContain("Copying", "-jar");
         assertThat(log).content().contains("Copying 1 resource");
     }
