@@ -2,20 +2,18 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The examples of version 0.0 still work. They are copies of what was released, and so never change. */
 final class ReleasedExamplesIT {
-    private static final Duration LIMIT = Duration.ofMinutes(3);
-
     private static final String TOUR_OF_README = """
             bin/unibus identity new alice.seed
             bin/unibus identity new bob.seed
@@ -88,7 +86,7 @@ final class ReleasedExamplesIT {
         shell.environment().merge("PATH", bin.toString(), (path, first) -> first + File.pathSeparator + path);
         shell.command("bash", "-euo", "pipefail", "-c", script.replace("http://127.0.0.1:8420", url.toString()));
 
-        Unibus.Result result = scenario.unibus().run(shell, LIMIT);
+        Unibus.Result result = scenario.unibus().run(shell, HangLimit.DURATION);
 
         assertThat(result.exitCode()).as(result.output() + result.errors()).isZero();
         return result.output();

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.contentOf;
 
 import com.sun.net.httpserver.HttpServer;
 import io.unibus.client.NpmDirectory;
+import io.unibus.testsupport.HangLimit;
+import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,11 +17,16 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -29,10 +36,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Peers of the {@linkplain ReleasedTree last release} work with those of this build, and its libraries with this gateway. */
+/** Peers of the {@linkplain ReleasedTree last release} and older ones work with this build, and their libraries with this gateway. */
 final class ReleasedPeersIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
-    private static final String OLDER_COMMIT = "97c37d5";
+    private static final Map<String, String> OLDER_COMMITS = Map.of("0.2.0", "97c37d5", "0.3.0", "30164f1");
+    private static final int EXIT_NO_WORKER = 69;
     private static final String INITIALIZE = """
             {"jsonrpc":"2.0","id":1,"method":"initialize","params":{"protocolVersion":"2025-11-25",\
             "capabilities":{},"clientInfo":{"name":"test","version":"1"}}}
@@ -56,17 +63,33 @@ final class ReleasedPeersIT {
         assertCallsWait(team.worker, team.caller);
         assertFilesPass(team.worker, team.caller);
         assertQueuePasses(team.worker, team.caller);
+        assertFlowPasses(team.worker, team.caller);
+    }
+
+    @ParameterizedTest(name = "the worker is of the release: {0}")
+    @ValueSource(booleans = {true, false})
+    void workPassesWithTheReleaseBeforeFlows(boolean isWorkerReleased) throws Exception {
+        Team team = meet(olderTree("0.3.0"), "0.3.0", isWorkerReleased);
+
+        assertCallsJobsAndMcpPass(team.worker, team.caller);
+        assertCallsWait(team.worker, team.caller);
+        assertFilesPass(team.worker, team.caller);
+        assertQueuePasses(team.worker, team.caller);
     }
 
     @ParameterizedTest(name = "the worker is of the release: {0}")
     @ValueSource(booleans = {true, false})
     void callsJobsAndMcpPassWithTheOlderRelease(boolean isWorkerReleased) throws Exception {
-        Team team = meet(ReleasedTree.ofCommit(scenario.unibus(), OLDER_COMMIT), "0.2.0", isWorkerReleased);
+        Team team = meet(olderTree("0.2.0"), "0.2.0", isWorkerReleased);
 
         assertCallsJobsAndMcpPass(team.worker, team.caller);
         if (isWorkerReleased) {
             assertCallsWait(team.worker, team.caller);
         }
+    }
+
+    private Path olderTree(String version) {
+        return ReleasedTree.ofCommit(scenario.unibus(), Objects.requireNonNull(OLDER_COMMITS.get(version)));
     }
 
     private record Team(Member worker, Member caller) {}
@@ -106,10 +129,12 @@ final class ReleasedPeersIT {
         try (Running service = worker.start("serve team filter -- grep line")) {
             service.await("serving");
 
-            assertThat(caller.run("call team filter", manyParts).equals(manyParts))
+            Unibus.Result reply = caller.call("filter", manyParts);
+            assertThat(reply.exitCode()).as(reply.errors()).isZero();
+            assertThat(reply.output().equals(manyParts))
                     .as("the reply is complete")
                     .isTrue();
-            Unibus.Result failed = caller.attempt("call team filter", "no match");
+            Unibus.Result failed = caller.call("filter", "no match");
             assertThat(failed.exitCode()).isNotZero();
             assertThat(failed.errors()).contains("exit code 1");
         }
@@ -165,6 +190,37 @@ final class ReleasedPeersIT {
         assertThat(worker.run("job schedules work --json", "")).contains("leap", "0 9 29 2 *");
     }
 
+    /** Upgrades the queue {@code work}. The parent runs in one version, while its child and its signal come from the other. */
+    private static void assertFlowPasses(Member worker, Member caller) throws IOException {
+        String script = "export UNIBUS_JAR=\"$1\"; \"$0\" job spawn page read tide && \"$0\" job join page && \"$0\" job wait go";
+        worker.run("room upgrade work", "");
+        caller.run("value put work model small", "");
+        String parent = caller.run("job submit work report", "").strip();
+        caller.run("job signal work " + parent + " go yes", "");
+        try (Running children = caller.start("serve work read --jobs -- tr a-z A-Z");
+                Running parents =
+                        worker.start("serve work report --jobs -- sh -c", script, worker.launcher(), worker.jar())) {
+            children.await("read");
+            parents.await("report");
+
+            assertThat(caller.run("job result work " + parent, "")).isEqualTo("TIDEyes");
+        }
+        assertThat(worker.run("value get work model", "")).isEqualTo("small");
+    }
+
+    /**
+     * Returns the first outcome of a call other than {@code no-worker}, with which the call has not run. A caller looks for only a
+     * second, which a worker on a busy machine can miss. Neither the HTTP relay nor a caller of 0.2.0 has {@code --wait}.
+     */
+    private static <T> T awaitWorker(Callable<T> call, Predicate<T> foundNoWorker) {
+        Deque<T> outcomes = new ArrayDeque<>();
+        Polling.everyMillis(100).await("a worker", () -> {
+            outcomes.add(call.call());
+            return !foundNoWorker.test(outcomes.getLast());
+        });
+        return outcomes.getLast();
+    }
+
     private static String manyLines() {
         return IntStream.range(0, 300_000)
                 .mapToObj(number -> "line " + number + "\n")
@@ -176,7 +232,7 @@ final class ReleasedPeersIT {
         try (Running server = worker.start(
                 "mcp expose team tools --", "env", "UNIBUS_JAR=" + worker.jar(), worker.launcher(), "mcp", "rooms")) {
             server.await("exposing");
-            try (Running client = caller.start("mcp connect team tools")) {
+            try (Running client = caller.start("mcp connect team tools --wait " + HangLimit.SECONDS + "s")) {
                 client.write(INITIALIZE);
                 assertThat(client.await(".*\"id\":1.*\\n")).contains("serverInfo");
                 client.write(CALL_TOOL);
@@ -208,14 +264,16 @@ final class ReleasedPeersIT {
                     .header("Authorization", "Bearer " + Files.readString(token).strip())
                     .header("Content-Type", "application/json")
                     .version(HttpClient.Version.HTTP_1_1)
-                    .timeout(LIMIT)
+                    .timeout(HangLimit.DURATION)
                     .POST(HttpRequest.BodyPublishers.ofString(INITIALIZE))
                     .build();
 
-            assertThat(HttpClient.newHttpClient()
-                            .send(request, HttpResponse.BodyHandlers.ofString())
-                            .body())
-                    .isEqualTo(result);
+            HttpClient http = HttpClient.newHttpClient();
+            HttpResponse<String> response = awaitWorker(
+                    () -> http.send(request, HttpResponse.BodyHandlers.ofString()),
+                    answer -> answer.body().contains("no-worker"));
+
+            assertThat(response.body()).isEqualTo(result);
             assertThat(received.getNow("").strip()).isEqualTo(INITIALIZE.strip());
         } finally {
             backend.stop(0);
@@ -248,9 +306,10 @@ final class ReleasedPeersIT {
         assertThat(tools.run(library, "npm", "test")).containsPattern("(?m) pass [1-9]");
     }
 
-    @Test
-    void librariesOfTheOlderReleasePassTheirTestsWithThisGateway() throws IOException, InterruptedException {
-        Path release = ReleasedTree.ofCommit(scenario.unibus(), OLDER_COMMIT);
+    @ParameterizedTest
+    @ValueSource(strings = {"0.2.0", "0.3.0"})
+    void librariesOfTheOlderReleasePassTheirTestsWithThisGateway(String version) throws IOException, InterruptedException {
+        Path release = olderTree(version);
 
         assertPythonLibraryPasses(release);
         assertTypeScriptLibraryPasses(release);
@@ -287,9 +346,14 @@ final class ReleasedPeersIT {
             return result.output();
         }
 
+        Unibus.Result call(String service, String input) {
+            return awaitWorker(
+                    () -> attempt("call team " + service, input), result -> result.exitCode() == EXIT_NO_WORKER);
+        }
+
         Unibus.Result attempt(String words, String input, String... further) throws IOException {
             Path file = Files.writeString(home.resolve("input"), input);
-            return scenario.unibus().run(builder(words, further).redirectInput(file.toFile()), LIMIT);
+            return scenario.unibus().run(builder(words, further).redirectInput(file.toFile()), HangLimit.DURATION);
         }
 
         Running start(String words, String... further) throws IOException {
@@ -318,7 +382,7 @@ final class ReleasedPeersIT {
 
         /** Waits until the command has printed a match of a pattern, and returns the match. */
         String await(String pattern) {
-            return Await.value(pattern + " in " + log, LIMIT, () -> {
+            return Await.value(pattern + " in " + log, HangLimit.DURATION, () -> {
                 boolean isAlive = process.isAlive();
                 String printed = contentOf(log.toFile(), UTF_8);
                 Optional<String> match = Pattern.compile(pattern)
@@ -336,7 +400,7 @@ final class ReleasedPeersIT {
         @Override
         public void close() {
             process.destroy();
-            Await.until("the exit of the command that writes " + log, LIMIT, () -> !process.isAlive());
+            Await.until("the exit of the command that writes " + log, HangLimit.DURATION, () -> !process.isAlive());
         }
     }
 }

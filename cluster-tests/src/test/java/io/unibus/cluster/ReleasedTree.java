@@ -8,9 +8,9 @@ import java.util.List;
 
 /** Provides the built source tree of the last release. Tests only read it. */
 final class ReleasedTree {
-    static final String VERSION = "0.3.0";
+    static final String VERSION = "0.4.0";
 
-    private static final String COMMIT = "30164f1";
+    private static final String COMMIT = "7d03c53";
     private static final String PROPERTY = "unibus.release.tree";
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Upgrades a cluster of the {@linkplain ReleasedTree last release} host by host, by the steps of {@code compatibility.md}. It has
+ * Upgrades a cluster of the {@linkplain ReleasedTree last release} host by host, by the steps of {@code upgrade.md}. It has
  * {@code --bus-auth enforce}, TLS, and the traffic of the {@linkplain FaultSuiteIT fault suite}.
  */
 @Tag("alone")
@@ -27,6 +27,7 @@ final class RollingUpgradeIT {
         Cluster cluster = startReleased();
         try (PeerWorkload peers = new PeerWorkload(cluster, scenario.directory("peers"), random)) {
             peers.prepare(QUEUE_LOGS);
+            peers.prepareFlows();
             cluster.operate(
                     cluster.node(1),
                     "snapshot",
@@ -75,14 +76,9 @@ final class RollingUpgradeIT {
         });
     }
 
-    private Fault upgrade(Cluster cluster, ClusterNode node) {
-        NodeProcess released = node.process();
+    private static Fault upgrade(Cluster cluster, ClusterNode node) {
         Fault restart = new FaultRound(cluster, FaultKind.STOP, List.of(node)).run(() -> node.install(Unibus.jar()));
         assertThat(node.awaitReady().version()).isNotEqualTo(ReleasedTree.VERSION);
-        // The server of 0.3.0 panics if a subscription meets a reload. That is rare, and the work must survive it.
-        if (released.log().contains("addShadowSub")) {
-            released.log().lines().filter(line -> line.contains("Z ERROR ")).forEach(scenario::expectError);
-        }
         return restart;
     }
 }
