@@ -11,6 +11,7 @@ import io.unibus.client.UnibusClient;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +27,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node backs itself up. */
 final class BackupIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int TRY_AGAIN = 75;
     private static final RoomPolicy KEPT =
             RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), 16 << 20));
@@ -52,7 +52,7 @@ final class BackupIT {
         RoomId room;
         try (UnibusClient client = connect(node)) {
             BusRoom created = client.createRoom(Optional.empty(), KEPT);
-            assertThat(created.publish("kept")).succeedsWithin(LIMIT);
+            assertThat(created.publish("kept")).succeedsWithin(HangLimit.DURATION);
             room = created.id();
         }
         awaitNewBackup(backups); // which may have begun before the message
@@ -61,7 +61,7 @@ final class BackupIT {
                         .in(node.dataDirectory())
                         .with("--store", store)
                         .start()
-                        .awaitExit(LIMIT))
+                        .awaitExit(HangLimit.DURATION))
                 .as("a second node, since reading its own files must not cost the first its lock")
                 .isEqualTo(TRY_AGAIN);
         node.stop();
@@ -78,7 +78,7 @@ final class BackupIT {
         try (UnibusClient client = connect(scenario.aNode().in(restored).start())) {
             CompletableFuture<RoomMessage> first = new CompletableFuture<>();
             client.room(room).subscribe(From.beginning(), first::complete);
-            assertThat(first.thenApply(RoomMessage::text)).succeedsWithin(LIMIT).isEqualTo("kept");
+            assertThat(first.thenApply(RoomMessage::text)).succeedsWithin(HangLimit.DURATION).isEqualTo("kept");
         }
     }
 
@@ -93,11 +93,11 @@ final class BackupIT {
             BusRoom room = client.createRoom(Optional.empty(), KEPT);
             awaitNewBackup(backups);
             for (int i = 0; i < 8; i++) {
-                assertThat(room.publish("x".repeat(500_000))).succeedsWithin(LIMIT);
+                assertThat(room.publish("x".repeat(500_000))).succeedsWithin(HangLimit.DURATION);
             }
-            Await.until("a failed backup", LIMIT, () -> statusOf(node).contains("no space for another backup"));
+            Await.until("a failed backup", HangLimit.DURATION, () -> statusOf(node).contains("no space for another backup"));
 
-            assertThat(room.publish("after")).succeedsWithin(LIMIT);
+            assertThat(room.publish("after")).succeedsWithin(HangLimit.DURATION);
             assertThat(Http.isReady(node.awaitReady().http())).isTrue();
             assertThat(Http.get(node.awaitReady().http(), "/metrics").body())
                     .containsPattern("unibus_backup_age_seconds \\d")
@@ -110,7 +110,7 @@ final class BackupIT {
             assertThat(latestIn(backups)).isPresent();
 
             mount.change("size=32m");
-            Await.until("a good backup", LIMIT, () -> !statusOf(node).contains("\"problem\""));
+            Await.until("a good backup", HangLimit.DURATION, () -> !statusOf(node).contains("\"problem\""));
             assertThat(Files.size(latestIn(backups).orElseThrow())).isGreaterThan(4_000_000);
         }
         node.stop();
@@ -135,7 +135,7 @@ final class BackupIT {
 
     private static void awaitNewBackup(Path directory) {
         Optional<Path> before = latestIn(directory);
-        Await.until("a new backup", LIMIT, () -> !latestIn(directory).equals(before));
+        Await.until("a new backup", HangLimit.DURATION, () -> !latestIn(directory).equals(before));
     }
 
     private static Optional<Path> latestIn(Path directory) {

@@ -9,6 +9,7 @@ import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -27,8 +28,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An operator follows the page "A disk has gone bad". */
 final class BadDiskIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
-
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
@@ -81,7 +80,7 @@ final class BadDiskIT {
 
         Await.until(
                 "both nodes to find their holes",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> damaged.stream()
                         .allMatch(node -> node.log().contains("lacks records that the replica on node3 has")));
         assertThat(run(1, cluster.node(3).dataDirectory(), "verify")).contains("DAMAGED on node1", "DAMAGED on node2");
@@ -112,7 +111,7 @@ final class BadDiskIT {
 
         node.withoutOption("--disk-repair").start().awaitReady();
 
-        Await.until("the copy to be verified", LIMIT, () -> node.log().contains("_meta_ is whole again"));
+        Await.until("the copy to be verified", HangLimit.DURATION, () -> node.log().contains("_meta_ is whole again"));
         run(0, node.dataDirectory(), "verify");
     }
 
@@ -125,7 +124,7 @@ final class BadDiskIT {
                     Optional.of(new Subject("notes")),
                     RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofDays(1), 16 << 20)));
             for (int number = 1; number <= 6; number++) {
-                assertThat(room.publish("x".repeat(number == 3 ? 10_000 : 1))).succeedsWithin(LIMIT);
+                assertThat(room.publish("x".repeat(number == 3 ? 10_000 : 1))).succeedsWithin(HangLimit.DURATION);
             }
             return room.id();
         }
@@ -166,7 +165,7 @@ final class BadDiskIT {
     private String run(int exitCode, Path data, String... command) {
         List<String> arguments = Stream.concat(Stream.of(command), Stream.of("--data-dir", data.toString()))
                 .toList();
-        Unibus.Result result = scenario.unibus().run(scenario.unibus().builder(arguments), LIMIT);
+        Unibus.Result result = scenario.unibus().run(scenario.unibus().builder(arguments), HangLimit.DURATION);
         assertThat(result.exitCode()).as("%s: %s", arguments, result).isEqualTo(exitCode);
         return result.output();
     }

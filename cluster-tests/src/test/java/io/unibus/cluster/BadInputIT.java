@@ -2,6 +2,7 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -12,13 +13,11 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that a node refuses to start with bad input, with the right exit code and a sentence that helps. */
 final class BadInputIT {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int USAGE = 2;
     private static final int UNAVAILABLE = 69;
     private static final int TRY_AGAIN = 75;
@@ -57,9 +56,9 @@ final class BadInputIT {
     void ofTwoNodesStartedAtOnceOnOneDirectoryOneServes() {
         NodeProcess one = scenario.aNode().start();
         NodeProcess other = scenario.aNode().start();
-        Await.until("one to serve", LIMIT, () -> one.isReady() || other.isReady());
+        Await.until("one to serve", HangLimit.DURATION, () -> one.isReady() || other.isReady());
         NodeProcess refused = one.isReady() ? other : one;
-        assertThat(refused.awaitExit(LIMIT)).as(refused.log()).isEqualTo(TRY_AGAIN);
+        assertThat(refused.awaitExit(HangLimit.DURATION)).as(refused.log()).isEqualTo(TRY_AGAIN);
     }
 
     @Test
@@ -138,7 +137,7 @@ final class BadInputIT {
 
     private static void assertRefused(NodeProcess.Builder builder, int exitCode, String... said) {
         NodeProcess node = builder.start();
-        assertThat(node.awaitExit(LIMIT)).as(node.log()).isEqualTo(exitCode);
+        assertThat(node.awaitExit(HangLimit.DURATION)).as(node.log()).isEqualTo(exitCode);
         assertThat(node.log()).contains(said).contains("unibus: ").doesNotContain("\tat ");
     }
 }

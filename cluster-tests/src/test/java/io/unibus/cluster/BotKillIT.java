@@ -8,6 +8,7 @@ import io.unibus.client.Receipt;
 import io.unibus.client.UnibusClient;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -37,7 +38,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("alone")
 final class BotKillIT {
     private static final Duration PAUSE = Duration.ofMillis(10);
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int LONGEST_LIFE_MILLIS = 1_500;
     /** Less than a bot takes to start. */
     private static final Duration SHORT_AGE = Duration.ofMillis(400);
@@ -69,7 +69,7 @@ final class BotKillIT {
 
         Await.until(
                 "the bot to have handled all",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> handled().stream().anyMatch(message -> message.number == said - 1));
         stop(last);
         Map<Integer, String> ids = new HashMap<>();
@@ -131,11 +131,11 @@ final class BotKillIT {
             int before = handled().size();
             last = started(command);
             Await.until(
-                    "the last bot to handle a message", LIMIT, () -> handled().size() > before);
+                    "the last bot to handle a message", HangLimit.DURATION, () -> handled().size() > before);
             ended.set(true);
             publisher.join();
             for (CompletableFuture<Receipt> receipt : receipts) {
-                receipt.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+                receipt.get(HangLimit.SECONDS, TimeUnit.SECONDS);
             }
             return receipts.size();
         }
@@ -166,12 +166,12 @@ final class BotKillIT {
     private void kill(Process process) throws InterruptedException {
         Await.pause(Duration.ofMillis(random.nextInt(LONGEST_LIFE_MILLIS)));
         process.destroyForcibly();
-        assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(process.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
     }
 
     private static void stop(Process bot) throws InterruptedException {
         bot.destroy();
-        assertThat(bot.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(bot.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
     }
 
     private List<Handled> handled() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Subscription;
 import io.unibus.protocol.JsonObject;
+import io.unibus.testsupport.HangLimit;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +14,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests what peers can do on the bus, and what they cannot. */
 final class BusIT {
     private static final int FORBIDDEN_MESSAGES = 20_000;
-    private static final Duration LIMIT = Duration.ofSeconds(30);
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -25,14 +25,14 @@ final class BusIT {
                 Peer bob = Peer.connectedTo(node)) {
             Subscription heard = bob.subscribe("team.chat");
             alice.publish("team.chat", "hello");
-            assertThat(Peer.next(heard, LIMIT)).contains("hello");
+            assertThat(Peer.next(heard, HangLimit.DURATION)).contains("hello");
             node.killChild();
             Await.until(
                     "both to be on the bus again",
-                    Duration.ofSeconds(10),
+                    HangLimit.DURATION,
                     () -> alice.isOnTheBus() && bob.isOnTheBus());
             alice.publish("team.chat", "again");
-            assertThat(Peer.next(heard, LIMIT)).contains("again");
+            assertThat(Peer.next(heard, HangLimit.DURATION)).contains("again");
         }
     }
 
@@ -66,8 +66,8 @@ final class BusIT {
             }
             Subscription heard = other.subscribe("team.chat");
             peer.publish("team.chat", "after all of them");
-            assertThat(Peer.next(heard, LIMIT)).contains("after all of them");
-            Await.until("the first of the complaints", LIMIT, () -> node.log().contains("Publish Violation"));
+            assertThat(Peer.next(heard, HangLimit.DURATION)).contains("after all of them");
+            Await.until("the first of the complaints", HangLimit.DURATION, () -> node.log().contains("Publish Violation"));
             assertThat(node.log().lines().count() - before).isLessThan(20);
         }
     }
@@ -95,7 +95,7 @@ final class BusIT {
             Peer.connectedTo(node).close(); // is let in by a request and its answer in the account of nodes
             assertThat(Http.isReady(node.awaitReady().http())).isTrue();
             peer.publish("end", "of what was before");
-            assertThat(Peer.next(everything, LIMIT)).contains("of what was before");
+            assertThat(Peer.next(everything, HangLimit.DURATION)).contains("of what was before");
             assertThat(Peer.next(system, Duration.ofMillis(1))).isEmpty();
         }
     }

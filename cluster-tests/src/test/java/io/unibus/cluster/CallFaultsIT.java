@@ -13,10 +13,10 @@ import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.UserRole;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -34,7 +34,6 @@ final class CallFaultsIT {
     private static final double LOSS = 0.02;
     private static final int LARGE_PART = 64 << 10;
     private static final int PARTS_OF_WINDOW = 16;
-    private static final Duration LIMIT = Duration.ofSeconds(90);
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -75,7 +74,7 @@ final class CallFaultsIT {
         RequestLoad requests = new RequestLoad(callers, threads);
 
         int receivedAtKill = causeFaults(cluster.node(1), room, requests, streams);
-        threads.awaitEnd(LIMIT);
+        threads.awaitEnd(HangLimit.DURATION);
 
         assertThat(flooded).as("the parts sent to a reader that takes none").hasValue(PARTS_OF_WINDOW);
         assertThat(paused.bytes()).hasSize(3 * PARTS_OF_WINDOW * LARGE_PART);
@@ -121,7 +120,7 @@ final class CallFaultsIT {
     }
 
     private static void awaitKnown(ClusterNode node, Identity identity) {
-        Await.until("a user to be known at " + node, LIMIT, () -> {
+        Await.until("a user to be known at " + node, HangLimit.DURATION, () -> {
             try {
                 ControlPlaneClient.of(node.url(), identity).roomsOf(identity.endpoint());
                 return true;
@@ -153,7 +152,7 @@ final class CallFaultsIT {
         }
         Await.until(
                 "the workers to serve",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> room.present().stream()
                                 .filter(one -> !one.services().isEmpty())
                                 .count()
@@ -172,7 +171,7 @@ final class CallFaultsIT {
     }
 
     private static void kill(Process worker) throws InterruptedException {
-        assertThat(worker.destroyForcibly().waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS))
+        assertThat(worker.destroyForcibly().waitFor(HangLimit.SECONDS, TimeUnit.SECONDS))
                 .isTrue();
     }
 

@@ -19,6 +19,7 @@ import io.unibus.client.file.RoomFiles;
 import io.unibus.client.file.StoredFile;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.HangLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,7 +33,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests that a node which has missed much of a history fetches it over a slow link without breaking its routes, and that an upload breaks none either. */
 @Tag("alone")
 final class CatchUpIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofMillis(100);
     private static final int LINK_MEGABITS = 50;
     private static final int UPLOAD_MEGABITS = 100;
@@ -73,14 +73,14 @@ final class CatchUpIT {
     private static void uploadBesideMessages(Cluster cluster) {
         try (UnibusClient client = connect(cluster)) {
             BusRoom other = client.createRoom(Optional.empty(), KEPT);
-            assertThat(other.publish("before")).succeedsWithin(LIMIT);
+            assertThat(other.publish("before")).succeedsWithin(HangLimit.DURATION);
             RoomFiles files = client.createRoom().files();
             CompletableFuture<StoredFile> upload =
                     CompletableFuture.supplyAsync(() -> files.put(FileUpload.of("large", new byte[UPLOAD_BYTES])));
             List<Long> millis = new ArrayList<>();
             do {
                 long begin = System.nanoTime();
-                assertThat(other.publish("meanwhile")).succeedsWithin(LIMIT);
+                assertThat(other.publish("meanwhile")).succeedsWithin(HangLimit.DURATION);
                 millis.add((System.nanoTime() - begin) / 1_000_000);
                 Await.pause(Duration.ofMillis(20));
             } while (!upload.isDone());
@@ -102,11 +102,11 @@ final class CatchUpIT {
     private static void fillHistoryWithout(ClusterNode late, Cluster cluster) {
         try (UnibusClient client = connect(cluster)) {
             BusRoom room = client.createRoom(Optional.empty(), KEPT);
-            assertThat(room.publish("before")).succeedsWithin(LIMIT);
+            assertThat(room.publish("before")).succeedsWithin(HangLimit.DURATION);
             late.stop();
             String message = "x".repeat(MESSAGE_BYTES);
             for (long sent = 0; sent < MISSED_BYTES; sent += MESSAGE_BYTES) {
-                assertThat(room.publish(message)).succeedsWithin(LIMIT).matches(Receipt::isStored);
+                assertThat(room.publish(message)).succeedsWithin(HangLimit.DURATION).matches(Receipt::isStored);
             }
         }
     }
@@ -114,7 +114,7 @@ final class CatchUpIT {
     private static Duration awaitStored(Connection server, ClusterNode node, long bytes) {
         return Await.until(
                 node + " to store " + bytes + " bytes",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> ask(server, node, "JSZ")
                         .filter(report -> readLong(report, "bytes", 0) >= bytes)
                         .isPresent());
@@ -124,7 +124,7 @@ final class CatchUpIT {
     private static List<Long> awaitRoutes(Connection server, ClusterNode node) {
         return Await.value(
                 "both routes of " + node,
-                LIMIT,
+                HangLimit.DURATION,
                 () -> ask(server, node, "ROUTEZ")
                         .map(report -> readArray(report, "routes").stream()
                                 .map(route -> readLong(route, "rid", 0))

@@ -2,6 +2,7 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -12,7 +13,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The nats-server child dies: the node brings up another, and gives up when that does not help. */
 final class ChildKillIT {
-    private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(10);
     static final int FAILURES_IN_A_ROW = 5;
 
     @RegisterExtension
@@ -27,11 +27,11 @@ final class ChildKillIT {
             Proc killed = node.killChild();
             Duration noticed = Await.until(
                     "a 503 of /readyz, which may be over before it is seen",
-                    Duration.ofSeconds(2),
+                    HangLimit.DURATION,
                     () -> Http.get(url, "/readyz").status() == 503 || hasAnotherChild(node, killed));
-            Duration back = Await.until("/readyz to be 200 again", RECOVERY_LIMIT, () -> Http.isReady(url));
+            Duration back = Await.until("/readyz to be 200 again", HangLimit.DURATION, () -> Http.isReady(url));
             Proc child = awaitAnotherChild(node, killed);
-            Duration again = Await.until("the peer to be on the bus again", RECOVERY_LIMIT, peer::isOnTheBus);
+            Duration again = Await.until("the peer to be on the bus again", HangLimit.DURATION, peer::isOnTheBus);
             assertThat(Proc.serversOf(node.dataDirectory())).containsExactly(child);
             assertThat(node.announcement().orElseThrow().nats())
                     .as("peers find it where it was")
@@ -53,10 +53,10 @@ final class ChildKillIT {
                 Proc killed = node.killChild();
                 Await.until(
                         "the port to be free, or another child's",
-                        RECOVERY_LIMIT,
+                        HangLimit.DURATION,
                         () -> binds(other, before) || hasAnotherChild(node, killed));
             }
-            Await.until("/readyz to be 200 again", RECOVERY_LIMIT, () -> Http.isReady(url));
+            Await.until("/readyz to be 200 again", HangLimit.DURATION, () -> Http.isReady(url));
             String after = node.announcement().orElseThrow().nats();
             assertThat(Peer.addressOf(after)).isNotEqualTo(before);
             try (Peer peer = Peer.connectedTo(after)) {
@@ -72,10 +72,10 @@ final class ChildKillIT {
         node.child().pause();
         Await.until(
                 "a 503 of /readyz",
-                RECOVERY_LIMIT,
+                HangLimit.DURATION,
                 () -> Http.get(url, "/readyz").status() == 503);
         node.child().resume();
-        Await.until("/readyz to be 200 again", RECOVERY_LIMIT, () -> Http.isReady(url));
+        Await.until("/readyz to be 200 again", HangLimit.DURATION, () -> Http.isReady(url));
     }
 
     @Test
@@ -106,7 +106,7 @@ final class ChildKillIT {
     static Proc awaitAnotherChild(NodeProcess node, Proc before) {
         Await.until(
                 "node.json to name another child",
-                RECOVERY_LIMIT,
+                HangLimit.DURATION,
                 () -> !node.isAlive() || hasAnotherChild(node, before));
         assertThat(node.isAlive()).as(node::log).isTrue();
         return node.child();

@@ -14,6 +14,7 @@ import io.unibus.protocol.Handle;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +27,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -36,11 +36,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>Long variant: {@code -Dunibus.quorum.seconds=30} (decisions and clients without a quorum).
  */
-@Tag("alone")
 final class ClientReturnIT {
     private static final int EACH = 20;
-    private static final Duration LIMIT = Duration.ofSeconds(20);
-    private static final Duration RETURN_LIMIT = Duration.ofSeconds(60);
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -82,9 +79,9 @@ final class ClientReturnIT {
         addUser("nats-js", Identity.create(seed));
         nodeJs = NodeJsCrowd.of(EACH, seed, servers);
         opened.add(nodeJs);
-        Await.until("all connections", LIMIT, this::areAllConnected); // an invitation ends logins that are under way
+        Await.until("all connections", HangLimit.DURATION, this::areAllConnected); // an invitation ends logins that are under way
         connectClients();
-        Await.until("the first message", LIMIT, () -> isHeardByAll("first"));
+        Await.until("the first message", HangLimit.DURATION, () -> isHeardByAll("first"));
     }
 
     private void addUser(String handle, Identity identity) {
@@ -93,7 +90,7 @@ final class ClientReturnIT {
         for (ClusterNode node : cluster.nodes()) {
             Await.until(
                     "the user to be known at " + node,
-                    LIMIT,
+                    HangLimit.DURATION,
                     () -> isServed(node, identity, api -> {
                         api.roomsOf(identity.endpoint());
                     }));
@@ -127,7 +124,7 @@ final class ClientReturnIT {
                 rooms.get(0).invite(identity.endpoint());
                 Await.until(
                         "the room to be known at " + node,
-                        LIMIT,
+                        HangLimit.DURATION,
                         () -> isServed(node, identity, api -> {
                             api.room(room);
                         }));
@@ -182,8 +179,8 @@ final class ClientReturnIT {
     }
 
     private void awaitAll(String when) {
-        Duration first = Await.until("all connections", RETURN_LIMIT, this::areAllConnected);
-        Duration second = Await.until("a message to all", RETURN_LIMIT, () -> isHeardByAll("back"));
+        Duration first = Await.until("all connections", HangLimit.DURATION, this::areAllConnected);
+        Duration second = Await.until("a message to all", HangLimit.DURATION, () -> isHeardByAll("back"));
         assertThat(bare).allMatch(member -> member.hearsOwnInbox(jnatsUser));
         System.out.printf(
                 "ClientReturnIT: %s, %d of each kind are back after %d ms, and hear each other after %d ms more%n",

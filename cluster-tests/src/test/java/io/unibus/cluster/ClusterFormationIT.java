@@ -6,6 +6,7 @@ import io.unibus.client.Identity;
 import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.HangLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -62,7 +63,7 @@ final class ClusterFormationIT {
         cluster.node(2).start();
         Await.until(
                 "a node to say what it waits for",
-                Duration.ofSeconds(30),
+                HangLimit.DURATION,
                 () -> cluster.node(1).log().contains("peers not connected"));
         Await.pause(Duration.ofSeconds(Long.getLong("unibus.late.seconds", 6)));
         assertThat(cluster.node(1).process().isReady()).isFalse();

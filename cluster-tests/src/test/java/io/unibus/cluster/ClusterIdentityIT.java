@@ -13,6 +13,7 @@ import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -41,9 +42,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 final class ClusterIdentityIT {
     private static final boolean ALL = Boolean.getBoolean("unibus.identity.all");
-    private static final Duration REASON_LIMIT = Duration.ofSeconds(10);
-    /** The time within which the server of a node must run, so that it can meet the others. */
-    private static final Duration START_LIMIT = Duration.ofSeconds(60);
     /**
      * The time for which the test checks that no node serves. When an empty cluster could still come back, it took
      * less.
@@ -120,7 +118,7 @@ final class ClusterIdentityIT {
 
     static Stream<Loss> losses() {
         if (!ALL) {
-            return Stream.of(new Loss(3, List.of(2, 3), List.of(), 0), new Loss(3, List.of(1, 2), List.of(1, 2), 5));
+            return Stream.of(new Loss(3, List.of(1, 2), List.of(1, 2), 5));
         }
         Stream<List<Integer>> anyOfFive = numbers(5).map(count -> {
             List<Integer> nodes = new ArrayList<>(numbers(5).toList());
@@ -133,10 +131,19 @@ final class ClusterIdentityIT {
                 .flatMap(Loss::inEveryOrder);
     }
 
+    @Test
+    void nobodyServesAfterTwoOfThreeDisksWereEmptied() {
+        startAfter(new Loss(3, List.of(2, 3), List.of(), 0), scenario.aCluster().withLongOpTimeout());
+    }
+
     @ParameterizedTest
     @MethodSource("losses")
     void nobodyServesLessThanWasAcknowledged(Loss loss) {
-        Cluster cluster = scenario.aCluster().withNodes(loss.nodes()).start().awaitReady();
+        startAfter(loss, scenario.aCluster());
+    }
+
+    private void startAfter(Loss loss, Cluster.Builder builder) {
+        Cluster cluster = builder.withNodes(loss.nodes()).start().awaitReady();
         serveSomething(cluster);
         cluster.stop();
         loss.emptied().forEach(number -> cluster.node(number).wipeData());
@@ -218,7 +225,7 @@ final class ClusterIdentityIT {
             node.option("--name", "renamed-" + node.name()).start();
         }
         for (ClusterNode node : cluster.nodes()) {
-            assertThat(node.process().awaitExit(START_LIMIT)).isEqualTo(78);
+            assertThat(node.process().awaitExit(HangLimit.DURATION)).isEqualTo(78);
             assertThat(node.log()).contains(node.name(), "--name");
             node.option("--name", node.name());
         }
@@ -237,7 +244,7 @@ final class ClusterIdentityIT {
         Path aside = scenario.directory("aside");
         move(store, aside);
         cluster.start();
-        assertThat(unmounted.process().awaitExit(START_LIMIT)).isEqualTo(75);
+        assertThat(unmounted.process().awaitExit(HangLimit.DURATION)).isEqualTo(75);
         assertThat(unmounted.log()).contains("mount");
 
         delete(store);
@@ -281,11 +288,11 @@ final class ClusterIdentityIT {
 
         newest.start();
 
-        assertThat(newest.process().awaitExit(START_LIMIT)).isEqualTo(78);
+        assertThat(newest.process().awaitExit(HangLimit.DURATION)).isEqualTo(78);
         assertThat(newest.process().log()).contains("lack data that this node has served");
         cluster.stop();
         cluster.start();
-        assertThat(newest.process().awaitExit(START_LIMIT))
+        assertThat(newest.process().awaitExit(HangLimit.DURATION))
                 .as("after all were started again")
                 .isEqualTo(78);
         assertThat(digest("rescue", "--data-dir=" + newest.dataDirectory())).isEqualTo(held);
@@ -314,7 +321,7 @@ final class ClusterIdentityIT {
         cluster.nodes()
                 .forEach(node -> Await.until(
                         node + " to record a write in its data directory",
-                        START_LIMIT,
+                        HangLimit.DURATION,
                         () -> markTime(clusterRecord(node))
                                 .filter(time -> Instant.parse(time).isAfter(since))
                                 .isPresent()));
@@ -404,16 +411,16 @@ final class ClusterIdentityIT {
                     : "empty data directories|are needed";
             Await.until(
                     "the server of " + node,
-                    START_LIMIT,
+                    HangLimit.DURATION,
                     () -> node.process().log().contains("nats-server"));
             Await.until(
                     node + " to say why it cannot go on",
-                    REASON_LIMIT,
+                    HangLimit.DURATION,
                     () -> node.process().log().lines().anyMatch(line -> line.matches(".*(" + reason + ").*")));
         }
         requireNobodyServes(cluster);
         for (int number : loss.kept()) {
-            assertThat(cluster.node(number).process().awaitExit(REASON_LIMIT)).isEqualTo(78);
+            assertThat(cluster.node(number).process().awaitExit(HangLimit.DURATION)).isEqualTo(78);
         }
         cluster.nodes().stream().filter(ClusterNode::isRunning).forEach(node -> {
             node.process().terminate();

@@ -15,6 +15,7 @@ import io.unibus.client.RoomSubscription;
 import io.unibus.client.UnibusClient;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.File;
 import java.io.IOException;
@@ -37,8 +38,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A running server reads a flipped sequence before the node's check does, and cuts the block off there without a word. */
 final class CutBlockIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
-
     /** The server reads a block from the disk only after it has rested for 10 s, and nothing shows when that is. */
     private static final Duration CACHE_LIFETIME = Duration.ofSeconds(25);
 
@@ -61,11 +60,18 @@ final class CutBlockIT {
         scenario.expectError(FINDING);
     }
 
+    @Test
+    void singleNodeTellsItsReaderAndUsesNoPositionAgain() throws IOException {
+        cutBlockOfSingleNode("1", "ROOM_", 4);
+    }
+
     /** The first record of a shared history is a marker. */
-    @ParameterizedTest
-    @CsvSource({"1, ROOM_, 4", "0, SHARED_, 5"})
-    void singleNodeTellsItsReaderAndUsesNoPositionAgain(String ownStreams, String stream, int fourth)
-            throws IOException {
+    @Test
+    void singleNodeTellsTheReaderOfASharedHistory() throws IOException {
+        cutBlockOfSingleNode("0", "SHARED_", 5);
+    }
+
+    private void cutBlockOfSingleNode(String ownStreams, String stream, int fourth) throws IOException {
         Path data = scenario.directory("single");
         NodeProcess node = scenario.aNode()
                 .withStableBusPort()
@@ -79,13 +85,13 @@ final class CutBlockIT {
             List<String> texts = new CopyOnWriteArrayList<>();
             var unused = room.subscribe(From.beginning(), message -> texts.add(message.text()));
 
-            Await.until("the reader to be told", LIMIT, () -> !losses.isEmpty());
+            Await.until("the reader to be told", HangLimit.DURATION, () -> !losses.isEmpty());
             assertThat(losses.get(0).cause()).isEqualTo(MessageLoss.Cause.DAMAGED);
             assertThat(losses.get(0).frames()).as("the upper limit of the loss").isBetween(3L, 9L);
             assertThat(room.publish("7").thenApply(receipt -> receipt.position().orElseThrow()))
-                    .succeedsWithin(LIMIT)
+                    .succeedsWithin(HangLimit.DURATION)
                     .matches(position -> position > TEXTS.size(), "is a new position");
-            Await.until("the reader to go on", LIMIT, () -> texts.contains("7"));
+            Await.until("the reader to go on", HangLimit.DURATION, () -> texts.contains("7"));
             assertThat(texts).containsExactly("1", "2", "3", "7");
         }
         assertThat(node.log()).contains(FINDING);
@@ -115,13 +121,13 @@ final class CutBlockIT {
                     .toFile();
             long size = block.length();
 
-            Await.until("a read to meet the damaged replica", LIMIT, () -> {
+            Await.until("a read to meet the damaged replica", HangLimit.DURATION, () -> {
                 assertAllAreRead(room);
                 return block.length() < size || victim.log().contains(FINDING);
             });
 
             assertAllAreRead(room);
-            Await.until("the repair", LIMIT, () -> victim.log().contains("is whole again"));
+            Await.until("the repair", HangLimit.DURATION, () -> victim.log().contains("is whole again"));
             assertAllAreRead(room);
         }
         assertThat(victim.log()).contains(FINDING);
@@ -139,7 +145,7 @@ final class CutBlockIT {
             List<String> texts = new CopyOnWriteArrayList<>();
             var unused = room.subscribe(From.beginning(), message -> texts.add(message.text()));
 
-            Await.until("the reader to go on", LIMIT, () -> texts.contains("6"));
+            Await.until("the reader to go on", HangLimit.DURATION, () -> texts.contains("6"));
             assertThat(texts).containsExactly("1", "2", "3", "5", "6");
             assertThat(losses).map(MessageLoss::cause).contains(MessageLoss.Cause.DAMAGED);
         }
@@ -162,12 +168,12 @@ final class CutBlockIT {
             List<String> texts = new CopyOnWriteArrayList<>();
             var unused = room.subscribe(From.beginning(), message -> texts.add(message.text()));
 
-            Await.until("the restart", LIMIT, () -> node.log().contains("hangs in a damaged block"));
+            Await.until("the restart", HangLimit.DURATION, () -> node.log().contains("hangs in a damaged block"));
             assertThat(room.publish("7").thenApply(receipt -> receipt.position().orElseThrow()))
-                    .succeedsWithin(LIMIT)
+                    .succeedsWithin(HangLimit.DURATION)
                     .matches(position -> position > last, "is a new position");
-            Await.until("the reader to go on", LIMIT, () -> texts.contains("7"));
-            Await.until("the reader to be told", LIMIT, () -> !losses.isEmpty());
+            Await.until("the reader to go on", HangLimit.DURATION, () -> texts.contains("7"));
+            Await.until("the reader to be told", HangLimit.DURATION, () -> !losses.isEmpty());
             assertThat(losses).map(MessageLoss::cause).contains(MessageLoss.Cause.DAMAGED);
         }
         assertThat(node.log()).contains(FINDING);
@@ -185,14 +191,14 @@ final class CutBlockIT {
             Polling.everyMillis(50)
                     .await(
                             "a record in the replica",
-                            LIMIT,
+                            HangLimit.DURATION,
                             () -> StoredRecord.nearest(folder, 1).isPresent());
             victim.stop();
             flipSequence(victim.dataDirectory(), "ROOM_", 1, LOW_BYTE);
 
             victim.restart();
 
-            Await.until("the repair", LIMIT, () -> victim.log().contains("is whole again"));
+            Await.until("the repair", HangLimit.DURATION, () -> victim.log().contains("is whole again"));
             assertAllAreRead(room);
         }
         assertThat(victim.log()).contains("are taken out");
@@ -216,7 +222,7 @@ final class CutBlockIT {
         List<String> texts = new CopyOnWriteArrayList<>();
         RoomSubscription reader = room.subscribe(From.beginning(), message -> texts.add(message.text()));
         try (reader) {
-            Await.until("all messages", LIMIT, () -> texts.size() >= TEXTS.size());
+            Await.until("all messages", HangLimit.DURATION, () -> texts.size() >= TEXTS.size());
         }
         assertThat(texts).isEqualTo(TEXTS);
     }
@@ -269,7 +275,7 @@ final class CutBlockIT {
     }
 
     private static void awaitHistory(JetStreamManagement streams, String stream) {
-        Await.until("the history", LIMIT, () -> {
+        Await.until("the history", HangLimit.DURATION, () -> {
             try {
                 return streams.getStreamNames().contains(stream);
             } catch (IOException | JetStreamApiException withoutLeader) {
@@ -279,7 +285,7 @@ final class CutBlockIT {
     }
 
     private static void fill(BusRoom room) {
-        TEXTS.forEach(text -> assertThat(room.publish(text)).succeedsWithin(LIMIT));
+        TEXTS.forEach(text -> assertThat(room.publish(text)).succeedsWithin(HangLimit.DURATION));
     }
 
     private static BusRoom rested(BusRoom room) {

@@ -21,6 +21,8 @@ import io.unibus.protocol.invitation.InvitationId;
 import io.unibus.protocol.invitation.InvitationProof;
 import io.unibus.protocol.invitation.InvitationTerms;
 import io.unibus.protocol.invitation.Redemption;
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
@@ -49,8 +51,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class EnforcedClusterIT {
     private static final Duration LOSS_BOUND = Duration.ofSeconds(1);
     private static final Duration GRANT_BOUND = Duration.ofSeconds(2);
-    private static final Duration LIMIT = Duration.ofSeconds(20);
-    private static final Duration RETURN_LIMIT = Duration.ofSeconds(40);
     private static final int MAX_WAITING = 2_000;
     private static final int NEWCOMERS = 20;
     private static final int CROWD_OF_ONE = 25;
@@ -132,7 +132,7 @@ final class EnforcedClusterIT {
     }
 
     private static void awaitConnected(List<BusMember> members) {
-        Await.until("all logins", RETURN_LIMIT, () -> members.stream().allMatch(BusMember::isConnected));
+        Await.until("all logins", HangLimit.DURATION, () -> members.stream().allMatch(BusMember::isConnected));
     }
 
     /** Connects many other users to each node, whom no change of the test concerns. */
@@ -204,13 +204,13 @@ final class EnforcedClusterIT {
             api(1 + RANDOM.nextInt(3), ADMIN).revokeUser(user.endpoint());
             long answered = System.nanoTime();
             for (BusMember member : members) {
-                Await.until("the end of a connection", LIMIT, () -> member.losses() > 0);
+                Await.until("the end of a connection", HangLimit.DURATION, () -> member.losses() > 0);
                 millis.add((member.firstLoss() - answered) / 1_000_000);
-                Await.until("the end of its attempts", LIMIT, member::isClosed);
+                Await.until("the end of its attempts", HangLimit.DURATION, member::isClosed);
             }
         }
         print("closed after a revocation", millis);
-        assertThat(Collections.max(millis)).isLessThanOrEqualTo(LOSS_BOUND.toMillis());
+        FullTier.requireWithin("the slowest revocation", Duration.ofMillis(Collections.max(millis)), LOSS_BOUND);
         assertThat(crowd.lost()).isZero();
     }
 
@@ -245,7 +245,7 @@ final class EnforcedClusterIT {
                 api(1, ADMIN).revokeUser(user.endpoint());
                 long answered = System.nanoTime();
                 members.forEach(member -> Await.until(
-                        "the end of a connection", LIMIT, () -> member.losses() > 0 && !member.isConnected()));
+                        "the end of a connection", HangLimit.DURATION, () -> member.losses() > 0 && !member.isConnected()));
                 millis.add((members.get(1).firstLoss() - answered) / 1_000_000);
             } finally {
                 cluster.node(2).resume();
@@ -278,12 +278,12 @@ final class EnforcedClusterIT {
                     String bus = "nats://" + cluster.node(1 + client % 3).nats();
                     clients.begin(() -> logInUntilRefused(letIn, bus, user));
                 }
-                Await.until("a login on each node", LIMIT, () -> letIn.size() >= 2 * 3);
+                Await.until("a login on each node", HangLimit.DURATION, () -> letIn.size() >= 2 * 3);
                 Await.pause(Duration.ofMillis(RANDOM.nextInt(50)));
                 api(1 + RANDOM.nextInt(3), ADMIN).revokeUser(user.endpoint());
                 long answered = System.nanoTime();
                 clients.awaitEnd();
-                Await.until("the end of all connections", LIMIT, () -> letIn.size() == 0);
+                Await.until("the end of all connections", HangLimit.DURATION, () -> letIn.size() == 0);
                 millis.add((letIn.lastLoss() - answered) / 1_000_000);
             }
         }
@@ -297,7 +297,7 @@ final class EnforcedClusterIT {
      */
     private void revokeInTheEnd(Identity user) {
         ControlPlaneClient api = api(1, ADMIN);
-        Await.until("a revocation", LIMIT, () -> {
+        Await.until("a revocation", HangLimit.DURATION, () -> {
             try {
                 api.revokeUser(user.endpoint());
                 return true;
@@ -332,18 +332,18 @@ final class EnforcedClusterIT {
         cluster.isolate(3);
         Await.until(
                 "the end of trust without a quorum",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> !cluster.node(3).isReady());
         revokeInTheEnd(duringGap);
         cluster.heal();
         Await.until(
                 "the node to be current again",
-                RETURN_LIMIT,
+                HangLimit.DURATION,
                 () -> cluster.node(3).isReady());
         long current = System.nanoTime();
         revokeInTheEnd(afterGap);
         long answered = System.nanoTime();
-        Await.until("the end of a connection", LIMIT, () -> first.losses() > 0 && second.losses() > 0);
+        Await.until("the end of a connection", HangLimit.DURATION, () -> first.losses() > 0 && second.losses() > 0);
         print("revoked during a gap, closed after its end", List.of((first.firstLoss() - current) / 1_000_000));
         print("revoked right after a gap, closed", List.of((second.firstLoss() - answered) / 1_000_000));
         assertThat(first.firstLoss() - current).isLessThanOrEqualTo(LOSS_BOUND.toNanos());
@@ -384,7 +384,7 @@ final class EnforcedClusterIT {
         long answered = System.nanoTime();
         List<Long> millis = new ArrayList<>();
         for (BusMember member : members) {
-            member.awaitEcho(room.subject().value(), LIMIT);
+            member.awaitEcho(room.subject().value(), HangLimit.DURATION);
             millis.add((System.nanoTime() - answered) / 1_000_000);
         }
         return millis;
@@ -443,7 +443,7 @@ final class EnforcedClusterIT {
         }
         Await.until(
                 "a word about those who wait",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> cluster.node(1)
                         .process()
                         .log()

@@ -3,6 +3,7 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.Identity;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
@@ -23,7 +24,6 @@ final class EnforcedFloodIT {
     private static final int ATTACKERS = 128;
     private static final int FORBIDDEN_MESSAGES = 100_000;
     private static final int MAX_LINES = 100;
-    private static final Duration LIMIT = Duration.ofSeconds(20);
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -41,7 +41,7 @@ final class EnforcedFloodIT {
         scenario.addAdmin(bob.endpoint());
         long linesBefore = node.log().lines().count();
         try (BusMember member = BusMember.of(bus, bob)) {
-            Await.until("a login", LIMIT, member::isConnected);
+            Await.until("a login", HangLimit.DURATION, member::isConnected);
             EchoMeter echoes = new EchoMeter(member, bob);
             AtomicInteger refused = new AtomicInteger();
             try (Workers attackers = new Workers();

@@ -8,8 +8,8 @@ import io.unibus.client.ProblemException;
 import io.unibus.client.Rooms;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.HangLimit;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,8 +18,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that files get more replicas when the buckets do, survive a node, and count for health and for a safe stop. */
 final class FileReplicasIT {
-    private static final Duration LIMIT = Duration.ofSeconds(90);
-
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
@@ -53,7 +51,7 @@ final class FileReplicasIT {
         cluster.awaitReplicas(3);
         Await.until(
                 "the files to have three replicas",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> status(first)
                         .filter(all -> all.requiredBoolean("whole")
                                 && all.objects("replicas").size() == 3)
@@ -77,7 +75,7 @@ final class FileReplicasIT {
                 .contains("The stored files would have no quorum");
         Await.until(
                 "the status to name the files",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> send(reader, "GET", "/status", "").contains("The stored files have a replica that is missing"));
         assertThat(send(reader, "GET", "/metrics", ""))
                 .contains("unibus_file_replicas_current 0", "unibus_keeper_success_age_seconds{keeper=\"file\"}");
@@ -92,7 +90,7 @@ final class FileReplicasIT {
     private String send(ClusterNode node, String method, String path, String body) {
         ControlPlaneClient client = ControlPlaneClient.of(node.url(), admin);
         List<byte[]> answers = new ArrayList<>();
-        Await.until(method + " " + path, LIMIT, () -> {
+        Await.until(method + " " + path, HangLimit.DURATION, () -> {
             try {
                 return answers.add(client.request(method, path, body.getBytes(StandardCharsets.UTF_8)));
             } catch (ProblemException e) {

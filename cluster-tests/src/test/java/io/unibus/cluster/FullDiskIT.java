@@ -2,6 +2,7 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ final class FullDiskIT {
      * The time within which the node must be ready again. That may take long: the node first lets its server recover by
      * itself, and waits between two restarts.
      */
-    static final Duration HEALING_LIMIT = Duration.ofSeconds(90);
+    static final Duration HEALING_LIMIT = HangLimit.DURATION;
 
     @RegisterExtension
     final Scenario scenario = new Scenario();

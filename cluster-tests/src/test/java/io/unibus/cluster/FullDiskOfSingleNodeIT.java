@@ -8,6 +8,7 @@ import io.unibus.client.Receipt;
 import io.unibus.client.UnibusClient;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -39,7 +40,7 @@ final class FullDiskOfSingleNodeIT {
             BusRoom room = client.createRoom(
                     Optional.empty(),
                     new RoomPolicy(false).withHistory(new HistoryPolicy(Duration.ofHours(1), 16 << 20)));
-            assertThat(room.publish("before").get(20, TimeUnit.SECONDS).isStored())
+            assertThat(room.publish("before").get(HangLimit.SECONDS, TimeUnit.SECONDS).isStored())
                     .isTrue();
 
             Path filler = mount.fill();

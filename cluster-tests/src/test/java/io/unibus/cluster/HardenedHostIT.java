@@ -2,10 +2,10 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * can be loaded, no locale, the variables of a Service, and a volume that is opened to a group before each start.
  */
 final class HardenedHostIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String USER = "12345";
 
     /** The variables that Kubernetes sets for a Service named unibus. */
@@ -96,6 +95,6 @@ final class HardenedHostIT {
                 optionsOfTmp);
         builder.command().remove(0);
         builder.command().addAll(0, container);
-        return scenario.unibus().run(builder, LIMIT);
+        return scenario.unibus().run(builder, HangLimit.DURATION);
     }
 }

@@ -16,7 +16,7 @@ import io.unibus.store.RoomState;
 import io.unibus.store.records.Bucket;
 import io.unibus.store.records.BucketKeys;
 import io.unibus.store.records.RoomRecord;
-import java.time.Duration;
+import io.unibus.testsupport.HangLimit;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -24,16 +24,13 @@ import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A store with more records than fit into the memory of a node. */
-@Tag("alone")
 final class HeapLimitIT {
     private static final int ROOMS = 100;
     private static final int MEMBERS = 5_000;
-    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -48,7 +45,7 @@ final class HeapLimitIT {
 
         scenario.expectError("do not fit into the memory");
         NodeProcess small = node("64m").start();
-        assertThat(small.awaitExit(LIMIT)).as(small.log()).isEqualTo(78);
+        assertThat(small.awaitExit(HangLimit.DURATION)).as(small.log()).isEqualTo(78);
         assertThat(small.log()).contains("the records of UNIBUS_rooms do not fit into the memory of this node");
         Matcher advice = Pattern.compile("UNIBUS_JAVA_OPTS=-Xmx([0-9]+)m").matcher(small.log());
         assertThat(advice.find()).as(small.log()).isTrue();

@@ -21,6 +21,7 @@ import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -31,15 +32,13 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that histories of rooms get more replicas when the buckets do, and can be read and written when a node is lost.
  */
 final class HistoryGrowthIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int MESSAGES = 200;
     private static final int SHARDS = 16;
     private static final RoomPolicy KEPT =
@@ -55,9 +54,17 @@ final class HistoryGrowthIT {
 
     private boolean isShared;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"64", "0"})
-    void streamGrowsWithTheBucketsAndLosesNothingWithANode(String ownStreams) throws Exception {
+    @Test
+    void streamGrowsWithTheBucketsAndLosesNothingWithANode() {
+        growAndLoseANode("64");
+    }
+
+    @Test
+    void sharedStreamGrowsWithTheBucketsAndLosesNothingWithANode() {
+        growAndLoseANode("0");
+    }
+
+    private void growAndLoseANode(String ownStreams) {
         isShared = ownStreams.equals("0");
         cluster = scenario.aCluster()
                 .withNodes(3)
@@ -80,10 +87,10 @@ final class HistoryGrowthIT {
             cluster.awaitRecovered();
         }
         cluster.awaitReplicas(3);
-        Await.until("the histories to have three replicas", LIMIT, () -> replicas(room) == 3 && replicas(other) == 3);
+        Await.until("the histories to have three replicas", HangLimit.DURATION, () -> replicas(room) == 3 && replicas(other) == 3);
         Await.until(
                 "all servers to have the histories",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> isEverywhere(room, MESSAGES) && isEverywhere(other, 0));
         assertThat(create("team.c"))
                 .satisfies(made -> assertThat(replicas(made)).isEqualTo(3));
@@ -94,7 +101,7 @@ final class HistoryGrowthIT {
         publish(2, room, other, 2 * MESSAGES, 3 * MESSAGES);
         Await.until(
                 "the survivors to have the whole history",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> List.of(2, 3).stream()
                         .allMatch(node -> tryRead(node, room)
                                 .map(texts -> texts.stream().sorted().toList())
@@ -102,7 +109,7 @@ final class HistoryGrowthIT {
                                         texts(0, 3 * MESSAGES).stream().sorted().toList()))));
         Await.until(
                 "the history of the other room to have a leader, and nothing in it",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> tryRead(2, other).equals(Optional.of(List.of())));
     }
 
@@ -130,11 +137,11 @@ final class HistoryGrowthIT {
      */
     private void publish(int node, Room room, Room other, int from, int to) {
         try (BusMember member = BusMember.of(cluster.node(node).nats(), admin)) {
-            Await.until("the bus to let its member in", LIMIT, member::isConnected);
+            Await.until("the bus to let its member in", HangLimit.DURATION, member::isConnected);
             ConcurrentLinkedQueue<String> heard = new ConcurrentLinkedQueue<>();
             member.subscribe(BusSubjects.logged(room.roomId()), heard::add);
             List<String> missing = new ArrayList<>(texts(from, to));
-            Await.until("all messages to be stored", LIMIT, () -> {
+            Await.until("all messages to be stored", HangLimit.DURATION, () -> {
                 missing.removeAll(heard);
                 missing.forEach(text -> member.publishOnce(
                         BusSubjects.written(room.roomId()), BusSubjects.written(other.roomId()), text));

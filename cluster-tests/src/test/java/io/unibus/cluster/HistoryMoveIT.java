@@ -13,6 +13,7 @@ import io.unibus.client.UnibusClient;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.HangLimit;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class HistoryMoveIT {
     private static final int MESSAGES = Integer.getInteger("unibus.moved.messages", 400);
     private static final int ROOMS = Integer.getInteger("unibus.moved.rooms", 4);
-    private static final Duration LIMIT = Duration.ofSeconds(60).plusMillis(5L * MESSAGES);
+    private static final Duration LIMIT = HangLimit.DURATION.plusMillis(5L * MESSAGES);
     private static final RoomPolicy KEPT =
             new RoomPolicy(true).withHistory(new HistoryPolicy(Duration.ofHours(1), 32L << 20));
     private static final String PADDING = " " + "x".repeat(1_000);

@@ -10,11 +10,11 @@ import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ final class HostIT {
     final Scenario scenario = new Scenario();
 
     private final Identity alice = Identity.generate(Randoms.secure(Settings.random()));
-    private final Random random = new Random();
+    private final Random random = Settings.random();
 
     @Test
     void aFullDiskRefusesWritesAndLosesNothing() throws IOException {
@@ -57,11 +57,11 @@ final class HostIT {
                     assertThat(problem.code()).isEqualTo("store-unavailable");
                     assertThat(problem.detail()).contains("nothing was written");
                 });
-        Await.until("/readyz to say so", Duration.ofSeconds(5), () -> isNotReadyBecauseFull(url));
+        Await.until("/readyz to say so", HangLimit.DURATION, () -> isNotReadyBecauseFull(url));
         assertThat(rooms(client)).as("reads go on").containsAll(acknowledged);
 
         Files.delete(filler);
-        Await.until("the node to be ready again", Duration.ofSeconds(5), () -> Http.isReady(url));
+        Await.until("the node to be ready again", HangLimit.DURATION, () -> Http.isReady(url));
         acknowledged.add(createRoom(client));
         node.stop();
         assertThat(Files.readString(data.resolve("audit.log")))

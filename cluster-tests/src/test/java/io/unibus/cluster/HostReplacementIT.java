@@ -14,6 +14,7 @@ import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.HangLimit;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +38,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 final class HostReplacementIT {
     private static final int HOSTS = 3;
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     /** The time within which a write must succeed, which is enough for an election on a busy machine. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -176,7 +176,7 @@ final class HostReplacementIT {
         ClusterNode newest = members.get(members.size() - 1);
         Await.until(
                 "the history of " + room + " to be on " + names,
-                LIMIT,
+                HangLimit.DURATION,
                 () -> historyServers(cluster, newest, room).equals(names));
     }
 
@@ -194,7 +194,7 @@ final class HostReplacementIT {
         ClusterNode survivor = members.get(0);
         Await.until(
                 "the way out to be named",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> status(survivor).strings("problems").stream()
                         .anyMatch(problem -> problem.contains("unibus cluster remove " + lost.name())));
         assertThat(status(survivor).requiredLong("failure_tolerance")).isZero();
@@ -227,7 +227,7 @@ final class HostReplacementIT {
 
     /** Waits until the cluster would survive the loss of any one node, and reports no problems. */
     private static void awaitTolerance(ClusterNode node) {
-        Await.until("the cluster to survive the loss of a node", LIMIT, () -> {
+        Await.until("the cluster to survive the loss of a node", HangLimit.DURATION, () -> {
             Await.pause(Duration.ofMillis(200));
             JsonObject cluster = status(node);
             return cluster.requiredLong("failure_tolerance") == 1
@@ -237,7 +237,7 @@ final class HostReplacementIT {
 
     /** Removes a node as soon as the others no longer take it for alive. */
     private Unibus.Result removeStopped(ClusterNode asked, ClusterNode stopped) {
-        return Await.value(stopped.name() + " to be removed", LIMIT, () -> {
+        return Await.value(stopped.name() + " to be removed", HangLimit.DURATION, () -> {
             Unibus.Result removed = remove(asked, stopped.name());
             assertThat(removed.errors()).matches("|.*node-alive\\)\n");
             return Optional.of(removed).filter(answer -> answer.exitCode() == 0);
@@ -249,8 +249,8 @@ final class HostReplacementIT {
         List<String> arguments =
                 List.of("cluster", "remove", name, "--yes", "--identity=" + seed, "--url=" + asked.url());
         try {
-            return Await.value("an answer about " + name, LIMIT, () -> {
-                Unibus.Result result = scenario.unibus().run(scenario.unibus().builder(arguments), LIMIT);
+            return Await.value("an answer about " + name, HangLimit.DURATION, () -> {
+                Unibus.Result result = scenario.unibus().run(scenario.unibus().builder(arguments), HangLimit.DURATION);
                 return Optional.of(result).filter(answer -> !answer.errors().contains("quorum-unconfirmed"));
             });
         } catch (AssertionError e) {

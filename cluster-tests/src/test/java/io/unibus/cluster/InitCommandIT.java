@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.Identity;
 import io.unibus.client.invitation.InvitationString;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -47,7 +47,7 @@ final class InitCommandIT {
         Unibus unibus = scenario.unibus();
         Unibus.Result added = unibus.run( // while the nodes still join
                 unibus.builder(List.of("user", "add", endpoint, "--handle=admin", "--admin", data)),
-                Duration.ofMinutes(1));
+                HangLimit.DURATION);
         assertThat(added.exitCode()).as(added.errors()).isZero();
         assertThat(scenario.directory("data-2").resolve("unibus.db")).doesNotExist();
         nodes.forEach(node -> assertThat(node.awaitReady().replicas()).isEqualTo(3));

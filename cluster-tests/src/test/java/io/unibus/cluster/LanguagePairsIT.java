@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.client.Identity;
 import io.unibus.client.Profile;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -38,7 +39,7 @@ final class LanguagePairsIT {
     @RegisterExtension
     static final Scenario scenario = new Scenario();
 
-    private static final String PATIENT = "60000";
+    private static final String PATIENT = Integer.toString(HangLimit.MILLIS);
     private static final String EMPTY = content("text/plain", new byte[0]);
     private static final String BINARY = randomBytes(300);
 

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a large job and a large file through the launcher, on one cluster. Long variant: {@code -Dunibus.file.mebibytes=2048}. */
 final class LargeFilesIT {
-
     private static final long FILE_BYTES = (Long.getLong("unibus.file.mebibytes", 48) << 20) + 1;
     private static final Duration LIMIT = Duration.ofSeconds(180 + (FILE_BYTES >> 22));
     private static final String NAME = "Größe 1.pdf";

@@ -17,6 +17,7 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.UserRole;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -39,7 +40,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("alone")
 final class McpClientsIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final String SERVER = "node_modules/@modelcontextprotocol/server-everything/dist/index.js";
     private static final String LOST = "lost the connection to the bus";
     private static final int STEPS = 12;
@@ -62,12 +62,12 @@ final class McpClientsIT {
         }
 
         void awaitLine(String text) {
-            Await.until(text + " in " + log, LIMIT, () -> count(text) > 0 || !process.isAlive());
+            Await.until(text + " in " + log, HangLimit.DURATION, () -> count(text) > 0 || !process.isAlive());
             assertThat(output()).contains(text);
         }
 
         int exitCode() throws InterruptedException {
-            assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS))
+            assertThat(process.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS))
                     .as(this::output)
                     .isTrue();
             return process.exitValue();
@@ -137,12 +137,12 @@ final class McpClientsIT {
         Path python = Path.of(tools, "bin", "python3").toAbsolutePath();
         assumeTrue(!tools.isEmpty() && Files.isExecutable(python), advice);
         ProcessBuilder probe = new ProcessBuilder(python.toString(), "-I", "-c", "import mcp.client.stdio");
-        assumeTrue(scenario.unibus().run(probe, LIMIT).exitCode() == 0, advice);
+        assumeTrue(scenario.unibus().run(probe, HangLimit.DURATION).exitCode() == 0, advice);
         return python.toString();
     }
 
     private static UnibusClient connect(ClusterNode node, Identity identity) {
-        return Await.value("a user to be known at " + node, LIMIT, () -> {
+        return Await.value("a user to be known at " + node, HangLimit.DURATION, () -> {
             try {
                 return Optional.of(UnibusClient.builder(node.url())
                         .identity(identity)

@@ -13,6 +13,7 @@ import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Three nodes go from bus-auth off over soft to enforce, one after the other, while a user reads and writes. */
 @Tag("alone")
 final class ModeRolloutIT {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     /** The reasons that {@code soft} must report for the clients of this test. */
@@ -71,19 +71,19 @@ final class ModeRolloutIT {
             restartAll(cluster, "soft");
             assertThat(reasonsOfDenial(cluster.node(1))).isEmpty();
             try (BusMember curious = BusMember.of(cluster.node(1).nats(), alice)) {
-                Await.until("a login", LIMIT, curious::isConnected);
+                Await.until("a login", HangLimit.DURATION, curious::isConnected);
                 curious.subscribe("somebody.elses.room", text -> {});
                 knock(cluster.node(1), true);
                 Await.until(
                         "all of them to be named",
-                        LIMIT,
+                        HangLimit.DURATION,
                         () -> reasonsOfDenial(cluster.node(1)).equals(REFUSED_LATER));
             }
             restartAll(cluster, "enforce");
             knock(cluster.node(1), false);
-            Await.until("the member to be back", LIMIT, member::isConnected);
+            Await.until("the member to be back", HangLimit.DURATION, member::isConnected);
             over.set(true);
-            workers.awaitEnd(LIMIT.plus(TIMEOUT));
+            workers.awaitEnd(HangLimit.DURATION);
         }
         System.out.printf(
                 "ModeRolloutIT: %d reads and %d rooms created, all of them answered in the end%n",
@@ -93,7 +93,7 @@ final class ModeRolloutIT {
         ControlPlaneClient reader = ControlPlaneClient.of(cluster.node(2).url(), bob);
         Await.until(
                 "all created rooms on another node",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> reader.roomsOf(bob.endpoint()).stream()
                         .map(MemberRoom::subject)
                         .collect(Collectors.toSet())
@@ -134,12 +134,12 @@ final class ModeRolloutIT {
             node.option("--bus-auth", mode).restart();
             if (node.number() < cluster.size()) {
                 Await.until(
-                        "the difference to be told", LIMIT, () -> problems(node).contains("bus-auth"));
+                        "the difference to be told", HangLimit.DURATION, () -> problems(node).contains("bus-auth"));
             }
         }
         cluster.awaitRecovered();
         for (ClusterNode node : cluster.nodes()) {
-            Await.until("no difference to be told", LIMIT, () -> !problems(node).contains("bus-auth"));
+            Await.until("no difference to be told", HangLimit.DURATION, () -> !problems(node).contains("bus-auth"));
         }
     }
 
@@ -154,7 +154,7 @@ final class ModeRolloutIT {
                 BusMember forger = BusMember.pretending(node.nats(), alice.endpoint(), stranger);
                 BusMember nobody = BusMember.withoutIdentity(node.nats())) {
             for (BusMember member : List.of(unknown, notAnyMore, forger, nobody)) {
-                Await.until("an answer to a login", LIMIT, () -> letIn ? member.isConnected() : member.isClosed());
+                Await.until("an answer to a login", HangLimit.DURATION, () -> letIn ? member.isConnected() : member.isClosed());
             }
         }
     }

@@ -3,6 +3,7 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.protocol.JsonObject;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -19,8 +20,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests what a node and its nats-server show of themselves. */
 final class MonitoringIT {
     private static final String LOOPBACK = "0100007F:"; // 127.0.0.1 as the kernel writes it
-
-    private static final Duration SCRAPE_LIMIT = Duration.ofSeconds(15);
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -81,7 +80,7 @@ final class MonitoringIT {
         cluster.others(lonely).forEach(ClusterNode::killHost);
         Duration took = Await.until(
                 "a scrape that shows it",
-                SCRAPE_LIMIT,
+                HangLimit.DURATION,
                 () -> metricsOf(lonely).contains("unibus_ready 0.0")
                         && metricsOf(lonely).lines().noneMatch(line -> line.matches("unibus_cluster_quorum.* 1\\.0")));
         System.out.println("MonitoringIT: a scrape shows the lost quorum after " + took.toMillis() + " ms");
@@ -132,7 +131,7 @@ final class MonitoringIT {
     private static void requireMetricsOfDashboardAndAlerts(ClusterNode node) {
         Http.get(node.url(), "/users"); // is refused, and counted as that
         Await.until(
-                "histories to be counted", SCRAPE_LIMIT, () -> metricsOf(node).contains("\nunibus_histories "));
+                "histories to be counted", HangLimit.DURATION, () -> metricsOf(node).contains("\nunibus_histories "));
         String scrape = metricsOf(node);
         for (String query : OperatorQueries.all()) {
             assertThat(OperatorQueries.missingIn(scrape, query)).as(query).isEmpty();

@@ -11,6 +11,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.HangLimit;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -33,7 +34,6 @@ final class OnlineMigrationIT {
             new CrowdClient.Habits(10, Integer.MAX_VALUE, Pace.fixed(Duration.ofMillis(10)), true);
     private static final Duration BEFORE = Duration.ofSeconds(2);
     private static final Duration AFTER = Duration.ofSeconds(1);
-    private static final Duration MIGRATION_LIMIT = Duration.ofMinutes(2);
     private static final String MIGRATED = "503 store-migrated";
 
     @RegisterExtension
@@ -100,7 +100,7 @@ final class OnlineMigrationIT {
                         "--cluster-key",
                         scenario.directory("cluster.key").toString()));
         builder.command().addAll(List.of(more));
-        return scenario.unibus().run(builder, MIGRATION_LIMIT);
+        return scenario.unibus().run(builder, HangLimit.DURATION);
     }
 
     private void report(Unibus.Result migrated) {

@@ -11,6 +11,7 @@ import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -23,7 +24,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A cluster is backed up while one of its histories has no leader. */
 final class PartialBackupIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final RoomPolicy KEPT =
             RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), 16 << 20));
 
@@ -39,9 +39,9 @@ final class PartialBackupIT {
                 .stateless()
                 .connect()) {
             lost = client.createRoom(Optional.empty(), KEPT).id();
-            assertThat(client.room(lost).publish("lost")).succeedsWithin(LIMIT);
+            assertThat(client.room(lost).publish("lost")).succeedsWithin(HangLimit.DURATION);
             assertThat(client.createRoom(Optional.empty(), KEPT).publish("kept"))
-                    .succeedsWithin(LIMIT);
+                    .succeedsWithin(HangLimit.DURATION);
         }
         ClusterNode survivor = cluster.others(loseOnlyReplica(cluster, lost)).get(0);
         String file = scenario.directory("backup.unibus").toString();
@@ -68,7 +68,7 @@ final class PartialBackupIT {
                 .orElseThrow();
         Await.until(
                 "the other replicas to be deleted",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> cluster.others(host).stream()
                         .noneMatch(node -> Files.exists(node.dataDirectory()
                                 .resolve("jetstream/jetstream/HISTORY/streams/" + stream.getName()))));
@@ -79,7 +79,7 @@ final class PartialBackupIT {
 
     private void assertPartial(RoomId lost, String command, String file, Path dataDir) {
         List<String> arguments = List.of("snapshot", command, file, "--data-dir", dataDir.toString());
-        Unibus.Result result = scenario.unibus().run(scenario.unibus().builder(arguments), LIMIT);
+        Unibus.Result result = scenario.unibus().run(scenario.unibus().builder(arguments), HangLimit.DURATION);
         assertThat(result.exitCode()).as(result.output() + result.errors()).isOne();
         assertThat(result.output()).contains("1 messages of 1 histories copied", "partial: ");
         assertThat(result.errors()).contains("room " + lost + " is incomplete");

@@ -5,15 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
 import io.unibus.protocol.JsonObject;
-import java.time.Duration;
+import io.unibus.testsupport.HangLimit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that each node lists the peers of the whole cluster. */
 final class PeersIT {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
-
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
@@ -29,18 +27,18 @@ final class PeersIT {
         ClusterNode asked = cluster.node(1);
         ClusterNode serving = cluster.node(2);
         ClusterNode stalled = cluster.node(3);
-        Await.until("the admin to be known", LIMIT, () -> serving.knows(admin));
+        Await.until("the admin to be known", HangLimit.DURATION, () -> serving.knows(admin));
         scenario.closeAfterwards(UnibusClient.builder(serving.url())
                 .identity(admin)
                 .stateless()
                 .onlyWebSocket()
                 .connect());
 
-        Await.until("the peer to be listed", LIMIT, () -> peersAt(asked).requiredLong("total") == 1);
+        Await.until("the peer to be listed", HangLimit.DURATION, () -> peersAt(asked).requiredLong("total") == 1);
         stalled.pauseJvm();
         Await.until(
                 "the stalled node to be named",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> peersAt(asked).strings("silent_nodes").equals(List.of(stalled.name())));
         assertThat(peersAt(asked).objects("peers")).singleElement().satisfies(peer -> {
             assertThat(peer.string("endpoint")).contains(admin.endpoint().nkey());
@@ -51,7 +49,7 @@ final class PeersIT {
         stalled.resume();
         Await.until(
                 "all nodes to answer again",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> peersAt(asked).strings("silent_nodes").isEmpty());
     }
 

@@ -9,9 +9,9 @@ import io.unibus.client.UnibusClient;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -72,7 +72,7 @@ final class PortClientsIT {
         ProcessBuilder search =
                 new ProcessBuilder("sh", "-c", "command -v initdb || ls /usr/lib/postgresql/*/bin/initdb");
         Optional<String> initdb = scenario.unibus()
-                .run(search, Duration.ofMinutes(1))
+                .run(search, HangLimit.DURATION)
                 .output()
                 .lines()
                 .findFirst();

@@ -11,6 +11,7 @@ import io.unibus.client.RawWebSocket;
 import io.unibus.client.Rooms;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -32,7 +33,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -44,9 +44,11 @@ final class ProxyIT {
     private static final String CLAIMED = "192.0.2.66";
     private static final int PORT = 8443;
     private static final String SITE = NAME + ":" + PORT;
-    private static final Duration LIMIT = Duration.ofSeconds(10);
     /** The time after which nginx, by default, and haproxy, by the documented line, end a quiet connection. Caddy never does. */
     private static final Duration QUIET_LIMIT = Duration.ofSeconds(60);
+
+    private static final Duration MARGIN = Duration.ofSeconds(10);
+    private static final Duration STOP_GRACE = Duration.ofSeconds(10);
 
     /** A reverse proxy: the language of its lines on the page, and what makes them a whole configuration for this test. */
     private enum Proxy {
@@ -155,7 +157,7 @@ final class ProxyIT {
     void stopProxies() throws InterruptedException {
         for (Process proxy : proxies) {
             proxy.destroy();
-            if (!proxy.waitFor(LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!proxy.waitFor(STOP_GRACE.toMillis(), TimeUnit.MILLISECONDS)) {
                 proxy.destroyForcibly();
             }
         }
@@ -184,7 +186,7 @@ final class ProxyIT {
         }
         Await.until(
                 "the stranger's real address in the log",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> process.log().contains(clientOf(kind) + "/"));
     }
 
@@ -210,13 +212,12 @@ final class ProxyIT {
         assertThat(interval.find()).isTrue();
         assertThat(Duration.ofSeconds(Long.parseLong(interval.group(1))).multipliedBy(2))
                 .as("the server omits the ping after a client's data")
-                .isLessThan(QUIET_LIMIT.minus(LIMIT));
+                .isLessThan(QUIET_LIMIT.minus(MARGIN));
         assertThat(documentedLines(Proxy.HAPROXY)).contains("timeout tunnel " + QUIET_LIMIT.toSeconds() + "s");
         assertThat(documentedLines(Proxy.NGINX) + documentedLines(Proxy.CADDY)).doesNotContain("timeout");
     }
 
     @Test
-    @Timeout(value = 4, unit = TimeUnit.MINUTES)
     void quietConnectionsOutlastTheLimitsOfTheProxies() throws IOException {
         for (Proxy kind : Proxy.values()) {
             start(kind, documentedLines(kind));
@@ -225,7 +226,7 @@ final class ProxyIT {
                 RawWebSocket caddy = logInToBus(Proxy.CADDY);
                 RawWebSocket haproxy = logInToBus(Proxy.HAPROXY);
                 Workers readers = new Workers()) {
-            long end = System.nanoTime() + QUIET_LIMIT.plus(LIMIT).toNanos();
+            long end = System.nanoTime() + QUIET_LIMIT.plus(MARGIN).toNanos();
             List<RawWebSocket> all = List.of(nginx, caddy, haproxy);
             all.forEach(bus -> readers.begin(() -> answerPingsUntil(bus, end)));
             readers.awaitEnd(QUIET_LIMIT.multipliedBy(3));
@@ -304,7 +305,7 @@ final class ProxyIT {
         command.command().addAll(List.of(more));
         command.environment()
                 .merge("UNIBUS_JAVA_OPTS", "-Djdk.net.hosts.file=" + hosts, (one, other) -> one + " " + other);
-        return scenario.unibus().run(command, LIMIT.multipliedBy(2));
+        return scenario.unibus().run(command, HangLimit.DURATION);
     }
 
     private static String documentedLines(Proxy kind) throws IOException {
@@ -342,7 +343,7 @@ final class ProxyIT {
         builder.environment().put("XDG_CONFIG_HOME", directory.toString());
         Process proxy = builder.start();
         proxies.add(proxy);
-        Await.until(kind.program() + " to listen", LIMIT, () -> isListening(kind, proxy, log));
+        Await.until(kind.program() + " to listen", HangLimit.DURATION, () -> isListening(kind, proxy, log));
     }
 
     private String filled(Proxy kind, String text) {

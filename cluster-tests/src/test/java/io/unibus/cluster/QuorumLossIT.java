@@ -11,6 +11,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.User;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -83,7 +84,7 @@ final class QuorumLossIT {
                 Await.pause(Judge.REVOCATION_BOUND.plus(Settings.quorumLoss()));
             });
             over.set(true);
-            deciders.awaitEnd(Duration.ofSeconds(30));
+            deciders.awaitEnd(HangLimit.DURATION);
             judge("HTTP", history, fault, "503 quorum-unconfirmed");
             judge("the store in process", storeHistory, fault, StoreOfNode.REFUSED);
             requireService(cluster, majorityGoesOn);

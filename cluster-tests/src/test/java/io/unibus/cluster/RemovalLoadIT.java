@@ -12,6 +12,7 @@ import io.unibus.protocol.Handle;
 import io.unibus.protocol.UserRole;
 import io.unibus.protocol.frame.FrameRefusedException;
 import io.unibus.protocol.frame.SealedFrame;
+import io.unibus.testsupport.HangLimit;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +44,6 @@ final class RemovalLoadIT {
 
     private static final Duration BEFORE = Duration.ofMillis(500);
     private static final Duration AFTER = Duration.ofMillis(1_500);
-    private static final Duration LIMIT = Duration.ofSeconds(30);
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -58,7 +58,7 @@ final class RemovalLoadIT {
 
         Wire(String bus, Member of) {
             member = BusMember.of(bus, of.identity);
-            Await.until("the login", LIMIT, member::isConnected);
+            Await.until("the login", HangLimit.DURATION, member::isConnected);
             member.listen(of.room.subject().value(), this::note);
         }
 
@@ -210,20 +210,20 @@ final class RemovalLoadIT {
 
     private void awaitHeardByAll(String text) {
         Await.until(
-                "all to hear " + text, LIMIT, () -> members.stream().allMatch(member -> member.heard.contains(text)));
+                "all to hear " + text, HangLimit.DURATION, () -> members.stream().allMatch(member -> member.heard.contains(text)));
     }
 
     private void judge(Member owner, Member leaving, long epoch, int round) throws Exception {
         assertThat(owner.epoch()).isEqualTo(epoch + 1);
         for (Member member : members) {
             for (CompletableFuture<Receipt> receipt : member.receipts) {
-                receipt.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+                receipt.get(HangLimit.SECONDS, TimeUnit.SECONDS);
             }
             member.receipts.clear();
         }
         for (Member speaker : members) {
             for (Member listener : members) {
-                Await.until("all to be heard", LIMIT, () -> listener.heard.containsAll(speaker.said));
+                Await.until("all to be heard", HangLimit.DURATION, () -> listener.heard.containsAll(speaker.said));
             }
         }
         assertThat(leaving.heard).isNotEmpty().doesNotContain(round + " under the new key");

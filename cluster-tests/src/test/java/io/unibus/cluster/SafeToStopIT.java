@@ -17,6 +17,7 @@ import io.unibus.client.UnibusClient;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.HangLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Holds the verdict of {@code unibus cluster safe-to-stop} against what the nats-server of a returning node says of itself. */
 @Tag("alone")
 final class SafeToStopIT {
-    private static final Duration LIMIT = Duration.ofSeconds(90);
     /** The time within which a replica that has everything must count again. */
     private static final Duration SETTLING = Duration.ofSeconds(10);
 
@@ -60,9 +60,9 @@ final class SafeToStopIT {
                 UnibusClient.builder(asked.url()).identity(admin).stateless().connect()) {
             BusRoom room = client.createRoom(Optional.empty(), KEPT, Optional.empty());
             String stream = BusSubjects.historyStream(room.id());
-            awaitSafe(asked, late, LIMIT);
+            awaitSafe(asked, late, HangLimit.DURATION);
             late.stop();
-            awaitSafe(asked, late, LIMIT);
+            awaitSafe(asked, late, HangLimit.DURATION);
             fill(room);
             long whole = sequence(toAsked, asked, stream).orElseThrow();
             assertThat(reasons(asked, next)).anyMatch(reason -> reason.contains("node3 is missing"));
@@ -70,7 +70,7 @@ final class SafeToStopIT {
             cluster.congest(late.number());
             late.start();
             List<String> whileBehind = new ArrayList<>();
-            Await.until("the returning replica to have everything", LIMIT, () -> {
+            Await.until("the returning replica to have everything", HangLimit.DURATION, () -> {
                 List<String> reasons = reasons(asked, next);
                 // Read after the verdict: a replica that lacks something now lacked it then.
                 Optional<Long> own = sequence(toLate, late, stream);
@@ -88,13 +88,13 @@ final class SafeToStopIT {
                     awaitSafe(asked, next, SETTLING).toMillis());
 
             next.killHost();
-            assertThat(room.publish("without node2")).succeedsWithin(LIMIT).matches(Receipt::isStored);
+            assertThat(room.publish("without node2")).succeedsWithin(HangLimit.DURATION).matches(Receipt::isStored);
         }
     }
 
     private static void fill(BusRoom room) {
         for (int sent = 0; sent < MESSAGES; sent++) { // one at a time, so that each has a sequence of its own
-            assertThat(room.publish(TEXT)).succeedsWithin(LIMIT);
+            assertThat(room.publish(TEXT)).succeedsWithin(HangLimit.DURATION);
         }
     }
 

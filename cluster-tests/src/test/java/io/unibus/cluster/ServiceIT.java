@@ -41,7 +41,6 @@ final class ServiceIT {
             test "$(systemctl show --property=ExecMainStatus --value unibus)" = 0
             if pgrep --exact nats-server; then exit 12; fi
 
-
             rm -r /var/lib/unibus/* /etc/unibus/node.properties
             unibus init --host 10.9.8.7 --cluster 10.9.8.7,10.9.8.8,10.9.8.9
             systemctl start unibus # returns, although the others are missing

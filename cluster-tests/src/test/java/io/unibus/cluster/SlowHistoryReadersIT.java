@@ -9,6 +9,7 @@ import io.unibus.client.MessageHistory;
 import io.unibus.client.UnibusClient;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -29,7 +30,6 @@ final class SlowHistoryReadersIT {
     private static final int MESSAGE_BYTES = 512 << 10;
     private static final int PAGES = 120;
     private static final int AT_ONCE = 16;
-    private static final int LIMIT_SECONDS = 60;
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -46,7 +46,7 @@ final class SlowHistoryReadersIT {
                     Optional.empty(),
                     new RoomPolicy(false).withHistory(new HistoryPolicy(Duration.ofHours(1), 8L << 20)));
             for (int i = 0; i < MESSAGES; i++) {
-                room.publish("x".repeat(MESSAGE_BYTES)).get(LIMIT_SECONDS, TimeUnit.SECONDS);
+                room.publish("x".repeat(MESSAGE_BYTES)).get(HangLimit.SECONDS, TimeUnit.SECONDS);
             }
             String request = "GET /rooms/" + room.id() + "/history HTTP/1.1\r\nHost: " + url.getAuthority()
                     + "\r\nAccept: application/x-ndjson\r\nUnibus-Endpoint: "
@@ -74,7 +74,7 @@ final class SlowHistoryReadersIT {
         Socket socket = new Socket();
         scenario.closeAfterwards(socket);
         socket.setReceiveBufferSize(4096);
-        socket.setSoTimeout(LIMIT_SECONDS * 1000);
+        socket.setSoTimeout(HangLimit.MILLIS);
         socket.connect(new InetSocketAddress(url.getHost(), url.getPort()));
         socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
         return socket;

@@ -12,6 +12,7 @@ import io.unibus.client.StateDirectory;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
+import io.unibus.testsupport.HangLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +70,7 @@ final class StaleNodeIT {
 
     /** Rekeys as soon as the buckets have leaders on the side of the majority. */
     private static void rekeyInTheEnd(Rooms rooms, RoomId room) {
-        Await.until("a rekey", Duration.ofSeconds(20), () -> {
+        Await.until("a rekey", HangLimit.DURATION, () -> {
             try {
                 rooms.rekey(room);
                 return true;

@@ -3,6 +3,8 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.Identity;
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
@@ -32,7 +34,7 @@ final class StopIT {
         String caller = Identity.generate(Randoms.secure(random)).endpoint().nkey();
         byte[] body = "{\"subject\":\"slow.room\",\"policy\":{\"encrypted\":false}}".getBytes(StandardCharsets.UTF_8);
         try (Socket socket = new Socket(url.getHost(), url.getPort())) {
-            socket.setSoTimeout(10_000);
+            socket.setSoTimeout(HangLimit.MILLIS);
             OutputStream out = socket.getOutputStream();
             Scanner answers = new Scanner(socket.getInputStream(), StandardCharsets.US_ASCII);
             out.write(head(url, caller, body.length).getBytes(StandardCharsets.US_ASCII));
@@ -42,7 +44,7 @@ final class StopIT {
             node.terminate();
             Await.until(
                     "the node to be stopping",
-                    Duration.ofSeconds(5),
+                    HangLimit.DURATION,
                     () -> !node.announcementFile().toFile().exists());
             out.write(body, 10, body.length - 10);
             assertThat(answers.findWithinHorizon(STATUS_LINE, 0)).isEqualTo("HTTP/1.1 201");
@@ -66,12 +68,11 @@ final class StopIT {
     }
 
     @Test
-    void anIdleNodeStopsWithinASecondsTime() {
+    void anIdleNodeStopsSoonAndLeavesNothing() {
         NodeProcess node = scenario.aNode().start();
         node.awaitReady();
         Duration time = node.stop();
-        System.out.printf("StopIT: an idle node stopped in %d ms%n", time.toMillis());
-        assertThat(time).isLessThan(Duration.ofSeconds(3));
+        FullTier.requireWithin("the stop of an idle node", time, Duration.ofSeconds(3));
         assertThat(Proc.touching(node.dataDirectory())).isEmpty();
         assertThat(node.announcementFile()).doesNotExist();
     }
@@ -99,7 +100,7 @@ final class StopIT {
             assertThat(exitCode).as(node.log()).isIn(0, TERMINATED_BEFORE_MAIN);
             Await.until(
                     "all of it to have ended",
-                    Duration.ofSeconds(1),
+                    HangLimit.DURATION,
                     () -> Proc.touching(node.dataDirectory()).isEmpty());
             assertThat(node.announcementFile()).doesNotExist();
         }

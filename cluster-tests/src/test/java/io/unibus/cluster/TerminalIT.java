@@ -2,10 +2,10 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -14,8 +14,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what commands and nodes do with the terminal, the locale and the signals that they are given. */
 final class TerminalIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
-
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
@@ -63,9 +61,9 @@ final class TerminalIT {
                 scenario.aNode().through(List.of("env", "--default-signal=HUP")).start();
         node.awaitReady();
         signal("HUP", node);
-        Await.until("the reload", LIMIT, () -> node.log().contains("checking for a new certificate"));
+        Await.until("the reload", HangLimit.DURATION, () -> node.log().contains("checking for a new certificate"));
         signal("QUIT", node);
-        Await.until("the dump", LIMIT, () -> node.log().contains("Full thread dump"));
+        Await.until("the dump", HangLimit.DURATION, () -> node.log().contains("Full thread dump"));
         assertThat(Http.isReady(node.awaitReady().http())).isTrue();
         node.stop();
     }
@@ -78,6 +76,6 @@ final class TerminalIT {
     private Unibus.Result shell(String line) {
         ProcessBuilder builder = scenario.unibus().builder(List.of());
         builder.command().addAll(0, List.of("sh", "-c", line));
-        return scenario.unibus().run(builder, LIMIT);
+        return scenario.unibus().run(builder, HangLimit.DURATION);
     }
 }

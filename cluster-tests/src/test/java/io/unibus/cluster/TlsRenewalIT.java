@@ -12,6 +12,7 @@ import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
@@ -38,8 +39,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("alone")
 final class TlsRenewalIT {
-    private static final Duration LIMIT = Duration.ofSeconds(40);
-    private static final Duration END_LIMIT = Duration.ofSeconds(60);
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration PACE = Duration.ofMillis(200);
     private static final int MAX_BETWEEN_MILLIS = 1_000;
@@ -85,7 +84,7 @@ final class TlsRenewalIT {
         try (Workers workers = new Workers()) {
             members.forEach(member -> workers.begin(member::close));
             kept.forEach(connections -> workers.begin(connections::close));
-            workers.awaitEnd(END_LIMIT);
+            workers.awaitEnd(HangLimit.DURATION);
         }
     }
 
@@ -119,7 +118,7 @@ final class TlsRenewalIT {
     }
 
     private void awaitConnected() {
-        Await.until("all logins", LIMIT, () -> members.stream().allMatch(BusMember::isConnected));
+        Await.until("all logins", HangLimit.DURATION, () -> members.stream().allMatch(BusMember::isConnected));
     }
 
     @Test
@@ -144,7 +143,7 @@ final class TlsRenewalIT {
             }
             over = true;
             kept.forEach(KeptHttpsConnections::end);
-            workers.awaitEnd(END_LIMIT);
+            workers.awaitEnd(HangLimit.DURATION);
         }
         publishers.forEach(this::awaitHeardByAll); // the last of each, so that all before came or never will
         int end = published.get();
@@ -181,7 +180,7 @@ final class TlsRenewalIT {
 
     /** Publishes until every subscriber has heard one: only then do all servers know of all subscriptions. */
     private void awaitHeardByAll(BusMember publisher) {
-        Await.until("a message to all", LIMIT, () -> {
+        Await.until("a message to all", HangLimit.DURATION, () -> {
             int number = publish(publisher);
             Await.pause(POLL);
             return tallies.stream().allMatch(tally -> tally.hasHeard(number));
@@ -210,7 +209,7 @@ final class TlsRenewalIT {
                 .flatMap(node -> Stream.of(
                         CertificateProbe.ofHttp(node, issuer::trust), CertificateProbe.ofBus(node, issuer::trust)))
                 .toList());
-        Await.until("the new certificate everywhere", LIMIT, () -> {
+        Await.until("the new certificate everywhere", HangLimit.DURATION, () -> {
             Await.pause(POLL);
             for (CertificateProbe probe : List.copyOf(waiting)) {
                 if (probe.serial().equals(Optional.of(serial))) {

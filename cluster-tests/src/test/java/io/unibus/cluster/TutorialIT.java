@@ -2,11 +2,11 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
@@ -19,7 +19,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * {@link BundlesIT} tests the installation of the wheel.
  */
 final class TutorialIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Pattern BLOCK_AND_OUTPUT =
             Pattern.compile("```(?:sh|python)\n([^`]*)```(?:\n\n```text\n([^`]*)```)?");
 
@@ -81,7 +80,7 @@ final class TutorialIT {
             String shown = Pattern.quote(block.group(2)).replace("…", "\\E.*\\Q");
             Await.until(
                     "the output of " + command,
-                    LIMIT,
+                    HangLimit.DURATION,
                     () -> !process.isAlive() || read(output).matches(shown));
             assertThat(read(output)).as("%s%s", command, read(errors)).matches(shown);
         }
@@ -98,7 +97,7 @@ final class TutorialIT {
 
     private record Terminal(Process process, Path output, Path errors) {
         void awaitSuccess() {
-            Await.until("the end of the command that writes " + output, LIMIT, () -> !process.isAlive());
+            Await.until("the end of the command that writes " + output, HangLimit.DURATION, () -> !process.isAlive());
             assertThat(process.exitValue()).as("%s", read(errors)).isZero();
         }
     }

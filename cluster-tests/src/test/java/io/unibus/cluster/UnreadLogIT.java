@@ -2,15 +2,13 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
+import io.unibus.testsupport.HangLimit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes whose standard error is a full pipe that nobody reads, as after Ctrl-S or behind a log driver that hangs. */
 final class UnreadLogIT {
-    private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(10);
-
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
@@ -42,7 +40,7 @@ final class UnreadLogIT {
         cluster.awaitReplicas(3);
         Proc server = cluster.node(3).process().child();
         cluster.isolate(3);
-        Await.until("the end of the server that is cut off", RECOVERY_LIMIT, () -> !server.isRunning());
+        Await.until("the end of the server that is cut off", HangLimit.DURATION, () -> !server.isRunning());
         cluster.heal();
         cluster.awaitRecovered();
     }

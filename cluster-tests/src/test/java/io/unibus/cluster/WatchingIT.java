@@ -3,16 +3,15 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.BrowserScript;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -20,9 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * An admin with a profile uses {@code unibus console}, on a desktop, and {@code unibus check}, while a cluster with TLS and
  * bus-auth {@code enforce} loses two nodes and gets them back. Leaves pictures in {@code target/browser}.
  */
-@Tag("alone")
 final class WatchingIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int CTRL_C = 3;
 
     @RegisterExtension
@@ -72,7 +69,7 @@ final class WatchingIT {
 
             console.getOutputStream().write(CTRL_C);
             console.getOutputStream().flush();
-            assertThat(console.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(console.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
             assertThat(redirect).doesNotExist();
         } finally {
             console.destroyForcibly();
@@ -97,7 +94,7 @@ final class WatchingIT {
     }
 
     private Unibus.Result run(String... arguments) {
-        return scenario.unibus().run(command(arguments), LIMIT);
+        return scenario.unibus().run(command(arguments), HangLimit.DURATION);
     }
 
     private String succeed(String... arguments) {
@@ -107,7 +104,7 @@ final class WatchingIT {
     }
 
     private void awaitCheck(String option, int exitCode, String line) {
-        Unibus.Result result = Await.value("a line like " + line, LIMIT, () -> {
+        Unibus.Result result = Await.value("a line like " + line, HangLimit.DURATION, () -> {
             Unibus.Result checked = run("check", option);
             System.out.print("WatchingIT: " + checked.exitCode() + " " + checked.output());
             return Optional.of(checked).filter(it -> it.output().matches(line + "\n"));
@@ -141,7 +138,7 @@ final class WatchingIT {
     /** Returns the file that the browser was to open. */
     private Path awaitOpened() throws IOException {
         Path opened = scenario.directory("home/opened");
-        Await.until("a browser to be opened", LIMIT, () -> Files.exists(opened));
+        Await.until("a browser to be opened", HangLimit.DURATION, () -> Files.exists(opened));
         String arguments = Files.readString(opened).strip();
         assertThat(arguments).as("what other users see").doesNotContain("token");
         return Path.of(arguments);

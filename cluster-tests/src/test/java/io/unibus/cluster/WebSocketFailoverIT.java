@@ -13,6 +13,7 @@ import io.unibus.protocol.Handle;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A sender and a reader that reach the bus only through {@code /bus} lose the node that both were given. */
 final class WebSocketFailoverIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int LINES_EACH_SIDE = 200;
     private static final RoomPolicy KEPT =
             RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), 64L << 20));
@@ -51,7 +51,7 @@ final class WebSocketFailoverIT {
                 .awaitReady();
         cluster.addAdmin(alice.endpoint());
         ClusterNode victim = cluster.node(1);
-        Await.until("the admin to be known", LIMIT, () -> victim.knows(alice));
+        Await.until("the admin to be known", HangLimit.DURATION, () -> victim.knows(alice));
         ControlPlaneClient.of(victim.url(), alice)
                 .addUser(new AddUserRequest(bob.endpoint(), new Handle("bob"), UserRole.MEMBER));
         cluster.awaitReplicas(3);
@@ -81,19 +81,19 @@ final class WebSocketFailoverIT {
                     victim.killHost();
                     sayUntilMoreAreHeard(lines);
                 }
-                assertThat(send.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+                assertThat(send.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
                 assertThat(send.exitValue()).as(Files.readString(errors)).isZero();
             } finally {
                 send.destroyForcibly();
             }
-            Await.until("all lines to be heard", LIMIT, () -> heard.size() >= said.size());
+            Await.until("all lines to be heard", HangLimit.DURATION, () -> heard.size() >= said.size());
             assertThat(heard).containsExactlyElementsOf(said);
         }
     }
 
     private void sayUntilMoreAreHeard(PrintWriter lines) {
         int goal = said.size() + LINES_EACH_SIDE;
-        Await.until("new lines to be heard", LIMIT, () -> {
+        Await.until("new lines to be heard", HangLimit.DURATION, () -> {
             said.add("line " + said.size());
             lines.println(said.get(said.size() - 1));
             return heard.size() >= goal;

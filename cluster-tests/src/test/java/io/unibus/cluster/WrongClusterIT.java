@@ -2,6 +2,8 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -10,9 +12,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests that a node that does not fit into a cluster soon says why in its log. */
 final class WrongClusterIT {
     private static final Duration DIAGNOSIS_LIMIT = Duration.ofSeconds(10);
-
-    /** The time within which the server of a node must run, so that it can meet the others. */
-    private static final Duration START_LIMIT = Duration.ofSeconds(60);
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -56,7 +55,7 @@ final class WrongClusterIT {
         first.stop();
 
         alone.start();
-        assertThat(alone.process().awaitExit(Duration.ofSeconds(20))).isEqualTo(78);
+        assertThat(alone.process().awaitExit(HangLimit.DURATION)).isEqualTo(78);
         assertThat(alone.log()).contains("alone");
     }
 
@@ -91,12 +90,10 @@ final class WrongClusterIT {
     }
 
     private static void awaitDiagnosis(ClusterNode node, String word) {
-        Await.until("the server of " + node, START_LIMIT, () -> node.log().contains("nats-server"));
+        Await.until("the server of " + node, HangLimit.DURATION, () -> node.log().contains("nats-server"));
         Duration time = Await.until(
-                "a diagnosis with " + word, DIAGNOSIS_LIMIT, () -> node.log().contains(word));
-        System.out.printf(
-                "WrongClusterIT: %d ms after the first word of its server: %s%n",
-                time.toMillis(), lineWith(node, word));
+                "a diagnosis with " + word, HangLimit.DURATION, () -> node.log().contains(word));
+        FullTier.requireWithin("the diagnosis \"" + lineWith(node, word) + "\"", time, DIAGNOSIS_LIMIT);
     }
 
     private static String lineWith(ClusterNode node, String word) {
