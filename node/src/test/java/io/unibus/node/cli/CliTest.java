@@ -387,7 +387,7 @@ class CliTest {
     private static Result run(String... words) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        CommandLine unibus = RootCommand.commandLine();
+        CommandLine unibus = RootCommand.commandLineFor(words);
         unibus.setOut(new PrintWriter(out, true));
         unibus.setErr(new PrintWriter(err, true));
         int exitCode = unibus.execute(words);

@@ -29,6 +29,7 @@ import io.unibus.store.records.BucketKeys;
 import io.unibus.store.records.KeySets;
 import io.unibus.store.records.PastEpoch;
 import io.unibus.store.records.RoomRecord;
+import io.unibus.testsupport.FullTier;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,6 +101,19 @@ final class DeathAtEveryWriteTest {
         }
     }
 
+    private record Variant(FaultyWrites.Fault fault, boolean projected, boolean repairFirst) {}
+
+    /** All combinations. The first two have each value once, and only the full tier runs the others. */
+    private static final List<Variant> VARIANTS = List.of(
+            new Variant(FaultyWrites.Fault.DIE_BEFORE, true, false),
+            new Variant(FaultyWrites.Fault.DIE_AFTER, false, true),
+            new Variant(FaultyWrites.Fault.DIE_BEFORE, true, true),
+            new Variant(FaultyWrites.Fault.DIE_BEFORE, false, true),
+            new Variant(FaultyWrites.Fault.DIE_BEFORE, false, false),
+            new Variant(FaultyWrites.Fault.DIE_AFTER, true, true),
+            new Variant(FaultyWrites.Fault.DIE_AFTER, true, false),
+            new Variant(FaultyWrites.Fault.DIE_AFTER, false, false));
+
     /** The state that a reader can observe. */
     private record Seen(List<Object> everything) {
         static Seen of(Store store) {
@@ -127,16 +141,12 @@ final class DeathAtEveryWriteTest {
     @EnumSource
     void operationIsDoneOrNotAndNothingOfItIsLeft(Operation operation) {
         int points = 0;
-        for (FaultyWrites.Fault fault : List.of(FaultyWrites.Fault.DIE_BEFORE, FaultyWrites.Fault.DIE_AFTER)) {
-            for (boolean projected : List.of(true, false)) {
-                Seen after = seenAfter(operation, projected);
-                for (boolean repairFirst : List.of(true, false)) {
-                    int nth = 0;
-                    while (diedAt(operation, nth, fault, projected, repairFirst, after)) {
-                        nth++;
-                        points++;
-                    }
-                }
+        for (Variant variant : VARIANTS.subList(0, FullTier.size(2, VARIANTS.size()))) {
+            Seen after = seenAfter(operation, variant.projected());
+            int nth = 0;
+            while (diedAt(operation, nth, variant.fault(), variant.projected(), variant.repairFirst(), after)) {
+                nth++;
+                points++;
             }
         }
         assertThat(points).as("points at which %s died", operation).isPositive();
