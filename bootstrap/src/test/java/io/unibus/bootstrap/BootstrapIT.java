@@ -9,6 +9,7 @@ import io.nats.client.api.StreamConfiguration;
 import io.unibus.bootstrap.health.ClusterState;
 import io.unibus.store.errors.StoreUnusableException;
 import io.unibus.store.records.Bucket;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,14 +24,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(120)
 class BootstrapIT {
     private static final Runnable NO_CONVERSION = BootstrapIT::refuseConversion;
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final ClusterAdmission NEW = new ClusterAdmission("id", false, Set.of("disk"));
 
     private final PeerProbes probes = new PeerProbes(Optional::empty);
@@ -61,7 +59,7 @@ class BootstrapIT {
                 () -> {
                     try {
                         cluster.start(index);
-                        return bootstrap(index).open(3, NEW, LIMIT, NO_CONVERSION);
+                        return bootstrap(index).open(3, NEW, HangLimit.DURATION, NO_CONVERSION);
                     } catch (IOException | InterruptedException e) {
                         throw new IllegalStateException(e);
                     }
@@ -97,7 +95,7 @@ class BootstrapIT {
     void twoNodesWaitForTheThirdOfANewCluster() throws Exception {
         CompletableFuture<Bootstrap.Opened> first = opening(0);
         CompletableFuture<Bootstrap.Opened> second = opening(1);
-        TestCluster.await("bucket with one replica", Duration.ofSeconds(20), () -> replicas(0, Bucket.USERS) == 1);
+        TestCluster.await("bucket with one replica", HangLimit.DURATION, () -> replicas(0, Bucket.USERS) == 1);
         assertThat(first).isNotDone();
         assertThat(second).isNotDone();
 
@@ -154,14 +152,14 @@ class BootstrapIT {
         Bootstrap bootstrap =
                 new Bootstrap("n1", cluster.control(0), queries, probes, List.of(), InstantSource.system());
 
-        Bootstrap.Opened opened = bootstrap.open(1, NEW, LIMIT, NO_CONVERSION);
+        Bootstrap.Opened opened = bootstrap.open(1, NEW, HangLimit.DURATION, NO_CONVERSION);
 
         assertThat(opened.replicas()).isEqualTo(1);
         ClusterState state = ClusterState.of(Instant.EPOCH, queries.reports(), 1);
         assertThat(state.degraded()).isEmpty();
         assertThat(state.replicas()).isEqualTo(1);
         assertThat(state.tolerance()).isZero();
-        assertThat(bootstrap.open(1, NEW, LIMIT, NO_CONVERSION).replicas()).isEqualTo(1);
+        assertThat(bootstrap.open(1, NEW, HangLimit.DURATION, NO_CONVERSION).replicas()).isEqualTo(1);
     }
 
     @Test
@@ -169,26 +167,26 @@ class BootstrapIT {
         Bootstrap bootstrap = aloneWith(rooms -> rooms.allowAtomicPublish(false).metadata(Map.of("owner", "ops")));
         AtomicInteger conversions = new AtomicInteger();
 
-        bootstrap.open(1, NEW, LIMIT, conversions::incrementAndGet);
+        bootstrap.open(1, NEW, HangLimit.DURATION, conversions::incrementAndGet);
 
         assertThat(conversions).hasValue(1);
         assertThat(rooms().getAllowAtomicPublish()).isTrue();
         assertThat(rooms().getMetadata()).containsEntry("unibus.layout", "2").containsEntry("owner", "ops");
-        bootstrap.open(1, NEW, LIMIT, NO_CONVERSION);
+        bootstrap.open(1, NEW, HangLimit.DURATION, NO_CONVERSION);
     }
 
     @Test
     void bucketsWithBatchesThatNameNoLayoutNeedNoConversion() throws Exception {
         Bootstrap bootstrap = aloneWith(rooms -> rooms.metadata(Map.of()));
 
-        assertThat(bootstrap.open(1, NEW, LIMIT, NO_CONVERSION).replicas()).isOne();
+        assertThat(bootstrap.open(1, NEW, HangLimit.DURATION, NO_CONVERSION).replicas()).isOne();
     }
 
     @Test
     void bucketsOfANewerLayoutAreRefusedAndLeftAsTheyAre() throws Exception {
         Bootstrap bootstrap = aloneWith(rooms -> rooms.metadata(Map.of("unibus.layout", "3")));
 
-        assertThatThrownBy(() -> bootstrap.open(1, NEW, LIMIT, NO_CONVERSION))
+        assertThatThrownBy(() -> bootstrap.open(1, NEW, HangLimit.DURATION, NO_CONVERSION))
                 .isInstanceOf(StoreUnusableException.class)
                 .hasMessageContaining("bucket UNIBUS_rooms has layout 3, and this unibus reads layouts up to 2");
 
@@ -224,7 +222,7 @@ class BootstrapIT {
         for (int replicas : List.of(1, 3)) {
             TestCluster.await(
                     replicas + " replicas",
-                    Duration.ofSeconds(20),
+                    HangLimit.DURATION,
                     () -> buckets.configure(Bucket.ROOMS, replicas) instanceof BucketResponse.Found);
         }
         assertThat(cluster.control(0)

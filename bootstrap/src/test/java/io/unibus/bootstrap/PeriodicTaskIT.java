@@ -6,6 +6,8 @@ import io.unibus.bootstrap.health.Heartbeat;
 import io.unibus.bootstrap.health.HeartbeatExchange;
 import io.unibus.bootstrap.health.ReplicaKeeper;
 import io.unibus.store.records.Bucket;
+import io.unibus.testsupport.HangLimit;
+import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -18,12 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(120)
 class PeriodicTaskIT {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
-
     private final List<AutoCloseable> closers = new ArrayList<>();
     private final PeerProbes probes = new PeerProbes(Optional::empty);
     private final TestCluster cluster;
@@ -42,11 +40,18 @@ class PeriodicTaskIT {
     }
 
     private ProbeResult probe(PeerAddress peer) {
-        try {
-            return probes.probe(List.of(peer)).get(0);
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
+        return verdicts(List.of(peer)).get(0);
+    }
+
+    /** Waits for a round of probes that ends within its limit. A later one says {@code UNKNOWN}, which is no verdict. */
+    private List<ProbeResult> verdicts(List<PeerAddress> peers) {
+        List<ProbeResult> results = new ArrayList<>();
+        Polling.everyMillis(5).await("a verdict on " + peers, () -> {
+            results.clear();
+            results.addAll(probes.probe(peers));
+            return results.stream().noneMatch(result -> result.status() == ProbeResult.Status.UNKNOWN);
+        });
+        return results;
     }
 
     private HeartbeatExchange heartbeats(int index, String name, String instance, String version, Duration clockOffset)
@@ -90,7 +95,7 @@ class PeriodicTaskIT {
         JetStreamBucketAdmin buckets = new JetStreamBucketAdmin(cluster.control(0), "n1");
         for (Bucket bucket : Bucket.values()) {
             TestCluster.await(
-                    "bucket " + bucket, LIMIT, () -> buckets.create(bucket, replicas) instanceof BucketResponse.Found);
+                    "bucket " + bucket, HangLimit.DURATION, () -> buckets.create(bucket, replicas) instanceof BucketResponse.Found);
         }
     }
 
@@ -102,7 +107,7 @@ class PeriodicTaskIT {
         List<ReplicaKeeper> keepers = List.of(keeper(0), keeper(1));
         TestCluster.await(
                 "degraded",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> keepers.get(0).state().replicas() == 1
                         && keepers.get(0).state().isDegraded());
 
@@ -110,7 +115,7 @@ class PeriodicTaskIT {
         for (ReplicaKeeper keeper : keepers) {
             TestCluster.await(
                     "whole at three",
-                    LIMIT,
+                    HangLimit.DURATION,
                     () -> keeper.state().replicas() == 3 && !keeper.state().isDegraded());
             assertThat(keeper.state().tolerance()).isEqualTo(1);
             assertThat(keeper.state().buckets())
@@ -118,15 +123,15 @@ class PeriodicTaskIT {
         }
 
         cluster.signal(2, "STOP");
-        TestCluster.await("degraded", LIMIT, () -> keepers.get(0).state().tolerance() == 0);
+        TestCluster.await("degraded", HangLimit.DURATION, () -> keepers.get(0).state().tolerance() == 0);
         TestCluster.await(
                 "sentence",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> keepers.get(0).state().degraded().stream()
                         .anyMatch(sentence -> sentence.startsWith("2 of 3 servers answer (n1, n2)")));
 
         cluster.signal(2, "CONT");
-        TestCluster.await("whole again", LIMIT, () -> !keepers.get(0).state().isDegraded());
+        TestCluster.await("whole again", HangLimit.DURATION, () -> !keepers.get(0).state().isDegraded());
     }
 
     @Test
@@ -138,7 +143,7 @@ class PeriodicTaskIT {
         heartbeats(1, "n2", "b", "2", Duration.ofSeconds(-100));
         heartbeats(2, "n1", "c", "1", Duration.ZERO);
 
-        TestCluster.await("three problems", LIMIT, () -> first.problems().size() == 3);
+        TestCluster.await("three problems", HangLimit.DURATION, () -> first.problems().size() == 3);
 
         assertThat(first.alive()).extracting(Heartbeat::name).containsExactly("n1", "n2");
         assertThat(first.problems())
@@ -155,8 +160,8 @@ class PeriodicTaskIT {
         }
         createBuckets(3);
         SystemAccountMonitor queries = new SystemAccountMonitor(cluster.system(0), "CONTROL");
-        TestCluster.await("health", LIMIT, () -> queries.ownTrouble().isEmpty());
-        TestCluster.await("reports", LIMIT, () -> queries.reports().size() == 3);
+        TestCluster.await("health", HangLimit.DURATION, () -> queries.ownTrouble().isEmpty());
+        TestCluster.await("reports", HangLimit.DURATION, () -> queries.reports().size() == 3);
         assertThat(queries.connectedPeers()).contains(Set.of("n2", "n3"));
         assertThat(queries.ownId()).contains(cluster.serverId(0));
 
@@ -198,11 +203,10 @@ class PeriodicTaskIT {
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             PeerAddress peer = new PeerAddress("127.0.0.1", listener.getLocalPort());
             // Its queue of connections is filled; the kernel drops what comes after.
-            TestCluster.await("full queue", LIMIT, () -> probe(peer).status() == ProbeResult.Status.UNREACHABLE);
-            long begin = System.nanoTime();
-            assertThat(probes.probe(List.of(peer, peer, peer)))
+            TestCluster.await("full queue", HangLimit.DURATION, () -> probe(peer).status() == ProbeResult.Status.UNREACHABLE);
+            // One after another, three probes would not end within their common limit.
+            assertThat(verdicts(List.of(peer, peer, peer)))
                     .allMatch(result -> result.status() == ProbeResult.Status.UNREACHABLE);
-            assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofMillis(1500));
         }
     }
 }

@@ -17,6 +17,7 @@ import io.unibus.embeddednats.ProbeLogin;
 import io.unibus.embeddednats.Secret;
 import io.unibus.embeddednats.ServerConfig;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -40,7 +41,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class TestCluster implements AutoCloseable {
     private static final Secret PASSWORD = Secret.of("secret");
-    private static final Duration START_LIMIT = Duration.ofSeconds(20);
 
     /**
      * A loopback address that only this process uses, so that no other process takes a port between its choice and its
@@ -101,7 +101,7 @@ final class TestCluster implements AutoCloseable {
         NatsServer server = NatsServer.builder(binary, config(index), root.resolve(name(index)))
                 .probeLogin(ProbeLogin.password("control", PASSWORD))
                 .build();
-        server.start(START_LIMIT);
+        server.start(HangLimit.DURATION);
         servers.set(index, server);
     }
 

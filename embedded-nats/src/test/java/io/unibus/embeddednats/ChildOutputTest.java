@@ -2,6 +2,7 @@ package io.unibus.embeddednats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -16,9 +17,9 @@ final class ChildOutputTest {
     @Test
     void clientCannotWriteALineOfTheServer() throws IOException, InterruptedException {
         String error = TIME + "[ERR] 10.0.0.1:1 - cid:3 - Client Error a\rx: no space left on device\n";
-        Process child = new ProcessBuilder("printf", "%s", error + TIME + "[INF] Server is ready\n").start();
+        Process child = new ProcessBuilder("/bin/sh", "-c", "printf %s \"$0\"", error + TIME + "[INF] Server is ready\n").start();
         ChildOutput output = ChildOutput.drain(child, line -> heard.add(line.message()));
-        output.awaitEnd(10_000);
+        output.awaitEnd(HangLimit.MILLIS);
         assertThat(heard).containsExactly("Server is ready");
         assertThat(output.lastLines()).hasSize(2);
     }

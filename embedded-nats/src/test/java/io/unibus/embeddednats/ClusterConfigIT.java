@@ -1,8 +1,8 @@
 package io.unibus.embeddednats;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 
 /** Starts several servers that form a cluster. */
 class ClusterConfigIT {
-    private static final Duration SOON = Duration.ofSeconds(10);
     private static final String CONNECTED = "Route connection created";
 
     private final Scenario scenario = new Scenario();
@@ -35,7 +34,7 @@ class ClusterConfigIT {
         start("third", third, first);
         Scenario.await(
                 "a route between the second and the third",
-                SOON,
+                HangLimit.DURATION,
                 () -> dialled("second", third) || dialled("third", second));
     }
 
@@ -54,7 +53,7 @@ class ClusterConfigIT {
                 .build();
         NatsServer server = scenario.build(
                 Scenario.builder(scenario.binary, config, data).logListener(line -> said.add(line.message())));
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
     }
 
     private static HostPort address(String host) throws IOException {

@@ -2,6 +2,7 @@ package io.unibus.embeddednats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -14,8 +15,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the limits on what a single user or connection can use. */
 final class LimitsIT {
-    private static final int LIMIT_MILLIS = 5_000;
-
     private final Scenario scenario = new Scenario();
 
     @AfterEach
@@ -57,7 +56,7 @@ final class LimitsIT {
                 .build();
         NatsServer server =
                 scenario.build(scenario.builder(config).probeLogin(ProbeLogin.password("other", Scenario.PASSWORD)));
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
         return server;
     }
 
@@ -68,7 +67,7 @@ final class LimitsIT {
         Client(NatsServer server, String user) throws IOException {
             socket = new Socket(
                     server.clientAddress().host(), server.clientAddress().port());
-            socket.setSoTimeout(LIMIT_MILLIS);
+            socket.setSoTimeout(HangLimit.MILLIS);
             in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
             send("CONNECT {\"verbose\":false,\"user\":\"" + user + "\",\"pass\":"
                     + ConfigQuoting.quoted(Scenario.PASSWORD.reveal()) + "}");

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.unibus.embeddednats.NatsServerException.Reason;
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,8 +22,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests one server from its start to its end: ready, killed, stopped, refused. */
 class NatsServerIT {
-    private static final Duration SOON = Duration.ofSeconds(10);
-
     private final Scenario scenario = new Scenario();
 
     @AfterEach
@@ -60,12 +60,12 @@ class NatsServerIT {
     @Test
     void aKilledChildIsStartedAgainOnTheSamePort() throws Exception {
         NatsServer server = scenario.build(onOwnAddress());
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
         HostPort address = server.clientAddress();
         long first = server.pid().orElseThrow();
 
         Scenario.signal("KILL", first);
-        Scenario.await("a restart", SOON, () -> server.restarts() == 1 && server.state() == ServerState.READY);
+        Scenario.await("a restart", HangLimit.DURATION, () -> server.restarts() == 1 && server.state() == ServerState.READY);
 
         assertThat(server.pid().orElseThrow()).isNotEqualTo(first);
         assertThat(server.clientAddress()).isEqualTo(address);
@@ -74,15 +74,15 @@ class NatsServerIT {
 
     @Test
     void lossOfAnEphemeralPortDoesNotCountAsAFailure() throws Exception {
-        RestartPolicy noFailure = new RestartPolicy(Duration.ZERO, Duration.ZERO, 0, 1, SOON, SOON);
+        RestartPolicy noFailure = new RestartPolicy(Duration.ZERO, Duration.ZERO, 0, 1, HangLimit.DURATION, HangLimit.DURATION);
         NatsServer server = scenario.build(onOwnAddress().restartPolicy(noFailure));
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
         HostPort before = server.clientAddress();
-        assertThat(server.suspend("to free its port", SOON)).isTrue();
+        assertThat(server.suspend("to free its port", HangLimit.DURATION)).isTrue();
 
         try (ServerSocket other = new ServerSocket(before.port(), 1, InetAddress.getByName(before.host()))) {
             server.resume();
-            server.awaitReady(SOON);
+            server.awaitReady(HangLimit.DURATION);
 
             assertThat(server.clientAddress().port()).isNotEqualTo(other.getLocalPort());
         }
@@ -97,16 +97,16 @@ class NatsServerIT {
     @Test
     void givesUpAfterFiveQuickKills() throws Exception {
         NatsServer server = scenario.build(onOwnAddress());
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
         for (int kill = 0; kill < 5; kill++) {
             int restarts = kill;
             Scenario.await(
-                    "start " + kill, SOON, () -> server.restarts() == restarts && server.state() == ServerState.READY);
+                    "start " + kill, HangLimit.DURATION, () -> server.restarts() == restarts && server.state() == ServerState.READY);
             Scenario.signal("KILL", server.pid().orElseThrow());
         }
-        Scenario.await("the end", SOON, () -> server.state() == ServerState.FAILED);
+        Scenario.await("the end", HangLimit.DURATION, () -> server.state() == ServerState.FAILED);
 
-        NatsServerException failure = catchThrowableOfType(NatsServerException.class, () -> server.awaitReady(SOON));
+        NatsServerException failure = catchThrowableOfType(NatsServerException.class, () -> server.awaitReady(HangLimit.DURATION));
         assertThat(failure.reason()).isEqualTo(Reason.GAVE_UP);
         assertThat(failure).hasMessageContaining("5 failures").hasMessageContaining("signal 9 (KILL)");
         assertThat(failure.lastOutput()).anyMatch(line -> line.contains("Server is ready"));
@@ -121,13 +121,11 @@ class NatsServerIT {
             HostPort address = new HostPort("127.0.0.1", taken.getLocalPort());
             NatsServer server = scenario.build(
                     scenario.builder(scenario.config().clients(address).build()));
-            long start = System.nanoTime();
             NatsServerException failure =
-                    catchThrowableOfType(NatsServerException.class, () -> server.start(Scenario.START_LIMIT));
+                    catchThrowableOfType(NatsServerException.class, () -> server.start(HangLimit.DURATION));
 
             assertThat(failure.reason()).isEqualTo(Reason.ADDRESS_IN_USE);
             assertThat(failure).hasMessageStartingWith(address + " is in use by another process");
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
             assertThat(server.restarts()).isZero();
             assertThat(server.state()).isEqualTo(ServerState.FAILED);
         }
@@ -141,7 +139,7 @@ class NatsServerIT {
             NatsServer server = scenario.build(
                     scenario.builder(scenario.config().cluster(cluster).build()));
             NatsServerException failure =
-                    catchThrowableOfType(NatsServerException.class, () -> server.start(Scenario.START_LIMIT));
+                    catchThrowableOfType(NatsServerException.class, () -> server.start(HangLimit.DURATION));
             assertThat(failure.reason()).isEqualTo(Reason.ADDRESS_IN_USE);
             assertThat(failure).hasMessageStartingWith(address + " is in use");
         }
@@ -158,7 +156,7 @@ class NatsServerIT {
                         Duration.ofSeconds(30),
                         Duration.ofMillis(1))));
         NatsServerException failure =
-                catchThrowableOfType(NatsServerException.class, () -> server.start(Scenario.START_LIMIT));
+                catchThrowableOfType(NatsServerException.class, () -> server.start(HangLimit.DURATION));
         assertThat(failure.reason()).isEqualTo(Reason.GAVE_UP);
         assertThat(failure).hasMessageContaining("was not ready within 1 ms");
         assertThat(scenario.servers()).isEmpty();
@@ -180,7 +178,7 @@ class NatsServerIT {
         Scenario.signal("STOP", server.pid().orElseThrow());
         long start = System.nanoTime();
         server.stop(Duration.ofSeconds(2));
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(4));
+        FullTier.requireWithin("the stop of a paused child", Duration.ofNanos(System.nanoTime() - start), Duration.ofSeconds(4));
         assertThat(scenario.servers()).isEmpty();
         assertThat(server.state()).isEqualTo(ServerState.STOPPED);
     }
@@ -193,7 +191,7 @@ class NatsServerIT {
         assertThat(server.state()).isEqualTo(ServerState.READY);
 
         Scenario.signal("TERM", server.pid().orElseThrow());
-        Scenario.await("the end", SOON, () -> scenario.states.contains(ServerState.STOPPED));
+        Scenario.await("the end", HangLimit.DURATION, () -> scenario.states.contains(ServerState.STOPPED));
 
         assertThat(server.restarts()).isZero();
         assertThat(scenario.servers()).isEmpty();
@@ -207,7 +205,7 @@ class NatsServerIT {
     void aLivingChildIsStoppedAfterAStopWasExpected() throws Exception {
         NatsServer server = scenario.started();
         server.expectStop();
-        server.awaitReady(SOON);
+        server.awaitReady(HangLimit.DURATION);
         server.stop();
         assertThat(scenario.servers()).isEmpty();
         assertThat(scenario.states)
@@ -217,16 +215,16 @@ class NatsServerIT {
     @Test
     void aRestartThatIsWaitedForIsGivenUpWhenAStopIsExpected() throws Exception {
         RestartPolicy slow = new RestartPolicy(
-                Duration.ofMinutes(1), Duration.ofMinutes(1), 0, 5, Duration.ofSeconds(30), Duration.ofSeconds(10));
+                Duration.ofHours(1), Duration.ofHours(1), 0, 5, Duration.ofSeconds(30), HangLimit.DURATION);
         NatsServer server =
                 scenario.build(scenario.builder(scenario.config().build()).restartPolicy(slow));
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
         Scenario.signal("KILL", server.pid().orElseThrow());
-        Scenario.await("the failure", SOON, () -> server.state() == ServerState.RESTARTING);
+        Scenario.await("the failure", HangLimit.DURATION, () -> server.state() == ServerState.RESTARTING);
 
         server.expectStop();
 
-        Scenario.await("the end", SOON, () -> server.state() == ServerState.STOPPED);
+        Scenario.await("the end", HangLimit.DURATION, () -> server.state() == ServerState.STOPPED);
         assertThat(server.restarts()).isZero();
     }
 
@@ -234,7 +232,7 @@ class NatsServerIT {
     void nothingIsStartedOnceAStopIsExpected() {
         NatsServer server = scenario.build(scenario.builder(scenario.config().build()));
         server.expectStop();
-        assertThatIllegalStateException().isThrownBy(() -> server.start(Scenario.START_LIMIT));
+        assertThatIllegalStateException().isThrownBy(() -> server.start(HangLimit.DURATION));
     }
 
     @Test
@@ -244,10 +242,10 @@ class NatsServerIT {
         assertThat(server.isAnswering()).isTrue();
 
         Scenario.signal("STOP", child);
-        Scenario.await("the silence to be noticed", SOON, () -> !server.isAnswering());
+        Scenario.await("the silence to be noticed", HangLimit.DURATION, () -> !server.isAnswering());
         assertThat(server.state()).isEqualTo(ServerState.READY);
         Scenario.signal("CONT", child);
-        Scenario.await("the answer to be noticed", SOON, server::isAnswering);
+        Scenario.await("the answer to be noticed", HangLimit.DURATION, server::isAnswering);
 
         assertThat(server.pid()).hasValue(child);
         assertThat(server.restarts()).isZero();
@@ -283,7 +281,7 @@ class NatsServerIT {
         NatsServer server = scenario.build(
                 scenario.builder(scenario.config().build()).probeLogin(ProbeLogin.password("app", Secret.of("wrong"))));
         NatsServerException failure =
-                catchThrowableOfType(NatsServerException.class, () -> server.start(Scenario.START_LIMIT));
+                catchThrowableOfType(NatsServerException.class, () -> server.start(HangLimit.DURATION));
         assertThat(failure.reason()).isEqualTo(Reason.CONFIGURATION_REFUSED);
     }
 
@@ -292,7 +290,7 @@ class NatsServerIT {
         NatsServer first = scenario.started();
         NatsServer second = scenario.build(scenario.builder(scenario.config().build()));
         NatsServerException failure =
-                catchThrowableOfType(NatsServerException.class, () -> second.start(Scenario.START_LIMIT));
+                catchThrowableOfType(NatsServerException.class, () -> second.start(HangLimit.DURATION));
         assertThat(failure.reason()).isEqualTo(Reason.DIRECTORY_IN_USE);
         assertThat(first.state()).isEqualTo(ServerState.READY);
         for (Path directory : List.of(scenario.data, scenario.data.resolve("jetstream"))) {

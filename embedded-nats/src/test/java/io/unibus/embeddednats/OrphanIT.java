@@ -2,6 +2,8 @@ package io.unibus.embeddednats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class OrphanIT {
     private static final Duration GONE_WITHIN = Duration.ofSeconds(1);
-    private static final int ROUNDS = Integer.getInteger("unibus.orphan.rounds", 2);
+    private static final int ROUNDS = Integer.getInteger("unibus.orphan.rounds", FullTier.size(2, 10));
 
     private final Scenario scenario = new Scenario();
 
@@ -37,7 +39,7 @@ class OrphanIT {
     @ParameterizedTest
     @ValueSource(strings = {"setpriv", "no setpriv"})
     void aKilledJvmLeavesNoServerWheneverItIsKilled(String setpriv) throws Exception {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("unibus.seed", 1);
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         for (int round = 0; round < ROUNDS; round++) {
@@ -108,7 +110,7 @@ class OrphanIT {
         Jvm jvm = start("setpriv", "/usr/bin/setsid");
         jvm.awaitLine("ready");
         Scenario.signalGroup("TERM", jvm.process.pid());
-        assertThat(jvm.process.waitFor(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(jvm.process.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(jvm.process.exitValue()).isEqualTo(143);
         assertNoServerIsLeft();
         assertThat(jvm.rest()).noneMatch(line -> line.contains("restarting") || line.contains("ERROR"));
@@ -160,7 +162,7 @@ class OrphanIT {
         System.out.println("gone after " + (System.nanoTime() - start) / 1_000_000 + " ms");
         Scenario.await(
                 "the end of the guard",
-                Duration.ofSeconds(5),
+                HangLimit.DURATION,
                 () -> scenario.processes().isEmpty());
         assertThat(scenario.servers()).isEmpty();
     }

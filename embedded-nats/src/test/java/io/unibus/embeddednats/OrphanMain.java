@@ -1,5 +1,6 @@
 package io.unibus.embeddednats;
 
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
 
 /** Runs a server in a JVM that tests kill. Arguments: bin directory, data directory, with or without "setpriv". */
@@ -17,9 +18,9 @@ final class OrphanMain {
                 .build();
         Runtime.getRuntime().addShutdownHook(new Thread(server::stop, "stop"));
         say("starting");
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
         say("ready");
-        Thread.sleep(60_000);
+        Thread.sleep(600_000);
     }
 
     private static void say(String word) {

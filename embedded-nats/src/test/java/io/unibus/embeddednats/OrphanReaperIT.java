@@ -2,19 +2,17 @@ package io.unibus.embeddednats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a start ends the servers of an earlier run and no other process. */
 class OrphanReaperIT {
-    private static final Duration SOON = Duration.ofSeconds(10);
-
     private final Scenario scenario = new Scenario();
 
     @AfterEach
@@ -50,12 +48,12 @@ class OrphanReaperIT {
 
     /** Waits until Java has noticed the end of the process, which happens on another thread a moment later. */
     private static void assertEnded(Process process) throws InterruptedException {
-        assertThat(process.waitFor(1, TimeUnit.SECONDS)).isTrue();
+        assertThat(process.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
     void aForeignProcessUnderTheRecordedPidIsLeftAlone() throws Exception {
-        Process foreign = scenario.killLater(new ProcessBuilder("/bin/sleep", "60").start());
+        Process foreign = scenario.killLater(new ProcessBuilder("/bin/sleep", "600").start());
         Files.createDirectories(scenario.data);
         Files.writeString(scenario.data.resolve("nats-server.pid"), Long.toString(foreign.pid()));
         scenario.started();
@@ -97,7 +95,7 @@ class OrphanReaperIT {
                 .redirectOutput(Redirect.DISCARD)
                 .start());
         Path file = ports.resolve("nats-server_" + process.pid() + ".ports");
-        Scenario.await("its start", SOON, () -> Files.exists(file));
+        Scenario.await("its start", HangLimit.DURATION, () -> Files.exists(file));
         return process;
     }
 }

@@ -2,18 +2,16 @@ package io.unibus.embeddednats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the guard with child processes of its own, without a nats-server. */
 class ParentDeathGuardIT {
-    private static final Duration SOON = Duration.ofSeconds(5);
-
     private final Scenario scenario = new Scenario();
     private final ParentDeathGuard guard =
             scenario.closeLater(new ParentDeathGuard(LauncherPrograms.found(), scenario.root.resolve("conf")));
@@ -27,17 +25,17 @@ class ParentDeathGuardIT {
     void endsItsChildThatIgnoresBeingAsked() throws Exception {
         Process child = scenario.killLater(
                 new ProcessBuilder("/bin/sh", "-c", "trap '' TERM; while :; do sleep 0.05; done").start());
-        Scenario.await("its trap", SOON, () -> ignores(child.pid()));
+        Scenario.await("its trap", HangLimit.DURATION, () -> ignores(child.pid()));
         guard.start();
         guard.watch(ProcessIdentity.of(child.pid()).orElseThrow());
         guard.close();
-        Scenario.await("the end of the child", SOON, () -> !child.isAlive());
+        Scenario.await("the end of the child", HangLimit.DURATION, () -> !child.isAlive());
         assertThat(child.exitValue()).isEqualTo(128 + 9);
     }
 
     @Test
     void leavesAProcessAloneThatHasThePidButAnotherStartTime() throws Exception {
-        Process foreign = scenario.killLater(new ProcessBuilder("/bin/sleep", "60").start());
+        Process foreign = scenario.killLater(new ProcessBuilder("/bin/sleep", "600").start());
         ProcessIdentity identity = ProcessIdentity.of(foreign.pid()).orElseThrow();
         guard.start();
         guard.watch(new ProcessIdentity(identity.pid(), identity.startTime() - 1, identity.executable()));
@@ -47,7 +45,7 @@ class ParentDeathGuardIT {
 
     @Test
     void leavesAProcessAloneThatRunsAnotherProgram() throws Exception {
-        Process foreign = scenario.killLater(new ProcessBuilder("/bin/sleep", "60").start());
+        Process foreign = scenario.killLater(new ProcessBuilder("/bin/sleep", "600").start());
         ProcessIdentity identity = ProcessIdentity.of(foreign.pid()).orElseThrow();
         guard.start();
         guard.watch(new ProcessIdentity(identity.pid(), identity.startTime(), Path.of("/opt/nats-server")));
@@ -57,21 +55,21 @@ class ParentDeathGuardIT {
 
     @Test
     void anotherGuardTakesOverWhenTheGuardIsKilled() throws Exception {
-        Process child = scenario.killLater(new ProcessBuilder("/bin/sleep", "60").start());
+        Process child = scenario.killLater(new ProcessBuilder("/bin/sleep", "600").start());
         guard.start();
         guard.watch(ProcessIdentity.of(child.pid()).orElseThrow());
         long first = guard.pid();
         Scenario.signal("KILL", first);
-        Scenario.await("another guard", SOON, () -> guard.pid() != 0 && guard.pid() != first);
+        Scenario.await("another guard", HangLimit.DURATION, () -> guard.pid() != 0 && guard.pid() != first);
         guard.close();
-        Scenario.await("the end of the child", SOON, () -> !child.isAlive());
+        Scenario.await("the end of the child", HangLimit.DURATION, () -> !child.isAlive());
     }
 
     @Test
     void signalsOfATerminalDoNotEndIt() throws Exception {
         guard.start();
         long pid = guard.pid();
-        Scenario.await("its traps", SOON, () -> ignores(pid));
+        Scenario.await("its traps", HangLimit.DURATION, () -> ignores(pid));
         for (String signal : new String[] {"INT", "HUP", "QUIT", "TERM"}) {
             Scenario.signal(signal, pid);
         }

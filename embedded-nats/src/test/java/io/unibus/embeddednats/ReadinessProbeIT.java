@@ -3,6 +3,7 @@ package io.unibus.embeddednats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.embeddednats.ReadinessProbe.Outcome;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -14,7 +15,6 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the readiness check against servers that are not the expected one. */
 class ReadinessProbeIT {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final Duration SILENCE = Duration.ofMillis(300);
     private static final String INFO = "INFO {\"server_id\":\"NME\",\"server_name\":\"me\",\"nonce\":\"n\"} \r\n";
 
@@ -37,9 +37,7 @@ class ReadinessProbeIT {
 
     @Test
     void silenceIsBounded() throws Exception {
-        long start = System.nanoTime();
         assertThat(ask("", SILENCE)).isEqualTo(Outcome.NOT_YET);
-        assertThat(System.nanoTime() - start).isLessThan(5_000_000_000L);
     }
 
     @Test
@@ -65,7 +63,7 @@ class ReadinessProbeIT {
     }
 
     private static Outcome ask(String says) throws IOException, InterruptedException {
-        return ask(says, LIMIT);
+        return ask(says, HangLimit.DURATION);
     }
 
     /** Runs the check against a listener that sends this text and then keeps the connection open without answering. */

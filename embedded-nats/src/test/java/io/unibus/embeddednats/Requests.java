@@ -1,5 +1,6 @@
 package io.unibus.embeddednats;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -12,17 +13,20 @@ import java.util.Optional;
  * Sends requests to a server as the user {@code app}, without a client library, which this module does not depend on.
  */
 final class Requests {
-    private static final int LIMIT_MILLIS = 5000;
-
     private Requests() {}
 
     /**
-     * Sends a request. Returns the answer, or its status when it has no payload; empty after five seconds without one.
+     * Sends a request. Returns the answer, or its status when it has no payload; empty if none comes in time.
      */
     static Optional<String> send(NatsServer server, String subject, String payload) throws IOException {
+        return send(server, subject, payload, HangLimit.MILLIS);
+    }
+
+    static Optional<String> send(NatsServer server, String subject, String payload, int limitMillis)
+            throws IOException {
         HostPort address = server.clientAddress();
         try (Socket socket = new Socket(address.host(), address.port())) {
-            socket.setSoTimeout(LIMIT_MILLIS);
+            socket.setSoTimeout(limitMillis);
             String commands =
                     "CONNECT {\"verbose\":false,\"headers\":true,\"no_responders\":true,\"user\":\"app\",\"pass\":"
                             + ConfigQuoting.quoted(Scenario.PASSWORD.reveal()) + "}\r\nSUB answer 1\r\nPUB " + subject

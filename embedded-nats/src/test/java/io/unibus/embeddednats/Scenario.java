@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -29,12 +30,9 @@ import org.slf4j.LoggerFactory;
  * Holds the directory, servers and processes of one test. {@link #close} ends them and checks that no process is left.
  */
 final class Scenario {
-    static final Duration START_LIMIT = Duration.ofSeconds(15);
     /** Restarts within milliseconds, and gives up after five failures. */
     static final RestartPolicy QUICK = new RestartPolicy(
-            Duration.ofMillis(1), Duration.ofMillis(5), 0.5, 5, Duration.ofSeconds(30), Duration.ofSeconds(10));
-
-    private static final Duration GUARDS_END_WITHIN = Duration.ofSeconds(5);
+            Duration.ofMillis(1), Duration.ofMillis(5), 0.5, 5, Duration.ofSeconds(30), HangLimit.DURATION);
 
     static final Secret PASSWORD = Secret.of("pass \"quoted\" \\ $HOME");
 
@@ -84,7 +82,7 @@ final class Scenario {
 
     NatsServer started() {
         NatsServer server = build(builder(config().build()));
-        server.start(START_LIMIT);
+        server.start(HangLimit.DURATION);
         return server;
     }
 
@@ -178,17 +176,17 @@ final class Scenario {
                 .map(handle -> handle.pid() + " " + handle.info().commandLine().orElse(""))
                 .toList();
         processes().forEach(ProcessHandle::destroyForcibly);
-        await("the end of " + left, Duration.ofSeconds(5), () -> processes().isEmpty());
+        await("the end of " + left, HangLimit.DURATION, () -> processes().isEmpty());
         delete(root);
         assertThat(left).as("processes left behind").isEmpty();
     }
 
     /**
-     * Waits a few seconds for the end of all processes. The guard of a killed JVM checks only periodically whether its
+     * Waits for the end of all processes. The guard of a killed JVM checks only periodically whether its
      * child has ended.
      */
     private List<ProcessHandle> awaitProcessesEnd() throws InterruptedException {
-        long deadline = System.nanoTime() + GUARDS_END_WITHIN.toNanos();
+        long deadline = System.nanoTime() + HangLimit.DURATION.toNanos();
         List<ProcessHandle> left = processes();
         while (!left.isEmpty() && System.nanoTime() - deadline < 0) {
             Thread.sleep(2);

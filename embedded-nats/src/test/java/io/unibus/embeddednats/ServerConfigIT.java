@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.net.URI;
@@ -61,12 +63,12 @@ class ServerConfigIT {
                 scenario.builder(config).probeLogin(ProbeLogin.nkey(key, nonce -> TestKeys.sign(pair, nonce))));
         ListAppender<ILoggingEvent> log = scenario.capture();
 
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
         assertThat(server.serverId()).get().asString().startsWith("N");
         long start = System.nanoTime();
         server.stop();
 
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
+        FullTier.requireWithin("the stop of a server without peers", Duration.ofNanos(System.nanoTime() - start), Duration.ofSeconds(5));
         assertThat(server.state()).isEqualTo(ServerState.STOPPED);
         assertThat(log.list).anyMatch(event -> event.getMessage().contains("lame duck"));
         assertThat(log.list)
@@ -79,7 +81,7 @@ class ServerConfigIT {
         NatsServer server = scenario.build(
                 scenario.builder(scenario.config().debugMode(DebugMode.DEBUG).build()));
         ListAppender<ILoggingEvent> log = scenario.capture();
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
 
         HostPort monitoring = server.monitoringAddress().orElseThrow();
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + monitoring + "/varz"))
@@ -100,7 +102,7 @@ class ServerConfigIT {
         NatsServer server = scenario.build(
                 scenario.builder(scenario.config().debugMode(DebugMode.TRACE).build()));
         ListAppender<ILoggingEvent> log = scenario.capture();
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
         int pings = 20_000;
         HostPort address = server.clientAddress();
         try (Socket socket = new Socket(address.host(), address.port())) {
@@ -110,7 +112,7 @@ class ServerConfigIT {
                     .getBytes(StandardCharsets.UTF_8));
             var lines = new java.io.BufferedReader(
                     new java.io.InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
-            socket.setSoTimeout(60_000);
+            socket.setSoTimeout(HangLimit.MILLIS);
             long pongs = lines.lines().filter("PONG"::equals).limit(pings).count();
             assertThat(pongs).isEqualTo(pings);
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.unibus.embeddednats.ServerTrouble.Kind;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -12,7 +13,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -22,8 +22,6 @@ import org.junit.jupiter.api.Test;
 
 /** Provokes problems between real servers, and of their stores, and checks how their log lines are interpreted. */
 class ServerTroubleIT {
-    private static final Duration SOON = Duration.ofSeconds(10);
-
     private final Scenario scenario = new Scenario();
     private final List<ServerTrouble> ours = new CopyOnWriteArrayList<>();
     private final List<ServerTrouble> theirs = new CopyOnWriteArrayList<>();
@@ -87,7 +85,7 @@ class ServerTroubleIT {
         assumeTrue(Files.isExecutable(prlimit));
         NatsServer server =
                 scenario.build(scenario.builder(scenario.config().build()).logListener(gather(ours)));
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
         assertThat(Requests.createStream(server, "s")).doesNotContain("error");
         Process limit = new ProcessBuilder(
                         prlimit.toString(), "--pid", Long.toString(server.pid().orElseThrow()), "--fsize=100000")
@@ -97,11 +95,11 @@ class ServerTroubleIT {
         String payload = "x".repeat(60_000);
         assertThat(Requests.send(server, "s.a", payload))
                 .hasValueSatisfying(answer -> assertThat(answer).contains("\"seq\""));
-        assertThat(Requests.send(server, "s.a", payload)).isEmpty();
+        assertThat(Requests.send(server, "s.a", payload, 5_000)).isEmpty();
         assertThat(first(ours, Kind.STORE_FULL).advice()).contains("restart the server");
 
         server.restart("the store was full");
-        server.awaitReady(SOON);
+        server.awaitReady(HangLimit.DURATION);
         assertThat(Requests.send(server, "s.a", payload))
                 .hasValueSatisfying(answer -> assertThat(answer).contains("\"seq\""));
     }
@@ -117,7 +115,7 @@ class ServerTroubleIT {
                 .build();
         NatsServer server =
                 scenario.build(Scenario.builder(scenario.binary, config, data).logListener(gather(troubles)));
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
         return server;
     }
 
@@ -131,7 +129,7 @@ class ServerTroubleIT {
     }
 
     private static ServerTrouble first(List<ServerTrouble> troubles, Kind kind) throws InterruptedException {
-        Scenario.await("trouble " + kind, SOON, () -> troubles.stream().anyMatch(trouble -> trouble.kind() == kind));
+        Scenario.await("trouble " + kind, HangLimit.DURATION, () -> troubles.stream().anyMatch(trouble -> trouble.kind() == kind));
         return troubles.stream()
                 .filter(trouble -> trouble.kind() == kind)
                 .findFirst()

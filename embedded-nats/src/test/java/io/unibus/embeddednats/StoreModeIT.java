@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.unibus.embeddednats.NatsServerException.Reason;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ class StoreModeIT {
     @Test
     void aStoreWhoseStreamsWereDeletedJoinsACluster() throws Exception {
         NatsServer server = scenario.build(scenario.builder(alone().build()));
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
         assertThat(Requests.createStream(server, "s")).doesNotContain("error");
         assertThat(Requests.send(server, "$JS.API.STREAM.DELETE.s", "")).isPresent();
         server.stop();
@@ -79,7 +80,7 @@ class StoreModeIT {
 
     private void run(ServerConfig.Builder config, boolean withStream) throws IOException {
         NatsServer server = scenario.build(scenario.builder(config.build()));
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
         if (withStream) {
             assertThat(Requests.createStream(server, "s")).doesNotContain("error");
         }
@@ -89,7 +90,7 @@ class StoreModeIT {
     private String refused(ServerConfig.Builder config) {
         NatsServer server = scenario.build(scenario.builder(config.build()));
         NatsServerException failure =
-                catchThrowableOfType(NatsServerException.class, () -> server.start(Scenario.START_LIMIT));
+                catchThrowableOfType(NatsServerException.class, () -> server.start(HangLimit.DURATION));
         assertThat(failure.reason()).isEqualTo(Reason.STORE_OF_OTHER_MODE);
         return String.valueOf(failure.getMessage());
     }

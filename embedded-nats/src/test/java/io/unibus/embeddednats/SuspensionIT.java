@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.unibus.embeddednats.NatsServerException.Reason;
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -13,10 +15,9 @@ import org.junit.jupiter.api.Test;
 
 /** Suspends and restarts real servers on request. */
 class SuspensionIT {
-    private static final Duration SOON = Duration.ofSeconds(10);
     private static final Duration AT_ONCE = Duration.ofMillis(500);
     private static final RestartPolicy SLOW = new RestartPolicy(
-            Duration.ofMinutes(1), Duration.ofMinutes(1), 0, 3, Duration.ofSeconds(30), Duration.ofSeconds(10));
+            Duration.ofHours(1), Duration.ofHours(1), 0, 3, Duration.ofSeconds(30), HangLimit.DURATION);
 
     private final Scenario scenario = new Scenario();
 
@@ -33,11 +34,11 @@ class SuspensionIT {
                     scenario.states.add(state);
                     reasons.add(reason);
                 }));
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
         HostPort address = server.clientAddress();
         assertThat(server.readyFor()).isPresent();
 
-        assertThat(server.suspend("no quorum", AT_ONCE)).isTrue();
+        assertThat(server.suspend("no quorum", HangLimit.DURATION)).isTrue();
         assertThat(server.state()).isEqualTo(ServerState.SUSPENDED);
         assertThat(server.pid()).isEmpty();
         assertThat(server.readyFor()).isEmpty();
@@ -46,11 +47,11 @@ class SuspensionIT {
         assertThat(server.suspend("again", Duration.ZERO)).isTrue();
 
         server.resume();
-        server.awaitReady(SOON);
+        server.awaitReady(HangLimit.DURATION);
         server.resume();
         assertThat(server.clientAddress()).isEqualTo(address);
         assertThat(server.restarts()).isOne();
-        Scenario.await("the listener's last word", SOON, () -> reasons.size() == 5);
+        Scenario.await("the listener's last word", HangLimit.DURATION, () -> reasons.size() == 5);
         assertThat(scenario.states)
                 .containsExactly(
                         ServerState.STARTING,
@@ -67,7 +68,7 @@ class SuspensionIT {
         NatsServer second = scenario.build(
                 Scenario.builder(scenario.binary, scenario.config().build(), scenario.data));
         NatsServerException failure =
-                catchThrowableOfType(NatsServerException.class, () -> second.start(Scenario.START_LIMIT));
+                catchThrowableOfType(NatsServerException.class, () -> second.start(HangLimit.DURATION));
         assertThat(failure.reason()).isEqualTo(Reason.DIRECTORY_IN_USE);
         assertThat(server.state()).isEqualTo(ServerState.SUSPENDED);
     }
@@ -77,7 +78,7 @@ class SuspensionIT {
     void aChildThatHangsIsGoneAtOnce() throws Exception {
         NatsServer server = scenario.started();
         Scenario.signal("STOP", server.pid().orElseThrow());
-        assertThat(server.suspend("no quorum", AT_ONCE)).isTrue();
+        suspendAtOnce(server);
         assertThat(scenario.servers()).isEmpty();
     }
 
@@ -85,11 +86,11 @@ class SuspensionIT {
     void suspensionsAreNoFailures() {
         NatsServer server =
                 scenario.build(scenario.builder(scenario.config().build()).restartPolicy(SLOW));
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
         for (int time = 1; time <= SLOW.failuresInARow(); time++) {
-            assertThat(server.suspend("time " + time, AT_ONCE)).isTrue();
+            assertThat(server.suspend("time " + time, HangLimit.DURATION)).isTrue();
             server.resume();
-            server.awaitReady(SOON);
+            server.awaitReady(HangLimit.DURATION);
             assertThat(server.restarts()).isEqualTo(time);
         }
         assertThat(scenario.states).doesNotContain(ServerState.RESTARTING);
@@ -99,11 +100,11 @@ class SuspensionIT {
     void aSuspensionTakenBackAtOnceIsNoFailureEither() {
         NatsServer server =
                 scenario.build(scenario.builder(scenario.config().build()).restartPolicy(SLOW));
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
         for (int time = 0; time < SLOW.failuresInARow(); time++) {
             boolean ignored = server.suspend("for a moment", Duration.ZERO);
             server.resume();
-            server.awaitReady(SOON);
+            server.awaitReady(HangLimit.DURATION);
         }
         assertThat(scenario.states).doesNotContain(ServerState.RESTARTING);
     }
@@ -111,11 +112,11 @@ class SuspensionIT {
     @Test
     void aServerCanBeSuspendedWhileItStarts() throws Exception {
         NatsServer server = scenario.build(scenario.builder(scenario.config().build()));
-        Thread starter = new Thread(() -> server.start(Scenario.START_LIMIT), "starter");
+        Thread starter = new Thread(() -> server.start(HangLimit.DURATION), "starter");
         starter.start();
-        Scenario.await("a child", SOON, () -> server.pid().isPresent());
+        Scenario.await("a child", HangLimit.DURATION, () -> server.pid().isPresent());
 
-        assertThat(server.suspend("no quorum", AT_ONCE)).isTrue();
+        assertThat(server.suspend("no quorum", HangLimit.DURATION)).isTrue();
         assertThat(scenario.servers()).isEmpty();
         assertThat(starter.isAlive()).isTrue();
         server.resume();
@@ -126,7 +127,7 @@ class SuspensionIT {
     @Test
     void aStartInSuspensionSaysWhyItIsOutOfTime() {
         NatsServer server = scenario.build(scenario.builder(scenario.config().build()));
-        assertThat(server.suspend("not yet", AT_ONCE)).isTrue();
+        assertThat(server.suspend("not yet", HangLimit.DURATION)).isTrue();
         NatsServerException failure = catchThrowableOfType(NatsServerException.class, () -> server.start(AT_ONCE));
         assertThat(failure.reason()).isEqualTo(Reason.TIMED_OUT);
         assertThat(failure).hasMessageContaining("it is suspended: not yet");
@@ -137,10 +138,10 @@ class SuspensionIT {
     @Test
     void aRestartThatIsWaitedForBecomesASuspension() throws Exception {
         NatsServer server = crashed();
-        assertThat(server.suspend("no quorum", AT_ONCE)).isTrue();
+        assertThat(server.suspend("no quorum", HangLimit.DURATION)).isTrue();
         assertThat(server.state()).isEqualTo(ServerState.SUSPENDED);
         server.resume();
-        server.awaitReady(SOON);
+        server.awaitReady(HangLimit.DURATION);
         assertThat(server.restarts()).isOne();
     }
 
@@ -149,7 +150,7 @@ class SuspensionIT {
     void aChildThatCrashesMeanwhileIsNotRestarted() throws Exception {
         NatsServer server = scenario.started();
         Scenario.signal("KILL", server.pid().orElseThrow());
-        assertThat(server.suspend("no quorum", AT_ONCE)).isTrue();
+        assertThat(server.suspend("no quorum", HangLimit.DURATION)).isTrue();
         assertThat(server.state()).isEqualTo(ServerState.SUSPENDED);
         assertThat(scenario.servers()).isEmpty();
     }
@@ -170,7 +171,7 @@ class SuspensionIT {
     void aSuspendedServerEndsWhenAStopIsExpected() throws Exception {
         NatsServer server = suspended();
         server.expectStop();
-        Scenario.await("the end", SOON, () -> server.state() == ServerState.STOPPED);
+        Scenario.await("the end", HangLimit.DURATION, () -> server.state() == ServerState.STOPPED);
         assertThat(server.restarts()).isZero();
     }
 
@@ -178,10 +179,10 @@ class SuspensionIT {
     void aSuspensionInAnExpectedStopEndsTheServer() throws Exception {
         NatsServer server = scenario.started();
         server.expectStop();
-        assertThat(server.suspend("no quorum", AT_ONCE)).isTrue();
+        assertThat(server.suspend("no quorum", HangLimit.DURATION)).isTrue();
         assertThat(scenario.servers()).isEmpty();
         server.resume();
-        Scenario.await("the end", SOON, () -> scenario.states.contains(ServerState.STOPPED));
+        Scenario.await("the end", HangLimit.DURATION, () -> scenario.states.contains(ServerState.STOPPED));
         assertThat(scenario.states)
                 .containsExactly(ServerState.STARTING, ServerState.READY, ServerState.STOPPING, ServerState.STOPPED);
     }
@@ -190,11 +191,11 @@ class SuspensionIT {
     void aRestartEndsTheChildWithTimeToFinishAndStartsAnother() throws Exception {
         NatsServer server =
                 scenario.build(scenario.builder(scenario.config().build()).restartPolicy(SLOW));
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
         for (int time = 1; time <= SLOW.failuresInARow(); time++) {
             long before = server.pid().orElseThrow();
             server.restart("full disk");
-            server.awaitReady(SOON);
+            server.awaitReady(HangLimit.DURATION);
             assertThat(server.pid().orElseThrow()).isNotEqualTo(before);
             assertThat(server.restarts()).isEqualTo(time);
         }
@@ -206,7 +207,7 @@ class SuspensionIT {
     void aRestartCutsTheWaitAfterAFailureShort() throws Exception {
         NatsServer server = crashed();
         server.restart("someone asks");
-        server.awaitReady(SOON);
+        server.awaitReady(HangLimit.DURATION);
         assertThat(server.restarts()).isOne();
     }
 
@@ -215,7 +216,7 @@ class SuspensionIT {
         NatsServer server = suspended();
         server.restart("full disk");
         server.resume();
-        server.awaitReady(SOON);
+        server.awaitReady(HangLimit.DURATION);
         assertThat(server.restarts()).isOne();
     }
 
@@ -224,10 +225,10 @@ class SuspensionIT {
         NatsServer server = scenario.started();
         Scenario.signal("STOP", server.pid().orElseThrow());
         server.restart("it hangs");
-        Scenario.await("the restart", SOON, () -> server.state() == ServerState.STARTING);
+        Scenario.await("the restart", HangLimit.DURATION, () -> server.state() == ServerState.STARTING);
         long start = System.nanoTime();
         server.stop(Duration.ofMillis(1200));
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(2));
+        FullTier.requireWithin("the stop during a restart", Duration.ofNanos(System.nanoTime() - start), Duration.ofSeconds(2));
         assertThat(server.state()).isEqualTo(ServerState.STOPPED);
         assertThat(server.restarts()).isZero();
     }
@@ -237,8 +238,8 @@ class SuspensionIT {
         NatsServer server = scenario.started();
         Scenario.signal("STOP", server.pid().orElseThrow());
         server.restart("it hangs");
-        Scenario.await("the restart", SOON, () -> server.state() == ServerState.STARTING);
-        assertThat(server.suspend("no quorum", AT_ONCE)).isTrue();
+        Scenario.await("the restart", HangLimit.DURATION, () -> server.state() == ServerState.STARTING);
+        suspendAtOnce(server);
         assertThat(server.state()).isEqualTo(ServerState.SUSPENDED);
         assertThat(scenario.servers()).isEmpty();
     }
@@ -249,30 +250,36 @@ class SuspensionIT {
         ClusterConfig cluster = new ClusterConfig("test", address, List.of(address), Optional.empty());
         NatsServer server = scenario.build(
                 scenario.builder(scenario.config().cluster(cluster).build()));
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
         var log = scenario.capture();
 
         server.restart("full disk");
-        server.awaitReady(SOON);
+        server.awaitReady(HangLimit.DURATION);
         assertThat(List.copyOf(log.list)).anyMatch(event -> event.getMessage().contains("lame duck"));
         log.list.clear();
-        assertThat(server.suspend("no quorum", AT_ONCE)).isTrue();
+        assertThat(server.suspend("no quorum", HangLimit.DURATION)).isTrue();
         assertThat(List.copyOf(log.list)).noneMatch(event -> event.getMessage().contains("lame duck"));
+    }
+
+    private static void suspendAtOnce(NatsServer server) {
+        long start = System.nanoTime();
+        assertThat(server.suspend("no quorum", HangLimit.DURATION)).isTrue();
+        FullTier.requireWithin("the suspension", Duration.ofNanos(System.nanoTime() - start), AT_ONCE);
     }
 
     private NatsServer suspended() {
         NatsServer server = scenario.started();
-        assertThat(server.suspend("no quorum", AT_ONCE)).isTrue();
+        assertThat(server.suspend("no quorum", HangLimit.DURATION)).isTrue();
         return server;
     }
 
-    /** Returns a server whose child was killed, and that waits a minute before it starts another. */
+    /** Returns a server whose child was killed, and that waits an hour before it starts another. */
     private NatsServer crashed() throws Exception {
         NatsServer server =
                 scenario.build(scenario.builder(scenario.config().build()).restartPolicy(SLOW));
-        server.start(Scenario.START_LIMIT);
+        server.start(HangLimit.DURATION);
         Scenario.signal("KILL", server.pid().orElseThrow());
-        Scenario.await("the failure", SOON, () -> server.state() == ServerState.RESTARTING);
+        Scenario.await("the failure", HangLimit.DURATION, () -> server.state() == ServerState.RESTARTING);
         return server;
     }
 }

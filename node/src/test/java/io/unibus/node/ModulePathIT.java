@@ -2,6 +2,7 @@ package io.unibus.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.nio.file.Files;
@@ -62,7 +63,7 @@ final class ModulePathIT {
                     .redirectOutput(output.toFile())
                     .start();
             try {
-                assertThat(bot.waitFor(60, TimeUnit.SECONDS)).isTrue();
+                assertThat(bot.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
             } finally {
                 bot.destroyForcibly();
             }

@@ -11,11 +11,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what a failed thread does to a running node. */
-@Timeout(60)
 final class NodeEndIT {
     private final Thread broken = new Thread("some-thread");
     private @Nullable TestNode node;

@@ -3,6 +3,7 @@ package io.unibus.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.testsupport.HangLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -10,16 +11,14 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
 class ShutdownSequenceTest {
-    private static final Duration LONG = Duration.ofSeconds(30);
-
     private final List<String> done = new CopyOnWriteArrayList<>();
     private final ShutdownSequence shutdown = new ShutdownSequence();
 
     @Test
     void stepsRunInReverseOrder() {
-        shutdown.add("lock", LONG, () -> done.add("lock"));
-        shutdown.add("child", LONG, () -> done.add("child"));
-        shutdown.add("http", LONG, () -> done.add("http"));
+        shutdown.add("lock", HangLimit.DURATION, () -> done.add("lock"));
+        shutdown.add("child", HangLimit.DURATION, () -> done.add("child"));
+        shutdown.add("http", HangLimit.DURATION, () -> done.add("http"));
 
         shutdown.run();
 
@@ -28,8 +27,8 @@ class ShutdownSequenceTest {
 
     @Test
     void aStepThatFailsKeepsNoOtherFromRunning() {
-        shutdown.add("lock", LONG, () -> done.add("lock"));
-        shutdown.add("child", LONG, () -> {
+        shutdown.add("lock", HangLimit.DURATION, () -> done.add("lock"));
+        shutdown.add("child", HangLimit.DURATION, () -> {
             throw new IllegalStateException("the child does not end");
         });
 
@@ -41,7 +40,7 @@ class ShutdownSequenceTest {
     @Test
     void aStepThatHangsIsLeftBehindAfterItsLimit() {
         CountDownLatch never = new CountDownLatch(1);
-        shutdown.add("lock", LONG, () -> done.add("lock"));
+        shutdown.add("lock", HangLimit.DURATION, () -> done.add("lock"));
         shutdown.add("child", Duration.ofMillis(20), () -> awaitForever(never));
 
         shutdown.run();
@@ -59,7 +58,7 @@ class ShutdownSequenceTest {
 
     @Test
     void theSecondRunDoesNothing() {
-        shutdown.add("lock", LONG, () -> done.add("lock"));
+        shutdown.add("lock", HangLimit.DURATION, () -> done.add("lock"));
 
         shutdown.run();
         shutdown.run();
@@ -72,7 +71,7 @@ class ShutdownSequenceTest {
         shutdown.run();
 
         assertThat(shutdown.hasBegun()).isTrue();
-        assertThatThrownBy(() -> shutdown.add("http", LONG, () -> done.add("http")))
+        assertThatThrownBy(() -> shutdown.add("http", HangLimit.DURATION, () -> done.add("http")))
                 .isInstanceOf(ShutdownSequence.StoppedException.class);
         assertThat(done).isEmpty();
     }

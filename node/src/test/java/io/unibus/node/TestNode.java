@@ -10,6 +10,7 @@ import io.unibus.protocol.Handle;
 import io.unibus.protocol.User;
 import io.unibus.protocol.UserRole;
 import io.unibus.store.Store;
+import io.unibus.testsupport.HangLimit;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +21,8 @@ import java.util.Map;
 
 /** A node in this process, on ports that it chooses. Closed by the test. */
 public final class TestNode implements AutoCloseable {
-    private static final Duration OP_TIMEOUT = Duration.ofSeconds(5);
+    /** Long enough for a busy machine, and short enough for a failed operation to be repeated within a wait. */
+    public static final Duration OP_TIMEOUT = HangLimit.DURATION.dividedBy(4);
 
     private final Node node;
     private final Path dataDir;

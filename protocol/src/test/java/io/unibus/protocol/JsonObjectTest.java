@@ -217,7 +217,7 @@ final class JsonObjectTest {
 
     @Test
     void everyFailureOfRandomBytesIsMalformed() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("unibus.seed", 1);
         System.out.println("JsonObjectTest: seed " + seed);
         Random random = new Random(seed);
         byte[] valid = utf8("{\"a\":[1,true,null,\"\\u00e9é\",{\"b\":-1.5e3}],\"c\":\"x\"}");

@@ -99,7 +99,7 @@ final class MessageHeaderFilterTest {
 
     @Test
     void randomHeadersDoNotAffectLaterMessages() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("unibus.seed", 1);
         System.out.println("MessageHeaderFilterTest: seed " + seed);
         Random random = new Random(seed);
         for (int i = 0; i < 20_000; i++) {

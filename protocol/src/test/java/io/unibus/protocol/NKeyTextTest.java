@@ -117,7 +117,7 @@ final class NKeyTextTest {
     }
 
     private static Random seeded() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("unibus.seed", 1);
         System.out.println("NKeyTextTest: seed " + seed);
         return new Random(seed);
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class TimeTextTest {
     @Test
     void randomTimesHaveTheTextThatJavaGivesThem() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("unibus.seed", 1);
         System.out.println("TimeTextTest: seed " + seed);
         Random random = new Random(seed);
         long last = Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();

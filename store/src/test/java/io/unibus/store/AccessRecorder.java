@@ -3,6 +3,7 @@ package io.unibus.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.protocol.Endpoint;
+import io.unibus.testsupport.HangLimit;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
@@ -10,8 +11,6 @@ import java.util.function.BooleanSupplier;
 
 /** Records the calls to an access listener, for tests that wait for them. Thread-safe. */
 public final class AccessRecorder implements AccessListener {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
-
     private final Set<Endpoint> endpoints = new TreeSet<>();
     private int any;
 
@@ -29,7 +28,7 @@ public final class AccessRecorder implements AccessListener {
 
     /** Waits until exactly these endpoints were reported, fails if others were, and forgets them. */
     public synchronized void awaitOnly(Endpoint... expected) {
-        await(LIMIT, () -> endpoints.size() >= expected.length);
+        await(HangLimit.DURATION, () -> endpoints.size() >= expected.length);
         assertThat(endpoints).containsExactlyInAnyOrder(expected);
         endpoints.clear();
     }

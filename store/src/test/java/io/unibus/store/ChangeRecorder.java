@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
-import java.time.Duration;
+import io.unibus.testsupport.HangLimit;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -18,8 +18,6 @@ import java.util.function.Supplier;
  * wrong. Thread-safe.
  */
 public final class ChangeRecorder implements ChangeListener {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
-
     private final List<StoreChange> changes = new ArrayList<>();
     private final Map<ChangeSource, Long> starts = new EnumMap<>(ChangeSource.class);
     private final List<String> problems = new ArrayList<>();
@@ -126,12 +124,12 @@ public final class ChangeRecorder implements ChangeListener {
     }
 
     private synchronized void await(BooleanSupplier condition, Supplier<String> problem) {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+        long deadline = System.nanoTime() + HangLimit.DURATION.toNanos();
         try {
             while (!condition.getAsBoolean()) {
                 long left = deadline - System.nanoTime();
                 if (left <= 0) {
-                    throw new AssertionError("not within " + LIMIT + ": " + problem.get());
+                    throw new AssertionError("not within " + HangLimit.DURATION + ": " + problem.get());
                 }
                 wait(left / 1_000_000 + 1);
             }

@@ -1,5 +1,6 @@
 package io.unibus.store;
 
+import io.unibus.testsupport.HangLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -12,8 +13,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs tasks concurrently, each on a thread of its own, and waits for all of them. */
 public final class Race {
-    private static final long LIMIT_SECONDS = 120;
-
     private Race() {}
 
     /**
@@ -26,13 +25,13 @@ public final class Race {
             List<Future<T>> futures = new ArrayList<>();
             for (Callable<T> task : tasks) {
                 futures.add(threads.submit(() -> {
-                    start.await(LIMIT_SECONDS, TimeUnit.SECONDS);
+                    start.await(HangLimit.SECONDS, TimeUnit.SECONDS);
                     return task.call();
                 }));
             }
             List<T> results = new ArrayList<>();
             for (Future<T> future : futures) {
-                results.add(future.get(LIMIT_SECONDS, TimeUnit.SECONDS));
+                results.add(future.get(HangLimit.SECONDS, TimeUnit.SECONDS));
             }
             return results;
         } catch (ExecutionException e) {

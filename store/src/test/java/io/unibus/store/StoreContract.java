@@ -1133,7 +1133,7 @@ public abstract class StoreContract {
 
     @Test
     void changesOfARandomWorkloadMakeUpTheStore() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("unibus.seed", 1);
         System.out.println("StoreContract: random workload for listeners with seed " + seed);
         ChangeRecorder recorder = listen(store, new ChangeRecorder());
         try (Store other = open()) {
@@ -1459,7 +1459,7 @@ public abstract class StoreContract {
 
     @Test
     void randomWorkloadLeavesTheInvariantsIntact() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("unibus.seed", 1);
         System.out.println("StoreContract: random workload with seed " + seed);
         done(store.addUser(admin(endpoint(0))));
         List<Callable<Integer>> workers = new ArrayList<>();

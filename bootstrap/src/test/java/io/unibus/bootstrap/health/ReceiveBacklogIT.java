@@ -9,16 +9,15 @@ import io.nats.client.impl.NatsStatistics;
 import io.unibus.embeddednats.NatsBinary;
 import io.unibus.embeddednats.NatsServer;
 import io.unibus.embeddednats.ServerConfig;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
 class ReceiveBacklogIT {
     private final NatsServer server;
     private final Connection connection;
@@ -31,7 +30,7 @@ class ReceiveBacklogIT {
                         ServerConfig.builder("n1").build(),
                         directory)
                 .build();
-        server.start(Duration.ofSeconds(20));
+        server.start(HangLimit.DURATION);
         connection = Nats.connect(Options.builder()
                 .server("nats://" + server.clientAddress())
                 .statisticsCollector(new SlowReader())

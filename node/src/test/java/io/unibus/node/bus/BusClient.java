@@ -9,6 +9,7 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.unibus.client.Identity;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A plain jnats client of the bus, which logs in with an NKey or without credentials, and uses no code of unibus. */
 final class BusClient implements AutoCloseable {
-    static final Duration LIMIT = Duration.ofSeconds(10);
+    /** After a refusal jnats waits for all of this time. */
+    private static final Duration LOGIN_LIMIT = Duration.ofSeconds(10);
 
     private final Connection connection;
 
@@ -43,7 +45,7 @@ final class BusClient implements AutoCloseable {
     }
 
     private static Options.Builder options(String bus) {
-        return new Options.Builder().server(bus).connectionTimeout(LIMIT);
+        return new Options.Builder().server(bus).connectionTimeout(LOGIN_LIMIT);
     }
 
     private static String inbox(Identity identity) {
@@ -119,7 +121,7 @@ final class BusClient implements AutoCloseable {
 
     void flush() throws InterruptedException {
         try {
-            connection.flush(LIMIT);
+            connection.flush(HangLimit.DURATION);
         } catch (TimeoutException e) {
             throw new AssertionError(e);
         }

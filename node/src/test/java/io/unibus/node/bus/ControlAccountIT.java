@@ -9,6 +9,7 @@ import io.unibus.cli.program.FatalException;
 import io.unibus.embeddednats.NatsBinary;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.keys.ClusterKey;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -24,11 +25,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests logins of commands to a nats-server with and without TLS. */
-@Timeout(60)
 class ControlAccountIT {
     private static final String PASSWORD = "of no worth";
 
@@ -58,7 +57,7 @@ class ControlAccountIT {
         Process running = server;
         if (running != null) {
             running.destroy();
-            assertThat(running.waitFor(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(running.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
         }
     }
 

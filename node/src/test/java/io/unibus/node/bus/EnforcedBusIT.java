@@ -20,6 +20,8 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.UserRole;
 import io.unibus.protocol.chain.MemberRights;
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -33,11 +35,9 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a complete node with bus-auth {@code enforce}, using plain NATS clients. */
-@Timeout(120)
 final class EnforcedBusIT {
     private static final Duration SOON = Duration.ofSeconds(1);
     private static final Duration WHILE = Duration.ofMillis(200);
@@ -78,7 +78,7 @@ final class EnforcedBusIT {
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        Polling.everyMillis(2).await(what, BusClient.LIMIT, condition::getAsBoolean);
+        Polling.everyMillis(2).await(what, condition::getAsBoolean);
     }
 
     @Test
@@ -223,7 +223,7 @@ final class EnforcedBusIT {
                     .subscribe("team.a");
             answering.flush();
             Message answer =
-                    asking.connection().request("team.a", "question".getBytes(StandardCharsets.UTF_8), BusClient.LIMIT);
+                    asking.connection().request("team.a", "question".getBytes(StandardCharsets.UTF_8), HangLimit.DURATION);
             assertThat(BusClient.text(answer)).isEqualTo("answer to question");
             asking.connection().publish("team.a", "team.b", "to another room".getBytes(StandardCharsets.UTF_8));
             asking.flush();
@@ -240,7 +240,7 @@ final class EnforcedBusIT {
             node.client(admin).revokeUser(alice.endpoint());
             long answered = System.nanoTime();
             await("the end of the connection", client::isClosed);
-            assertThat(Duration.ofNanos(System.nanoTime() - answered)).isLessThan(SOON);
+            FullTier.requireWithin("the revocation", Duration.ofNanos(System.nanoTime() - answered), SOON);
         }
         assertThatThrownBy(() -> BusClient.connect(node.bus(), alice)).isInstanceOf(AuthenticationException.class);
     }
@@ -251,7 +251,7 @@ final class EnforcedBusIT {
             node.revoke(alice);
             long answered = System.nanoTime();
             await("the end of the connection", client::isClosed);
-            assertThat(Duration.ofNanos(System.nanoTime() - answered)).isLessThan(SOON);
+            FullTier.requireWithin("the revocation", Duration.ofNanos(System.nanoTime() - answered), SOON);
         }
     }
 
@@ -267,7 +267,7 @@ final class EnforcedBusIT {
             Subscription heardInA = member.subscribe("team.a");
             Subscription heardInB = member.subscribe("team.b");
             owner.publish("team.a", "before");
-            assertThat(BusClient.next(heardInA, BusClient.LIMIT)).contains("before");
+            assertThat(BusClient.next(heardInA, HangLimit.DURATION)).contains("before");
             rooms(alice).remove(a.roomId(), carol.endpoint());
             await(
                     "the member's return",
@@ -300,8 +300,9 @@ final class EnforcedBusIT {
                     owner.publish(subject, "welcome");
                     heard = BusClient.next(subscription, Duration.ofMillis(50)).isPresent();
                     subscription.unsubscribe();
-                    assertThat(Duration.ofNanos(System.nanoTime() - answered)).isLessThan(Duration.ofSeconds(2));
+                    assertThat(Duration.ofNanos(System.nanoTime() - answered)).isLessThan(HangLimit.DURATION);
                 }
+                FullTier.requireWithin("the grant", Duration.ofNanos(System.nanoTime() - answered), Duration.ofSeconds(2));
                 member.publish(subject, "thanks");
             }
             assertThat(owner.isConnected()).isTrue();

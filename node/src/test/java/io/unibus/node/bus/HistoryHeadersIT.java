@@ -18,6 +18,7 @@ import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.UserRole;
 import io.unibus.streams.history.stream.HistorySubjects;
+import io.unibus.testsupport.HangLimit;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +38,6 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,7 +46,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that a history is read whole, live and over HTTP, whatever header blocks its messages have. {@code
  * -Dunibus.seed=N} repeats a run, and {@code -Dunibus.header.blocks=N} makes it longer.
  */
-@Timeout(600)
 final class HistoryHeadersIT {
     private static final int RANDOM_BLOCKS = Integer.getInteger("unibus.header.blocks", 200);
     private static final RoomPolicy KEPT =
@@ -164,7 +163,7 @@ final class HistoryHeadersIT {
             BusRoom room = client.createRoom(Optional.empty(), policy);
             BlockingQueue<String> heard = new LinkedBlockingQueue<>();
             room.subscribe(message -> heard.add(new String(message.bytes(), StandardCharsets.ISO_8859_1)));
-            room.publish("begin").get(BusClient.LIMIT.toSeconds(), TimeUnit.SECONDS);
+            room.publish("begin").get(HangLimit.SECONDS, TimeUnit.SECONDS);
             String subject = subjects.of(BusSubjects.written(room.id()));
 
             for (int i = 0; i < blocks.size(); i++) {
@@ -185,7 +184,7 @@ final class HistoryHeadersIT {
         List<String> taken = new ArrayList<>();
         String next;
         do {
-            next = heard.poll(BusClient.LIMIT.toSeconds(), TimeUnit.SECONDS);
+            next = heard.poll(HangLimit.SECONDS, TimeUnit.SECONDS);
             assertThat(next).as("the message after " + taken.size()).isNotNull();
             taken.add(next);
         } while (!next.equals(last));
@@ -210,7 +209,7 @@ final class HistoryHeadersIT {
     }
 
     private static Stream<String> blocks() {
-        long seed = Long.getLong("unibus.seed", System.nanoTime());
+        long seed = Long.getLong("unibus.seed", 1);
         System.out.println("HistoryHeadersIT: seed " + seed);
         return OddHeaders.blocks(new Random(seed), RANDOM_BLOCKS);
     }

@@ -18,6 +18,7 @@ import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,14 +38,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests connections that name their rooms, on a node with bus-auth {@code enforce}. */
-@Timeout(60)
 final class NamedRoomsIT {
     private static final SecureRandom random = new SecureRandom();
-    private static final Duration SOON = Duration.ofSeconds(20);
 
     private static TestNode node;
 
@@ -97,7 +95,7 @@ final class NamedRoomsIT {
     }
 
     private static void await(String what, Callable<Boolean> condition) {
-        Polling.everyMillis(5).await(what, SOON, condition);
+        Polling.everyMillis(5).await(what, condition);
     }
 
     private static boolean mayUse(RawBusClient client, Room room) throws IOException {
@@ -208,7 +206,7 @@ final class NamedRoomsIT {
             List<String> sent = new ArrayList<>();
             while (!changes.isDone()) {
                 sent.add("message " + sent.size());
-                room.publish(sent.get(sent.size() - 1)).get(SOON.toSeconds(), TimeUnit.SECONDS);
+                room.publish(sent.get(sent.size() - 1)).get(HangLimit.SECONDS, TimeUnit.SECONDS);
             }
             changes.get();
 
@@ -230,7 +228,7 @@ final class NamedRoomsIT {
             bot.room(live.id()).serve("echo", call -> call.reply(call.text()));
             Supplier<BusRoom> task = () -> {
                 BusRoom room = bot.createRoom(Optional.empty(), kept);
-                assertThat(room.publish("task")).succeedsWithin(SOON);
+                assertThat(room.publish("task")).succeedsWithin(HangLimit.DURATION);
                 return room;
             };
             BusRoom moving = Stream.generate(task).limit(12).toList().get(11);
@@ -244,13 +242,13 @@ final class NamedRoomsIT {
             while (!tasks.isDone()) {
                 String text = "message " + sent.size();
                 sent.add(text);
-                assertThat(live.publish(text)).succeedsWithin(SOON);
-                assertThat(owner.room(moving.id()).publish(text)).succeedsWithin(SOON);
+                assertThat(live.publish(text)).succeedsWithin(HangLimit.DURATION);
+                assertThat(owner.room(moving.id()).publish(text)).succeedsWithin(HangLimit.DURATION);
                 assertThat(live.request("echo", text).text()).isEqualTo(text);
             }
 
             assertThat(tasks.get())
-                    .allSatisfy(room -> assertThat(room.publish("again")).succeedsWithin(SOON));
+                    .allSatisfy(room -> assertThat(room.publish("again")).succeedsWithin(HangLimit.DURATION));
             await("all messages arrive", () -> heard.size() >= sent.size() && stored.size() >= sent.size());
             assertThat(heard).isEqualTo(sent);
             assertThat(stored).isEqualTo(sent);
@@ -276,7 +274,7 @@ final class NamedRoomsIT {
 
         try (UnibusClient again = connect(bob)) {
             for (RoomId id : ids) {
-                assertThat(again.room(id).publish("here")).succeedsWithin(SOON);
+                assertThat(again.room(id).publish("here")).succeedsWithin(HangLimit.DURATION);
             }
         }
         assertThat(disconnections).isEmpty();

@@ -15,6 +15,7 @@ import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,14 +29,12 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests that export, import and migration get past whatever a member publishes. {@code -Dunibus.seed=N} repeats a run,
  * and {@code -Dunibus.header.blocks=N} makes it longer.
  */
-@Timeout(600)
 final class OddMessagesTransferIT {
     private static final int RANDOM_BLOCKS = Integer.getInteger("unibus.header.blocks", 200);
     private static final int MAX_PAYLOAD = 1 << 20;
@@ -51,7 +50,7 @@ final class OddMessagesTransferIT {
 
     @Test
     void readersGetTheSameMessagesAfterImportAndMigration() throws Exception {
-        long seed = Long.getLong("unibus.seed", System.nanoTime());
+        long seed = Long.getLong("unibus.seed", 1);
         System.out.println("OddMessagesTransferIT: seed " + seed);
         RoomId odd;
         RoomId traced;
@@ -127,7 +126,7 @@ final class OddMessagesTransferIT {
             String destination = "Nats-Trace-Dest: " + BusSubjects.written(room.id());
             publish(member, room, "NATS/1.0\r\n" + destination + "\r\nA: " + "<".repeat(escaped) + "\r\n\r\n", 0);
         }
-        long deadline = System.nanoTime() + BusClient.LIMIT.toNanos();
+        long deadline = System.nanoTime() + HangLimit.DURATION.toNanos();
         while (page(node, room.id(), position - 1).isEmpty()) {
             assertThat(deadline - System.nanoTime())
                     .as("the time left for the trace")

@@ -5,6 +5,7 @@ import io.unibus.node.bus.system.ConnectionId;
 import io.unibus.protocol.GrantRequest;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomId;
+import io.unibus.testsupport.HangLimit;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -12,7 +13,6 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -23,8 +23,6 @@ import java.util.function.UnaryOperator;
  * in order. Logs in without credentials when it has no identity.
  */
 final class RawBusClient implements AutoCloseable {
-    private static final Duration LIMIT = Duration.ofSeconds(40);
-
     private final Socket socket;
     private final BufferedReader in;
     private final OutputStream out;
@@ -33,7 +31,7 @@ final class RawBusClient implements AutoCloseable {
     private RawBusClient(String bus) throws IOException {
         URI address = URI.create(bus);
         socket = new Socket(address.getHost(), address.getPort());
-        socket.setSoTimeout((int) LIMIT.toMillis());
+        socket.setSoTimeout(HangLimit.MILLIS);
         in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
         out = socket.getOutputStream();
         info = JsonObject.parse(in.readLine().substring("INFO ".length()).getBytes(StandardCharsets.UTF_8));

@@ -34,13 +34,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a node with bus-auth {@code enforce} whose nats-server reloads while members subscribe and publish. */
-@Timeout(180)
 final class ReloadIT {
     private static final int RELOADS = 60;
     private static final Duration LONGER_THAN_MISSED_PINGS = Duration.ofSeconds(8);
@@ -156,6 +154,6 @@ final class ReloadIT {
     }
 
     private static void await(String what, Callable<Boolean> condition) {
-        Polling.everyMillis(20).await(what, Duration.ofSeconds(30), condition);
+        Polling.everyMillis(20).await(what, condition);
     }
 }

@@ -21,6 +21,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -38,14 +39,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The contract of histories, on a complete node with bus-auth {@code enforce} and with plain NATS clients. Here each room has its own
  * stream.
  */
-@Timeout(120)
 class RoomHistoryIT {
     private static final Duration WHILE = Duration.ofMillis(300);
     private static final RoomPolicy OPEN =
@@ -144,14 +143,13 @@ class RoomHistoryIT {
         Polling.everyMillis(10)
                 .await(
                         count + " stored messages",
-                        BusClient.LIMIT,
                         () -> String.valueOf(count)
                                 .equals(HistoryRequest.headers(node.http(), identity, path(room, "?limit=1"))
                                         .get("unibus-last-sequence")));
     }
 
     private static Message heard(Subscription subscription) throws InterruptedException {
-        Message message = subscription.nextMessage(BusClient.LIMIT);
+        Message message = subscription.nextMessage(HangLimit.DURATION);
         assertThat(message).isNotNull();
         return message;
     }

@@ -12,27 +12,23 @@ import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests a complete node with bus-auth {@code soft}: clients log in in every way, and subscribe to allowed and other
  * subjects.
  */
-@Timeout(90)
 final class SoftLoginIT {
-    /** A limit that is longer than the pause between two checks of subscriptions. */
-    private static final Duration LIMIT = Duration.ofSeconds(25);
 
     private final Identity alice = Identity.generate(new SecureRandom());
     private final Identity bob = Identity.generate(new SecureRandom());
@@ -114,7 +110,7 @@ final class SoftLoginIT {
     }
 
     private static void awaitDenials(URI http, String... expected) throws InterruptedException {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+        long deadline = System.nanoTime() + HangLimit.DURATION.toNanos();
         Set<String> found = new TreeSet<>();
         while (!found.equals(Set.of(expected)) && System.nanoTime() < deadline) {
             found.clear();

@@ -19,6 +19,8 @@ import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.net.URI;
@@ -30,17 +32,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests {@code /bus} of one node with TLS and bus-auth {@code enforce}. */
-@Timeout(60)
 class WebSocketBusIT {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final int FREE_FAILURES = 10;
@@ -96,7 +97,7 @@ class WebSocketBusIT {
                 .server("wss://" + node.http().getAuthority() + "/bus")
                 .sslContext(trust)
                 .authHandler(BusClient.login(alice, nonce -> nonce))
-                .connectionTimeout(BusClient.LIMIT)
+                .connectionTimeout(HangLimit.DURATION)
                 .errorListener(new ErrorListener() {})
                 .noReconnect()
                 .build());
@@ -107,7 +108,7 @@ class WebSocketBusIT {
                 byte[] data = new byte[size];
                 random.nextBytes(data);
                 connection.publish("team.sizes", data);
-                assertThat(echo.nextMessage(BusClient.LIMIT).getData()).isEqualTo(data);
+                assertThat(echo.nextMessage(HangLimit.DURATION).getData()).isEqualTo(data);
             }
         } finally {
             connection.close();
@@ -150,8 +151,7 @@ class WebSocketBusIT {
             client.awaitEnd();
 
             Duration taken = Duration.ofNanos(System.nanoTime() - revoked);
-            System.out.println("WebSocketBusIT: closed " + taken.toMillis() + " ms after a revocation");
-            assertThat(taken).isLessThan(SECOND);
+            FullTier.requireWithin("the revocation", taken, SECOND);
         }
         try (RawWebSocket again = open()) {
             assertThat(again.logIn(bob)).contains("Authorization Violation");
@@ -167,7 +167,7 @@ class WebSocketBusIT {
 
             createRoom(carol, "team.new");
 
-            Polling.everyMillis(10).await("the grant", BusClient.LIMIT, () -> maySubscribe(client, "team.new"));
+            Polling.everyMillis(10).await("the grant", () -> maySubscribe(client, "team.new"));
         }
     }
 
@@ -186,8 +186,10 @@ class WebSocketBusIT {
             timeOfRefusal("192.0.2.1");
         }
 
+        // A delayed refusal is never quick, whereas a busy machine may slow any other.
+        AtomicInteger other = new AtomicInteger(1);
+        Polling.everyMillis(1).await("a quick refusal of another address", () -> timeOfRefusal("192.0.2." + other.incrementAndGet()).compareTo(SECOND) < 0);
         assertThat(timeOfRefusal("192.0.2.1")).isGreaterThanOrEqualTo(SECOND);
-        assertThat(timeOfRefusal("192.0.2.2")).isLessThan(SECOND);
     }
 
     private static Duration timeOfRefusal(String address) throws IOException {

@@ -2,11 +2,11 @@ package io.unibus.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -16,13 +16,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code unibus demo} as a process, and tests what it prints and that nothing of it stays. */
-@Timeout(120)
 final class DemoCommandIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int WIDTH = 100;
     private static final int ENDED_BY_SIGTERM = 128 + 15;
 
@@ -59,7 +56,7 @@ final class DemoCommandIT {
     void eachStepIsShownAndHolds() throws Exception {
         Process demo = start(temporary);
 
-        assertThat(demo.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(demo.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(Files.readString(errors)).isEmpty();
         assertThat(demo.exitValue()).isZero();
         String shown = Files.readString(output);
@@ -85,14 +82,14 @@ final class DemoCommandIT {
     @Test
     void nothingIsLeftWhenItIsAskedToEnd() throws Exception {
         Process demo = start(temporary);
-        Polling.everyMillis(10).await("the third step", LIMIT, () -> {
+        Polling.everyMillis(10).await("the third step", () -> {
             assertThat(demo.isAlive()).as(Files.readString(errors)).isTrue();
             return Files.readString(output).contains("\n3. ");
         });
 
         demo.destroy();
 
-        assertThat(demo.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(demo.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(demo.exitValue()).isEqualTo(ENDED_BY_SIGTERM);
         assertThat(Files.readString(errors).strip())
                 .isEqualTo("unibus: interrupted. The node of the demo is stopped, and its files are removed.");
@@ -104,7 +101,7 @@ final class DemoCommandIT {
     void whatFailsIsSaidInOneLine() throws Exception {
         Process demo = start(directory.resolve("missing"));
 
-        assertThat(demo.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(demo.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(demo.exitValue()).isEqualTo(78);
         assertThat(Files.readString(errors).lines())
                 .singleElement()

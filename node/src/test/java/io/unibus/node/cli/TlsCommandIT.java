@@ -3,6 +3,7 @@ package io.unibus.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.node.Node;
+import io.unibus.node.TestNode;
 import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
@@ -17,12 +18,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Tests commands to a node with TLS and the replicated store, on its host and as from another one. */
-@Timeout(120)
 final class TlsCommandIT {
     private static final String ENDPOINT = "UDXU4RCSJNZOIQHZNWXHXORDPRTGNJAHAHFRGZNEEJCPQTT2M7NLCNF4";
 
@@ -46,7 +45,7 @@ final class TlsCommandIT {
                         NodeOption.HTTP, "127.0.0.1:0",
                         NodeOption.NATS, "127.0.0.1:0",
                         NodeOption.STORE, "kv",
-                        NodeOption.OP_TIMEOUT, "5s",
+                        NodeOption.OP_TIMEOUT, TestNode.OP_TIMEOUT.toSeconds() + "s",
                         NodeOption.TLS, "auto"),
                 Map.of())));
         node = starting;

@@ -32,6 +32,7 @@ import io.unibus.protocol.UserRole;
 import io.unibus.protocol.invitation.InvitationId;
 import io.unibus.protocol.invitation.InvitationTerms;
 import io.unibus.store.MemoryStore;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -53,7 +54,6 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -62,14 +62,12 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Provokes every field of every answer, at each API level, so that none is sent to a client that did not ask for it.
  * {@link OpenApiTest} holds the description of the first level to what was released.
  */
-@Timeout(120)
 @SuppressWarnings("NullAway.Init")
 final class AnswerFieldsIT {
     private static final OpenApi DESCRIPTION = OpenApi.load();
     private static final SealedKey KEY = SealedKey.parse("c2VhbGVk");
     private static final RoomPolicy POLICY =
             RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), HistoryPolicy.LEAST_BYTES));
-    private static final Duration LIMIT = Duration.ofSeconds(30);
 
     /** A node with the replicated store, which takes callers by name and counts them as denials. Its backups fail. */
     private static TestNode replicated;
@@ -161,7 +159,7 @@ final class AnswerFieldsIT {
         if (Version.commit().isEmpty()) {
             expected.remove("GET /status: node.commit");
         }
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+        long deadline = System.nanoTime() + HangLimit.DURATION.toNanos();
         while (!tour.fields.containsAll(expected) && System.nanoTime() - deadline < 0) {
             Thread.sleep(100); // the servers report the state of the cluster every few seconds
             tour.operations();
@@ -294,7 +292,7 @@ final class AnswerFieldsIT {
                     Optional.of(new Handle("new")),
                     UserRole.MEMBER,
                     1,
-                    Instant.now().plus(LIMIT))::writeFields);
+                    Instant.now().plus(HangLimit.DURATION))::writeFields);
             String proof = text(key.proof(room, ADMIN)::writeFields);
             call(201, "POST /invitations", terms);
             call(200, "POST /invitations/{invitation}/redeem", proof, key.id());
@@ -315,7 +313,7 @@ final class AnswerFieldsIT {
                             Optional.of(new Handle("visitor")),
                             UserRole.MEMBER,
                             1,
-                            Instant.now().plus(LIMIT),
+                            Instant.now().plus(HangLimit.DURATION),
                             true)::writeFields));
             call(200, "GET /invitations", "");
             call(200, "GET /invitations/{invitation}", "", forGuests);
@@ -351,7 +349,7 @@ final class AnswerFieldsIT {
             String[] methodAndPath =
                     route.replaceAll("\\{[a-z]+}", "%s").formatted(parameters).split(" ", 2);
             HttpRequest.Builder request = HttpRequest.newBuilder(node.resolve(methodAndPath[1]))
-                    .timeout(LIMIT)
+                    .timeout(HangLimit.DURATION)
                     .method(methodAndPath[0], BodyPublishers.ofString(body))
                     .header("Accept", "application/x-ndjson, */*")
                     .header(Headers.ENDPOINT, ADMIN.nkey());

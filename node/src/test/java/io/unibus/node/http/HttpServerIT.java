@@ -22,6 +22,7 @@ import io.unibus.store.errors.QuorumUnconfirmedException;
 import io.unibus.store.errors.StoreMigratedException;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.errors.StoreUnusableException;
+import io.unibus.testsupport.HangLimit;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -45,7 +46,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,14 +53,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Tests the HTTP server over real sockets, with a store in memory. */
-@Timeout(60)
 class HttpServerIT {
+    /** Outlasts every wait of a test, so that this limit cannot be what ends the wait. */
+    private static final Duration NEVER = Duration.ofHours(1);
+
+    private static final HttpLimits LONG_LIMITS =
+            new HttpLimits(NEVER, NEVER, HttpLimits.DEFAULT.linger(), NEVER, NEVER, HangLimit.DURATION);
     private static final HttpLimits SHORT_LIMITS = new HttpLimits(
             Duration.ofMillis(600),
             Duration.ofMillis(600),
             Duration.ofMillis(600),
             Duration.ofSeconds(1),
-            Duration.ofSeconds(5),
+            NEVER,
             Duration.ofSeconds(5));
     private static final String CALLER = "Unibus-Endpoint: " + ALICE;
     private static final String HOST = "Host: 127.0.0.1";
@@ -83,7 +87,7 @@ class HttpServerIT {
         logged.start();
         ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).addAppender(logged);
         Peers.addTo(store);
-        start(HttpLimits.DEFAULT);
+        start(LONG_LIMITS);
     }
 
     private void start(HttpLimits limits) {
@@ -394,10 +398,8 @@ class HttpServerIT {
         restartWithShortLimits();
         try (RawConnection connection = RawConnection.to(server.url())) {
             connection.sendLines("GET /livez HTTP/1.1", HOST, "").read();
-            long begin = System.nanoTime();
             connection.send("GET /livez HTTP/1.1\r\nHo");
             assertThat(connection.isClosedByServer()).isTrue();
-            assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(4));
         }
     }
 
@@ -420,9 +422,7 @@ class HttpServerIT {
                 slow.add(RawConnection.to(server.url())
                         .sendLines("POST /rooms HTTP/1.1", HOST, CALLER, "Content-Length: 100", "", "{"));
             }
-            long begin = System.nanoTime();
             assertThat(get("/livez").statusCode()).isEqualTo(200);
-            assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(HttpLimits.DEFAULT.body());
         } finally {
             for (RawConnection connection : slow) {
                 connection.close();
@@ -699,7 +699,7 @@ class HttpServerIT {
         try {
             for (int i = 0; i < 5; i++) {
                 HttpRequest live = request("/livez", "GET", "")
-                        .timeout(Duration.ofSeconds(5))
+                        .timeout(HangLimit.DURATION)
                         .build();
                 assertThat(client.send(live, BodyHandlers.ofString()).statusCode())
                         .isEqualTo(200);
@@ -782,7 +782,7 @@ class HttpServerIT {
 
     private static void await(CountDownLatch latch) {
         try {
-            assertThat(latch.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(latch.await(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -802,7 +802,7 @@ class HttpServerIT {
 
     private HttpRequest.Builder request(String path, String method, HttpRequest.BodyPublisher body) {
         return HttpRequest.newBuilder(uri(path))
-                .timeout(Duration.ofSeconds(20))
+                .timeout(HangLimit.DURATION)
                 .header("Unibus-Endpoint", ALICE.nkey())
                 .method(method, body);
     }

@@ -9,6 +9,7 @@ import static io.unibus.node.http.Peers.identityOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.node.Node;
+import io.unibus.node.TestNode;
 import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
@@ -27,6 +28,7 @@ import io.unibus.protocol.RemoveMemberRequest;
 import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.Subject;
 import io.unibus.store.Store;
+import io.unibus.testsupport.HangLimit;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -35,7 +37,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -51,14 +52,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests a complete node, with its store on disk and its nats-server, over HTTP. Every answer is validated against the
  * description of the API. Each test has rooms of its own.
  */
-@Timeout(60)
 class NodeIT {
     private static final OpenApi DESCRIPTION = OpenApi.load();
     private static final RouteMatcher TEMPLATES = new RouteMatcher(DESCRIPTION.operations().stream()
@@ -82,11 +81,11 @@ class NodeIT {
                         NodeOption.NAME, "node-1",
                         NodeOption.HTTP, "127.0.0.1:0",
                         NodeOption.NATS, "127.0.0.1:0",
-                        NodeOption.OP_TIMEOUT, "5s"),
+                        NodeOption.OP_TIMEOUT, TestNode.OP_TIMEOUT.toSeconds() + "s"),
                 Map.of())));
         node = starting;
         url = starting.start().replaceFirst(".* http=(\\S+) .*", "$1");
-        try (Store store = NodeStore.open(dataDir, Duration.ofSeconds(5))) {
+        try (Store store = NodeStore.open(dataDir, HangLimit.DURATION)) {
             Peers.addTo(store);
         }
     }
@@ -542,7 +541,7 @@ class NodeIT {
 
     private static Reply send(String caller, String method, String path, String body) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + path))
-                .timeout(Duration.ofSeconds(20))
+                .timeout(HangLimit.DURATION)
                 .method(method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
         Optional.of(caller).filter(name -> !name.isEmpty()).ifPresent(name -> request.header("Unibus-Endpoint", name));
         HttpResponse<String> answer =

@@ -1,5 +1,6 @@
 package io.unibus.node.http;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,14 +8,11 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** A connection that sends exactly the given bytes. Reads time out after ten seconds. */
 public final class RawConnection implements AutoCloseable {
-    private static final int READ_LIMIT_MILLIS = (int) Duration.ofSeconds(10).toMillis();
-
     private final Socket socket;
 
     private RawConnection(Socket socket) {
@@ -34,8 +32,8 @@ public final class RawConnection implements AutoCloseable {
 
     private static RawConnection connect(String url, Socket socket) throws IOException {
         URI uri = URI.create(url);
-        socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()), READ_LIMIT_MILLIS);
-        socket.setSoTimeout(READ_LIMIT_MILLIS);
+        socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()), HangLimit.MILLIS);
+        socket.setSoTimeout(HangLimit.MILLIS);
         socket.setTcpNoDelay(true);
         return new RawConnection(socket);
     }

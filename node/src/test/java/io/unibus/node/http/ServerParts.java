@@ -4,6 +4,7 @@ import io.unibus.bootstrap.health.RecordGate;
 import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.embeddednats.DebugMode;
 import io.unibus.embeddednats.HostPort;
+import io.unibus.node.TestNode;
 import io.unibus.node.activity.ActivityRecorder;
 import io.unibus.node.audit.AuditLog;
 import io.unibus.node.bus.NodeBus;
@@ -99,7 +100,7 @@ public final class ServerParts {
                 StoreKind.SQLITE,
                 1,
                 false,
-                Duration.ofSeconds(2),
+                TestNode.OP_TIMEOUT,
                 Duration.ofMinutes(2),
                 Duration.ofSeconds(2),
                 new HistoryLimits(10L << 30, 64, 10L << 30),

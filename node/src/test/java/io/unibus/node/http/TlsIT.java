@@ -17,6 +17,7 @@ import io.unibus.client.StatusClient;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
 import io.unibus.node.Node;
+import io.unibus.node.TestNode;
 import io.unibus.node.bus.keys.ClusterAuthority;
 import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.config.NodeConfigLoader;
@@ -25,6 +26,7 @@ import io.unibus.node.config.OptionValues;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.tls.TestAuthority;
 import io.unibus.protocol.JsonObject;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,7 +45,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.EnumMap;
 import java.util.List;
@@ -55,11 +56,9 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a complete node with TLS for HTTP and bus, with clients of the JDK, of NATS and of unibus. */
-@Timeout(120)
 final class TlsIT {
     private static final byte HANDSHAKE = 22;
     private static final int ALERT = 21;
@@ -190,7 +189,7 @@ final class TlsIT {
     void plainClientsAreRefused() throws Exception {
         start(Map.of(NodeOption.TLS, "auto"));
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), http.getPort())) {
-            socket.setSoTimeout(10_000);
+            socket.setSoTimeout(HangLimit.MILLIS);
             socket.getOutputStream()
                     .write("GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1))
@@ -282,7 +281,7 @@ final class TlsIT {
         hello.putShort((short) 0xC00A).putShort((short) 0x002F);
         hello.put(new byte[] {1, 0}); // no compression
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(10_000);
+            socket.setSoTimeout(HangLimit.MILLIS);
             InputStream in = socket.getInputStream();
             for (int next = 0; greeted && next != '\n'; next = in.read()) {
                 assertThat(next).isNotNegative();
@@ -305,7 +304,7 @@ final class TlsIT {
     }
 
     private static void await(String what, Condition condition) {
-        Polling.everyMillis(100).await(what, Duration.ofSeconds(40), condition::isMet);
+        Polling.everyMillis(100).await(what, condition::isMet);
     }
 
     private List<String> tlsProblems(SSLContext trust) throws IOException, InterruptedException {
@@ -339,7 +338,7 @@ final class TlsIT {
     }
 
     private static String askLive(SSLSocket socket) throws IOException {
-        socket.setSoTimeout(10_000);
+        socket.setSoTimeout(HangLimit.MILLIS);
         socket.getOutputStream()
                 .write("GET /livez HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         StringBuilder answer = new StringBuilder();
@@ -374,7 +373,7 @@ final class TlsIT {
         all.put(NodeOption.NAME, "node-1");
         all.put(NodeOption.HTTP, "127.0.0.1:0");
         all.put(NodeOption.NATS, "127.0.0.1:0");
-        all.put(NodeOption.OP_TIMEOUT, "5s");
+        all.put(NodeOption.OP_TIMEOUT, TestNode.OP_TIMEOUT.toSeconds() + "s");
         Node starting = new Node(NodeConfigLoader.load(OptionValues.resolve(all, Map.of())));
         node = starting;
         String ready = starting.start();

@@ -16,6 +16,7 @@ import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,14 +29,11 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the lists of peers, rooms and users, and the usage of histories, as commands and pages get them from one node. */
-@Timeout(60)
 @SuppressWarnings("NullAway.Init")
 final class OverviewIT {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final RoomPolicy WITH_HISTORY =
             RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), HistoryPolicy.LEAST_BYTES));
 
@@ -166,7 +164,7 @@ final class OverviewIT {
                 .dontCatchUncaughtExceptions()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(100))
-                .atMost(LIMIT)
+                .atMost(HangLimit.DURATION)
                 .until(source::get, condition);
     }
 }

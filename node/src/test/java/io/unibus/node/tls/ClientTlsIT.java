@@ -15,21 +15,18 @@ import io.unibus.embeddednats.NatsUser;
 import io.unibus.embeddednats.ProbeLogin;
 import io.unibus.embeddednats.Secret;
 import io.unibus.embeddednats.ServerConfig;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replaces the client certificate of a real server. */
-@Timeout(60)
 final class ClientTlsIT {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Secret PASSWORD = Secret.of("secret");
 
     @TempDir
@@ -55,7 +52,7 @@ final class ClientTlsIT {
                 .probeTls(new PinnedTrust(known::contains).context())
                 .build();
         try (server) {
-            server.start(LIMIT);
+            server.start(HangLimit.DURATION);
             Connection before = connect(server, first);
             try {
                 server.replaceClientTls(clientTls(second));
@@ -68,7 +65,7 @@ final class ClientTlsIT {
                 before.close();
             }
             server.restart("to see what it shows then");
-            server.awaitReady(LIMIT);
+            server.awaitReady(HangLimit.DURATION);
             connect(server, second).close();
         }
         assertThat(directory.resolve("run/nats-server.clients.key")).doesNotExist();
@@ -83,7 +80,7 @@ final class ClientTlsIT {
     }
 
     private static Connection connectWithin(NatsServer server, TestAuthority.Issued shown) throws Exception {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+        long deadline = System.nanoTime() + HangLimit.DURATION.toNanos();
         while (true) {
             try {
                 return connect(server, shown);

@@ -41,6 +41,7 @@ import io.unibus.streams.history.stream.StreamNames;
 import io.unibus.streams.jetstream.Freshness;
 import io.unibus.streams.jetstream.JetStreamClient;
 import io.unibus.streams.jetstream.KeyedStream;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -60,11 +61,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the routes, the limits and the freeing of files on a complete node. A second sweep runs at made-up times. */
-@Timeout(120)
 final class FileStorageIT {
     private static final Identity ALICE = Identity.generate(new SecureRandom());
     private static final Identity BOB = Identity.generate(new SecureRandom());
@@ -90,12 +89,10 @@ final class FileStorageIT {
                         NodeOption.FILE_MAX_BYTES,
                         "30M",
                         NodeOption.USER_MAX_FILE_BYTES,
-                        "20M",
-                        NodeOption.OP_TIMEOUT,
-                        "10s"));
+                        "20M"));
         account = TestQueue.logIn(node, directory);
-        store = NodeStore.open(directory, TestQueue.LIMIT);
-        storage = new FileStreams(account, System::nanoTime, TestQueue.LIMIT);
+        store = NodeStore.open(directory, HangLimit.DURATION);
+        storage = new FileStreams(account, System::nanoTime, HangLimit.DURATION);
         rooms = new Rooms(node.client(ALICE), ALICE);
         TestFiles none = new TestFiles(
                 node.client(ALICE),
@@ -146,7 +143,7 @@ final class FileStorageIT {
                         new JetStreamClient(account, System::nanoTime),
                         StreamNames.FILE_CHUNKS,
                         "_FILE_CHUNKS.",
-                        () -> TestQueue.LIMIT)
+                        () -> HangLimit.DURATION)
                 .list(">", Freshness.CONFIRMED, keys::add);
         return keys;
     }
@@ -358,7 +355,7 @@ final class FileStorageIT {
                 throw new CallException("refused", "on purpose");
             });
             jobs.subList(0, 2)
-                    .forEach(job -> assertThatThrownBy(() -> job.await(TestQueue.LIMIT))
+                    .forEach(job -> assertThatThrownBy(() -> job.await(HangLimit.DURATION))
                             .hasFieldOrPropertyWithValue("code", "refused"));
             assertThat(jobs.get(0).forget()).isTrue();
             files.forEach(id -> TestQueue.await(

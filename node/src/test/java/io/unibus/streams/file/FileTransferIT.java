@@ -14,6 +14,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.streams.history.queue.TestQueue;
 import io.unibus.streams.jetstream.Freshness;
+import io.unibus.testsupport.HangLimit;
 import java.io.File;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -22,11 +23,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that snapshots, backups and a migration carry stored files. */
-@Timeout(180)
 final class FileTransferIT {
     private static final Identity ALICE = Identity.generate(new SecureRandom());
 
@@ -34,7 +33,7 @@ final class FileTransferIT {
     private Path directory;
 
     private TestNode start(String name, String store) {
-        return TestNode.start(directory.resolve(name), Map.of(NodeOption.STORE, store, NodeOption.OP_TIMEOUT, "10s"));
+        return TestNode.start(directory.resolve(name), Map.of(NodeOption.STORE, store));
     }
 
     private static TestFiles newRoom(TestNode node, RoomPolicy policy) {
@@ -90,7 +89,7 @@ final class FileTransferIT {
 
     private void loseChunks(TestNode source, FileKey key) {
         try (HistoryAccount account = TestQueue.logIn(source, directory.resolve("source"))) {
-            FileStreams storage = new FileStreams(account, System::nanoTime, TestQueue.LIMIT);
+            FileStreams storage = new FileStreams(account, System::nanoTime, HangLimit.DURATION);
             storage.purgeChunks(storage.find(key, Freshness.CONFIRMED).orElseThrow());
         }
     }

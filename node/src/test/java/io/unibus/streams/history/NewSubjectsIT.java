@@ -8,31 +8,29 @@ import io.unibus.protocol.RoomId;
 import io.unibus.streams.history.stream.HistoryStreams;
 import io.unibus.streams.history.stream.HistorySubjects;
 import io.unibus.streams.history.stream.JetStreamHistory;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which subjects a new stream gets from a node that does not know the releases of all others. */
-@Timeout(60)
 final class NewSubjectsIT {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final HistoryPolicy KEPT = new HistoryPolicy(Duration.ofHours(1), HistoryPolicy.LEAST_BYTES);
 
     @Test
     void newStreamsAreOneWayOnceAnyStreamIs(@TempDir Path directory) {
         try (HistoryAccount account = HistoryAccount.in(directory)) {
             HistoryStreams streams = new JetStreamHistory(account, () -> HistorySubjects.DIRECT, System::nanoTime);
-            streams.create(new RoomId("a"), KEPT, 1, 1, LIMIT);
-            streams.create(new RoomId("b"), KEPT, 1, 1, LIMIT);
-            assertThat(streams.hasOneWay(LIMIT)).isFalse();
-            streams.makeOneWay(new RoomId("a"), LIMIT);
+            streams.create(new RoomId("a"), KEPT, 1, 1, HangLimit.DURATION);
+            streams.create(new RoomId("b"), KEPT, 1, 1, HangLimit.DURATION);
+            assertThat(streams.hasOneWay(HangLimit.DURATION)).isFalse();
+            streams.makeOneWay(new RoomId("a"), HangLimit.DURATION);
 
-            streams.create(new RoomId("c"), KEPT, 1, 1, LIMIT);
+            streams.create(new RoomId("c"), KEPT, 1, 1, HangLimit.DURATION);
 
-            assertThat(streams.names(LIMIT)).hasSize(3);
-            assertThat(streams.directNames(LIMIT)).containsExactly("ROOM_b");
+            assertThat(streams.names(HangLimit.DURATION)).hasSize(3);
+            assertThat(streams.directNames(HangLimit.DURATION)).containsExactly("ROOM_b");
         }
     }
 }

@@ -26,6 +26,7 @@ import io.unibus.streams.history.shared.SharedHistories;
 import io.unibus.streams.history.shared.SharedRestore;
 import io.unibus.streams.history.shared.SharedRoom;
 import io.unibus.streams.history.stream.StreamNames;
+import io.unibus.testsupport.HangLimit;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -44,14 +45,11 @@ import java.util.stream.LongStream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what only shared histories have: their placement, purges, budget and copies. {@code SharedRoomHistoryIT} has the contract. */
-@Timeout(180)
 @SuppressWarnings("NullAway.Init") // each test starts its own node
 final class SharedHistoriesIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final HistoryPolicy LARGE = new HistoryPolicy(Duration.ofHours(1), 64L << 20);
     private static final HistoryPolicy BRIEF = new HistoryPolicy(Duration.ofMinutes(1), 1L << 20);
 
@@ -66,7 +64,7 @@ final class SharedHistoriesIT {
 
     private void start(String name, Map<NodeOption, String> options) {
         Map<NodeOption, String> all =
-                new HashMap<>(Map.of(NodeOption.HISTORY_STREAMS, "0", NodeOption.OP_TIMEOUT, "10s"));
+                new HashMap<>(Map.of(NodeOption.HISTORY_STREAMS, "0"));
         all.putAll(options);
         node = TestNode.start(directory.resolve(name), all);
         opened.add(node);
@@ -97,7 +95,7 @@ final class SharedHistoriesIT {
 
     private static long send(BusRoom room, String text) throws Exception {
         return room.publish(text)
-                .get(LIMIT.toSeconds(), TimeUnit.SECONDS)
+                .get(HangLimit.SECONDS, TimeUnit.SECONDS)
                 .position()
                 .orElseThrow();
     }
@@ -132,7 +130,7 @@ final class SharedHistoriesIT {
     }
 
     private static void await(String what, Callable<Boolean> condition) throws Exception {
-        Deadline deadline = Deadline.in(LIMIT, System::nanoTime);
+        Deadline deadline = Deadline.in(HangLimit.DURATION, System::nanoTime);
         while (!condition.call()) {
             assertThat(deadline.hasPassed()).as("waited too long for " + what).isFalse();
             Thread.sleep(50);
@@ -147,8 +145,8 @@ final class SharedHistoriesIT {
                 .mapToObj(position -> new SnapshotMessage(
                         position, storedAt, Optional.of("same"), "old".getBytes(StandardCharsets.UTF_8)))
                 .iterator();
-        streams.delete(room, Deadline.in(LIMIT, System::nanoTime));
-        assertThat(new SharedRestore(streams, room, () -> Deadline.in(LIMIT, System::nanoTime))
+        streams.delete(room, Deadline.in(HangLimit.DURATION, System::nanoTime));
+        assertThat(new SharedRestore(streams, room, () -> Deadline.in(HangLimit.DURATION, System::nanoTime))
                         .run(() -> messages.hasNext() ? Optional.of(messages.next()) : Optional.empty(), last))
                 .isTrue();
     }

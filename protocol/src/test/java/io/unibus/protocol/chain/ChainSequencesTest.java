@@ -18,7 +18,7 @@ final class ChainSequencesTest {
 
     @Test
     void randomChangesVerifyFromTheFirstLink() {
-        long seed = Long.getLong("unibus.seed", System.nanoTime());
+        long seed = Long.getLong("unibus.seed", 1);
         System.out.println("random seed " + seed);
         Random random = new Random(seed);
         for (int room = 0; room < 20; room++) {

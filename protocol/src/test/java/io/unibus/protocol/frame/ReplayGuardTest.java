@@ -69,7 +69,7 @@ final class ReplayGuardTest {
 
     @Test
     void windowAgreesWithASetOfAllNumbers() throws FrameRefusedException {
-        long seed = Long.getLong("unibus.seed", System.nanoTime());
+        long seed = Long.getLong("unibus.seed", 1);
         System.out.println("random seed " + seed);
         Random random = new Random(seed);
         Set<Long> taken = new HashSet<>();

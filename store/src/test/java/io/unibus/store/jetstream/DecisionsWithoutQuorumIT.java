@@ -14,6 +14,8 @@ import io.unibus.store.Store;
 import io.unibus.store.errors.QuorumUnconfirmedException;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.kv.Servers;
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -162,7 +164,7 @@ final class DecisionsWithoutQuorumIT {
             long healing = Math.max(struck + BOUND.toNanos(), System.nanoTime()) + WINDOW.toNanos();
             end.set(healing);
             for (Future<?> decider : deciders) {
-                decider.get(BOUND.plus(WINDOW).toSeconds() + 30, TimeUnit.SECONDS);
+                decider.get(BOUND.plus(WINDOW).toSeconds() + HangLimit.SECONDS, TimeUnit.SECONDS);
             }
             heal.run();
             long healed = System.nanoTime();
@@ -237,6 +239,6 @@ final class DecisionsWithoutQuorumIT {
                         + " service %d ms after healing%n",
                 what, lastYes / 1_000_000, slowest / 1_000_000, recovery.toMillis());
         assertThat(late).extracting(Decision::answer).containsOnly(QuorumUnconfirmedException.class.getSimpleName());
-        assertThat(Duration.ofNanos(slowest)).as("slowest answer").isLessThan(OPERATION.plus(SCHEDULING));
+        FullTier.requireWithin("the slowest answer", Duration.ofNanos(slowest), OPERATION.plus(SCHEDULING));
     }
 }

@@ -6,6 +6,7 @@ import io.unibus.store.RandomWorkload;
 import io.unibus.store.StoreInvariants;
 import io.unibus.store.kv.BucketWriter;
 import io.unibus.store.kv.DamagedReplicas;
+import io.unibus.testsupport.HangLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -68,7 +69,7 @@ public final class InMemoryStores implements AutoCloseable {
         int number = opened.incrementAndGet();
         return new JetStreamStoreOptions(
                 "node-" + number,
-                Duration.ofSeconds(2),
+                HangLimit.DURATION,
                 Duration.ZERO,
                 Duration.ofMinutes(1),
                 GRACE,

@@ -44,6 +44,6 @@ final class JetStreamStoreClusterContractIT extends StoreContract {
             servers.emptyBuckets();
         }
         return JetStreamStore.open(
-                () -> connection, JetStreamStoreOptions.of("n" + server, Duration.ofSeconds(5), Duration.ofSeconds(2)));
+                () -> connection, JetStreamStoreOptions.of("n" + server, Servers.OP_TIMEOUT, Duration.ofSeconds(2)));
     }
 }

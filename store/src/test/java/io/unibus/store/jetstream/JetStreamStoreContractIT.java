@@ -41,6 +41,6 @@ final class JetStreamStoreContractIT extends StoreContract {
         }
         return JetStreamStore.open(
                 () -> connection,
-                JetStreamStoreOptions.of("n" + opened++, Duration.ofSeconds(5), Duration.ofSeconds(2)));
+                JetStreamStoreOptions.of("n" + opened++, Servers.OP_TIMEOUT, Duration.ofSeconds(2)));
     }
 }

@@ -30,6 +30,7 @@ import io.unibus.store.kv.Servers;
 import io.unibus.store.records.Bucket;
 import io.unibus.store.records.BucketKeys;
 import io.unibus.store.records.UserRecord;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -44,7 +45,6 @@ final class ListenersOfAClusterIT {
     private static final Endpoint ALICE = endpoint(1);
     private static final Endpoint BOB = endpoint(2);
     private static final RoomId ROOM = new RoomId("room-1");
-    private static final Duration LIMIT = Duration.ofSeconds(10);
 
     @TempDir
     Path directory;
@@ -136,12 +136,12 @@ final class ListenersOfAClusterIT {
 
     private JetStreamStore open(Connection connection, String node) {
         return closers.add(JetStreamStore.open(
-                () -> connection, JetStreamStoreOptions.of(node, Duration.ofSeconds(5), Duration.ofSeconds(2))));
+                () -> connection, JetStreamStoreOptions.of(node, Servers.OP_TIMEOUT, Duration.ofSeconds(2))));
     }
 
     private void awaitReported(String what, Endpoint endpoint) {
         long begun = System.nanoTime();
-        recorder.await(endpoint, LIMIT);
+        recorder.await(endpoint, HangLimit.DURATION);
         report(what, begun);
         recorder.forget();
     }

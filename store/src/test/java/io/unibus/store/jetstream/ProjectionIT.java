@@ -55,7 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Makes many changes, and large ones, on three real servers, and checks that the projections follow and every room
  * stays usable.
  */
-@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ProjectionIT {
     private static final Endpoint ALICE = endpoint(1);
     private static final RoomId ROOM = new RoomId("room");
@@ -182,7 +182,7 @@ final class ProjectionIT {
         SortedMap<String, BucketEntry> records = new TreeMap<>();
         new BucketScanner(
                         new JetStreamReader(
-                                () -> connection, System::nanoTime, Duration.ofSeconds(5), DamagedReplicas.NONE),
+                                () -> connection, System::nanoTime, Servers.OP_TIMEOUT, DamagedReplicas.NONE),
                         bucket)
                 .run(entry -> records.put(entry.key(), entry));
         records.values().removeIf(BucketEntry::deleted);
@@ -192,7 +192,7 @@ final class ProjectionIT {
     private static JetStreamStore open(int server) {
         Connection connection = servers.connect(server);
         return JetStreamStore.open(
-                () -> connection, JetStreamStoreOptions.of("n" + server, Duration.ofSeconds(10), Duration.ZERO));
+                () -> connection, JetStreamStoreOptions.of("n" + server, Servers.OP_TIMEOUT, Duration.ZERO));
     }
 
     private static RoomState commit(Store store, RoomChange change) {

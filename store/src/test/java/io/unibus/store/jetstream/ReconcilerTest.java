@@ -94,7 +94,7 @@ final class ReconcilerTest {
 
     @Test
     void projectionsAreRightAfterTheNextRepairWhereverNodesDied() {
-        Random random = new Random(System.nanoTime());
+        Random random = new Random(Long.getLong("unibus.seed", 1));
         store.reconciler().run();
         for (int round = 0; round < Rounds.of(25); round++) {
             InMemoryBuckets.Client mortal = buckets.client();

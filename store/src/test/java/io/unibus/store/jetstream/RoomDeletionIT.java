@@ -129,7 +129,7 @@ final class RoomDeletionIT {
         Set<String> keys = new TreeSet<>();
         new BucketScanner(
                         new JetStreamReader(
-                                () -> connection, System::nanoTime, Duration.ofSeconds(5), DamagedReplicas.NONE),
+                                () -> connection, System::nanoTime, Servers.OP_TIMEOUT, DamagedReplicas.NONE),
                         bucket)
                 .run(entry -> {
                     if (!entry.deleted()) {
@@ -146,12 +146,12 @@ final class RoomDeletionIT {
                 () -> connection,
                 new JetStreamStoreOptions(
                         "n" + server,
-                        Duration.ofSeconds(10),
+                        Servers.OP_TIMEOUT,
                         Duration.ZERO,
                         Duration.ofHours(1),
                         Duration.ZERO,
                         System::nanoTime,
-                        new Random(),
+                        new Random(Long.getLong("unibus.seed", 1) + server),
                         DamagedReplicas.NONE));
     }
 }

@@ -3,6 +3,7 @@ package io.unibus.store.jetstream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.testsupport.HangLimit;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -26,7 +27,7 @@ final class StoreExecutorsTest {
             });
             background.execute(() -> done.add(2));
             background.execute(last::countDown);
-            assertThat(last.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(last.await(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
         }
         assertThat(done).containsExactly(1, 2);
         assertThat(byCaller).isFalse();

@@ -204,7 +204,7 @@ final class StoresOfAClusterIT {
 
     @Test
     void randomWorkloadsThroughTwoStoresLeaveTheInvariantsIntact() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("unibus.seed", 1);
         System.out.println("StoresOfAClusterIT: random workload with seed " + seed);
         done(first.addUser(admin(endpoint(0))));
         List<Callable<Integer>> workers = new ArrayList<>();

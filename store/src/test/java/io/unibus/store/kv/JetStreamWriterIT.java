@@ -9,6 +9,7 @@ import io.nats.client.Subscription;
 import io.unibus.store.errors.OutcomeUnknownException;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.records.Bucket;
+import io.unibus.testsupport.HangLimit;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -220,7 +221,7 @@ class JetStreamWriterIT {
         }
 
         Message next() throws InterruptedException {
-            return Objects.requireNonNull(requests.nextMessage(OPERATION));
+            return Objects.requireNonNull(requests.nextMessage(HangLimit.DURATION));
         }
 
         @Nullable

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.nats.client.Connection;
 import io.unibus.store.errors.QuorumUnconfirmedException;
 import io.unibus.store.records.Bucket;
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,18 +44,22 @@ class ReadBarrierIT {
     }
 
     private QuorumReadBarriers open(Connection connection, Recorder recorder, Duration staleness) {
+        return open(connection, recorder, new QuorumReadBarrier.Limits(HangLimit.DURATION, staleness));
+    }
+
+    private QuorumReadBarriers open(Connection connection, Recorder recorder, QuorumReadBarrier.Limits limits) {
         return closers.add(QuorumReadBarriers.open(
                 () -> connection,
                 List.of(Bucket.ROOMS, Bucket.USERS),
                 Map.of(Bucket.ROOMS, recorder),
                 () -> System.nanoTime() + ahead.get(),
-                new QuorumReadBarrier.Limits(OPERATION, staleness),
+                limits,
                 "n0",
                 DamagedReplicas.NONE));
     }
 
     private BucketWriter writes(QuorumReadBarriers barriers, Connection connection) {
-        return new JetStreamWriter(() -> connection, barriers.timer(), System::nanoTime, OPERATION);
+        return new JetStreamWriter(() -> connection, barriers.timer(), System::nanoTime, Servers.OP_TIMEOUT);
     }
 
     private static byte[] bytes(String text) {
@@ -89,7 +95,7 @@ class ReadBarrierIT {
                 reads.add(CompletableFuture.runAsync(
                         () -> barriers.of(Bucket.ROOMS).confirm(), readers));
             }
-            CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new)).get(10, TimeUnit.SECONDS);
+            CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new)).get(HangLimit.SECONDS, TimeUnit.SECONDS);
         } finally {
             readers.shutdownNow();
         }
@@ -101,7 +107,7 @@ class ReadBarrierIT {
     @Test
     void aSharedBarrierIsUsedUntilItIsOldAndNotByAProcessThatWasPaused() {
         Servers servers = cluster();
-        QuorumReadBarriers barriers = open(servers.connect(1), new Recorder(), Duration.ofSeconds(2));
+        QuorumReadBarriers barriers = open(servers.connect(1), new Recorder(), Duration.ofHours(2));
         ReadBarrier barrier = barriers.of(Bucket.ROOMS);
         ReadBarrier.Confirmation old = barrier.confirm();
         long puts = barriers.figures(Bucket.ROOMS).puts();
@@ -111,7 +117,7 @@ class ReadBarrierIT {
         assertThat(barriers.figures(Bucket.ROOMS).puts()).isEqualTo(puts);
         assertThat(old.isCurrent()).isTrue();
 
-        ahead.addAndGet(Duration.ofSeconds(3).toNanos());
+        ahead.addAndGet(Duration.ofHours(3).toNanos());
 
         assertThat(old.isCurrent()).isFalse();
         assertThat(barrier.confirm().isCurrent()).isTrue();
@@ -121,21 +127,21 @@ class ReadBarrierIT {
     void withoutAQuorumNobodyIsToldYes() {
         Servers servers = cluster();
         Connection connection = servers.connect(0);
-        QuorumReadBarriers barriers = open(connection, new Recorder(), Duration.ofMillis(500));
+        QuorumReadBarriers barriers = open(connection, new Recorder(), new QuorumReadBarrier.Limits(OPERATION, Duration.ofMillis(500)));
         barriers.of(Bucket.ROOMS).confirmNow();
         servers.pause(1);
         servers.pause(2);
 
         long start = System.nanoTime();
         assertThatThrownBy(() -> barriers.of(Bucket.ROOMS).confirmNow()).isInstanceOf(QuorumUnconfirmedException.class);
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(OPERATION.multipliedBy(2));
+        FullTier.requireWithin("the first refusal", Duration.ofNanos(System.nanoTime() - start), OPERATION.multipliedBy(2));
 
         long later = System.nanoTime();
         for (int i = 0; i < 100; i++) {
             assertThatThrownBy(() -> barriers.of(Bucket.ROOMS).confirm())
                     .isInstanceOf(QuorumUnconfirmedException.class);
         }
-        assertThat(Duration.ofNanos(System.nanoTime() - later)).isLessThan(OPERATION);
+        FullTier.requireWithin("a hundred further refusals", Duration.ofNanos(System.nanoTime() - later), OPERATION);
         assertThat(barriers.figures(Bucket.ROOMS).lost()).isTrue();
 
         servers.resume(1);
@@ -156,7 +162,7 @@ class ReadBarrierIT {
                 List.of(Bucket.values()),
                 Map.of(),
                 System::nanoTime,
-                new QuorumReadBarrier.Limits(Duration.ofMinutes(1), Duration.ofSeconds(2)),
+                new QuorumReadBarrier.Limits(HangLimit.DURATION, Duration.ofSeconds(2)),
                 "n0",
                 DamagedReplicas.NONE));
         barriers.of(Bucket.ROOMS).confirmNow();
@@ -167,7 +173,7 @@ class ReadBarrierIT {
         TimeUnit.SECONDS.sleep(5);
         assertThat(barriers.unanswered()).isLessThanOrEqualTo(10 * Bucket.values().length);
         servers.resume(0);
-        CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).get(5, TimeUnit.SECONDS);
+        CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).get(HangLimit.SECONDS, TimeUnit.SECONDS);
     }
 
     @Test

@@ -28,6 +28,7 @@ import io.unibus.embeddednats.Secret;
 import io.unibus.embeddednats.ServerConfig;
 import io.unibus.embeddednats.ServerState;
 import io.unibus.store.records.Bucket;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -56,7 +57,9 @@ import org.jspecify.annotations.Nullable;
  * them closes them, which also closes the connections that were made through them.
  */
 public final class Servers implements AutoCloseable {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    /** For tests that are not about time-outs. A lost request is repeated after a fraction of it. */
+    public static final Duration OP_TIMEOUT = HangLimit.DURATION.dividedBy(4);
+
     private static final Duration ATTEMPT = Duration.ofMillis(150);
     private static final Duration MANAGEMENT_LIMIT = Duration.ofSeconds(5);
     private static final Secret PASSWORD = Secret.of("control-password");
@@ -128,7 +131,7 @@ public final class Servers implements AutoCloseable {
                 .probeLogin(ProbeLogin.password("control", PASSWORD))
                 .build();
         servers[index] = server;
-        server.start(LIMIT);
+        server.start(HangLimit.DURATION);
     }
 
     /** Stops a server as planned: it hands its leaderships over. */
@@ -306,9 +309,9 @@ public final class Servers implements AutoCloseable {
         return JetStreamOptions.builder().requestTimeout(limit).build();
     }
 
-    /** Waits for a condition, and fails after 20 seconds. */
+    /** Waits for a condition, and fails at the {@link HangLimit}. */
     public static void await(String what, BooleanSupplier condition) {
-        await(what, LIMIT, condition);
+        await(what, HangLimit.DURATION, condition);
     }
 
     /** Waits for a condition, and fails after the limit. */

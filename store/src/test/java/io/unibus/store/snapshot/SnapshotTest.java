@@ -27,6 +27,7 @@ import io.unibus.store.sqlite.SqliteBackup;
 import io.unibus.store.sqlite.SqliteSnapshotSource;
 import io.unibus.store.sqlite.SqliteSnapshotTarget;
 import io.unibus.store.sqlite.SqliteStore;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -47,8 +48,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SnapshotTest {
-    private static final Duration PATIENT = Duration.ofSeconds(20);
-
     @TempDir
     private Path directory;
 
@@ -85,7 +84,7 @@ final class SnapshotTest {
     @Test
     void aQueueNeedsTheSixthVersion() throws IOException {
         RoomPolicy queue = RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofDays(7), 1L << 26));
-        try (SqliteStore store = SqliteStore.open(file("source.db"), PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file("source.db"), HangLimit.DURATION)) {
             done(store.createRoom(StoreFixtures.newRoom(
                     new RoomId("jobs"), new Subject("jobs"), queue, endpoint(1), StoreFixtures.NOW)));
         }
@@ -99,7 +98,7 @@ final class SnapshotTest {
     @Test
     void invitationsAloneNeedTheFifthVersion() throws IOException {
         fill("source.db");
-        try (SqliteStore store = SqliteStore.open(file("source.db"), PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file("source.db"), HangLimit.DURATION)) {
             StoreFixtures.add(store, StoreFixtures.registered(1, Optional.empty()));
             done(store.createRoom(StoreFixtures.openRoom(
                     new RoomId(StoreFixtures.invitationId(1).value()), endpoint(1))));
@@ -109,7 +108,7 @@ final class SnapshotTest {
                 .startsWith("{\"unibus_snapshot\":5}")
                 .anyMatch(line -> line.startsWith("{\"invitation\":{\"id\":\"" + StoreFixtures.invitationId(1)));
         importInto("copy.db", "snapshot");
-        try (SqliteSnapshotSource copy = SqliteSnapshotSource.open(file("copy.db"), PATIENT)) {
+        try (SqliteSnapshotSource copy = SqliteSnapshotSource.open(file("copy.db"), HangLimit.DURATION)) {
             Integrity.require(copy); // though a room has the invitation's id
         }
         export("copy.db", "again");
@@ -118,12 +117,12 @@ final class SnapshotTest {
 
     @Test
     void exportAfterImportGivesTheSameBytes() throws IOException {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("unibus.seed", 1);
         System.out.println("SnapshotTest: random control planes with seed " + seed);
         Random random = new Random(seed);
         for (int round = 0; round < Rounds.of(5); round++) {
             String name = "round-" + round;
-            try (SqliteStore store = SqliteStore.open(file(name + ".db"), PATIENT)) {
+            try (SqliteStore store = SqliteStore.open(file(name + ".db"), HangLimit.DURATION)) {
                 ControlPlanes.fillAtRandom(store, random, random.nextInt(200));
             }
             export(name + ".db", name);
@@ -139,14 +138,14 @@ final class SnapshotTest {
     @Test
     void backupIsPrivateAndHoldsTheSame() throws IOException {
         fill("source.db");
-        Path backup = SqliteBackup.take(file("source.db"), StoreFixtures.NOW, PATIENT);
+        Path backup = SqliteBackup.take(file("source.db"), StoreFixtures.NOW, HangLimit.DURATION);
         assertThat(backup.getFileName()).hasToString("source.db.backup-20261121T085000.123Z");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(backup)))
                 .isEqualTo("rw-------");
         export("source.db", "one");
         export(backup.getFileName().toString(), "other");
         assertThat(file("one")).hasSameBinaryContentAs(file("other"));
-        assertThatThrownBy(() -> SqliteBackup.take(file("source.db"), StoreFixtures.NOW, PATIENT))
+        assertThatThrownBy(() -> SqliteBackup.take(file("source.db"), StoreFixtures.NOW, HangLimit.DURATION))
                 .isInstanceOf(SnapshotException.class)
                 .hasMessageContaining("exists already");
         assertThat(names()).hasSize(4);
@@ -156,7 +155,7 @@ final class SnapshotTest {
     void snapshotIsConsistentAndMayBlockWrites() {
         fill("source.db");
         try (SqliteStore store = SqliteStore.open(file("source.db"), Duration.ofMillis(50))) {
-            try (SqliteSnapshotSource snapshot = SqliteSnapshotSource.open(file("source.db"), PATIENT)) {
+            try (SqliteSnapshotSource snapshot = SqliteSnapshotSource.open(file("source.db"), HangLimit.DURATION)) {
                 done(store.addUser(member(endpoint(100))));
                 assertThat(SnapshotManifest.of(snapshot, ProgressListener.NONE, ProgressListener.Step.VERIFY)
                                 .part(SnapshotSection.USERS))
@@ -164,7 +163,7 @@ final class SnapshotTest {
                         .isEqualTo(3L);
             }
             try (SqliteSnapshotSource snapshot =
-                    SqliteSnapshotSource.openHoldingWrites(file("source.db"), PATIENT, () -> {})) {
+                    SqliteSnapshotSource.openHoldingWrites(file("source.db"), HangLimit.DURATION, () -> {})) {
                 assertThatThrownBy(() -> store.addUser(member(endpoint(101))))
                         .hasMessageContaining("Nothing was written");
                 assertThat(snapshot.count()).isEqualTo(23);
@@ -177,7 +176,7 @@ final class SnapshotTest {
     void importChangesNothingWhereARecordDiffersOrIsExtra() {
         fill("source.db");
         export("source.db", "snapshot");
-        try (SqliteStore store = SqliteStore.open(file("target.db"), PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file("target.db"), HangLimit.DURATION)) {
             done(store.addUser(admin(endpoint(2)))); // a member in the snapshot
             done(store.addUser(admin(endpoint(7))));
             done(store.createRoom(encryptedRoom(new RoomId("other"), endpoint(7))));
@@ -313,7 +312,7 @@ final class SnapshotTest {
         sql("source.db", "UPDATE rooms SET head_hash = NULL, head_number = NULL WHERE room_id = 'team'");
         assertNoControlPlane("source.db", "room team names no link as its head, but its last link is 5 ");
         sql("source.db", "DELETE FROM links");
-        try (SqliteSnapshotSource snapshot = SqliteSnapshotSource.open(file("source.db"), PATIENT)) {
+        try (SqliteSnapshotSource snapshot = SqliteSnapshotSource.open(file("source.db"), HangLimit.DURATION)) {
             Integrity.require(snapshot);
         }
     }
@@ -328,7 +327,7 @@ final class SnapshotTest {
     @Test
     void linkThatDoesNotFollowTheOneBeforeIsNamed() throws SQLException {
         fill("source.db");
-        try (SqliteStore store = SqliteStore.open(file("other.db"), PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file("other.db"), HangLimit.DURATION)) {
             RoomState room = done(store.createRoom(linked(encryptedRoom(new RoomId("team"), endpoint(1)))));
             room = store.commit(linked(invitation(room, endpoint(9), MemberRole.MEMBER, StoreFixtures.NOW)))
                     .orElseThrow();
@@ -343,7 +342,7 @@ final class SnapshotTest {
     }
 
     private void assertNoControlPlane(String name, String reason) {
-        try (SqliteSnapshotSource snapshot = SqliteSnapshotSource.open(file(name), PATIENT)) {
+        try (SqliteSnapshotSource snapshot = SqliteSnapshotSource.open(file(name), HangLimit.DURATION)) {
             assertThatThrownBy(() -> Integrity.require(snapshot))
                     .isInstanceOf(SnapshotException.class)
                     .hasMessageContaining(reason);
@@ -361,7 +360,7 @@ final class SnapshotTest {
 
     @Test
     void snapshotOfAnEarlierBuildIsRead() throws IOException {
-        try (SqliteStore store = SqliteStore.open(file("source.db"), PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file("source.db"), HangLimit.DURATION)) {
             done(store.addUser(admin(endpoint(1))));
             done(store.createRoom(encryptedRoom(new RoomId("room"), endpoint(1))));
         }
@@ -401,7 +400,7 @@ final class SnapshotTest {
 
     @Test
     void longestLinkIsKept() throws IOException {
-        try (SqliteStore store = SqliteStore.open(file("source.db"), PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file("source.db"), HangLimit.DURATION)) {
             RoomState room = done(store.createRoom(linked(encryptedRoom(new RoomId("team"), endpoint(1)))));
             RoomChange change = linkedAtLength(rekey(room, "a", List.of(), StoreFixtures.NOW), 3_800);
             assertThat(change.link().orElseThrow().bytes().length).isGreaterThan(RoomLink.MAX_BYTES * 9 / 10);
@@ -415,8 +414,8 @@ final class SnapshotTest {
 
     @Test
     void roomThatHasAnotherChainIsAConflict() {
-        try (SqliteStore store = SqliteStore.open(file("source.db"), PATIENT);
-                SqliteStore target = SqliteStore.open(file("target.db"), PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file("source.db"), HangLimit.DURATION);
+                SqliteStore target = SqliteStore.open(file("target.db"), HangLimit.DURATION)) {
             done(store.createRoom(linked(encryptedRoom(new RoomId("team"), endpoint(1)))));
             done(target.createRoom(encryptedRoom(new RoomId("team"), endpoint(1))));
         }
@@ -424,14 +423,14 @@ final class SnapshotTest {
         Comparison comparison = importInto("target.db", "snapshot");
         assertThat(comparison.conflicts()).containsExactly("different in the target: room team");
         assertThat(comparison.names()).containsExactly("missing in the target: link 1 of room team");
-        try (SqliteStore target = SqliteStore.open(file("target.db"), PATIENT)) {
+        try (SqliteStore target = SqliteStore.open(file("target.db"), HangLimit.DURATION)) {
             assertThat(target.links(new RoomId("team"), 1, 10)).isEmpty();
         }
     }
 
     private SnapshotSource open(String name) {
         fill(name);
-        return SqliteSnapshotSource.open(file(name), PATIENT);
+        return SqliteSnapshotSource.open(file(name), HangLimit.DURATION);
     }
 
     /** A source that leaves out one of its records. */
@@ -495,26 +494,26 @@ final class SnapshotTest {
     }
 
     private void assertUnusable(String name, String reason) {
-        assertThatThrownBy(() -> SqliteSnapshotSource.open(file(name), PATIENT))
+        assertThatThrownBy(() -> SqliteSnapshotSource.open(file(name), HangLimit.DURATION))
                 .isInstanceOf(StoreUnusableException.class)
                 .hasMessageContaining(reason);
     }
 
     private void fill(String name) {
-        try (SqliteStore store = SqliteStore.open(file(name), PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file(name), HangLimit.DURATION)) {
             ControlPlanes.fillRepresentative(store);
         }
     }
 
     private void export(String database, String snapshot) {
-        try (SqliteSnapshotSource source = SqliteSnapshotSource.open(file(database), PATIENT)) {
+        try (SqliteSnapshotSource source = SqliteSnapshotSource.open(file(database), HangLimit.DURATION)) {
             SnapshotFile.write(file(snapshot), SnapshotFile.Coding.PLAIN, source, ProgressListener.NONE);
         }
     }
 
     private Comparison importInto(String database, String snapshot) {
         try (SnapshotFile source = SnapshotFile.open(file(snapshot), SnapshotFile.Coding.PLAIN, ProgressListener.NONE);
-                SqliteSnapshotTarget target = SqliteSnapshotTarget.open(file(database), PATIENT)) {
+                SqliteSnapshotTarget target = SqliteSnapshotTarget.open(file(database), HangLimit.DURATION)) {
             return target.importFrom(source, ProgressListener.NONE);
         }
     }

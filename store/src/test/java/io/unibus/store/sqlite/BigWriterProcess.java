@@ -16,8 +16,8 @@ import io.unibus.store.RoomState;
 import io.unibus.store.Store;
 import io.unibus.store.StoreFixtures;
 import io.unibus.store.errors.StoreException;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Optional;
@@ -38,7 +38,7 @@ final class BigWriterProcess {
     public static void main(String[] arguments) {
         Path directory = Path.of(arguments[0]);
         SqliteLibrary.unpackInto(directory.resolve("lib"));
-        try (Store store = SqliteStore.open(directory.resolve("unibus.db"), Duration.ofSeconds(20))) {
+        try (Store store = SqliteStore.open(directory.resolve("unibus.db"), HangLimit.DURATION)) {
             for (int number = 0; number < ROOMS; number++) {
                 RoomId id = new RoomId("room-" + number);
                 RoomState state = done(store.createRoom(encryptedRoom(id, endpoint(0))));

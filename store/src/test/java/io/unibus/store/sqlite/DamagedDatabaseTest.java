@@ -30,6 +30,7 @@ import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.errors.StoreUnusableException;
 import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotManifest;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,6 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -52,7 +52,6 @@ import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -60,9 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Long variant: {@code -Dunibus.flips=20000} (bits are flipped one at a time), with {@code -Dunibus.seed}.
  */
-@Timeout(600)
 final class DamagedDatabaseTest {
-    private static final Duration PATIENT = Duration.ofSeconds(20);
     private static final int FLIPS = Integer.getInteger("unibus.flips", 100);
     private static final long SEED = Long.getLong("unibus.seed", 1);
     private static final Endpoint OWNER = endpoint(1);
@@ -79,7 +76,7 @@ final class DamagedDatabaseTest {
     @BeforeEach
     void fill() {
         file = directory.resolve("unibus.db");
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             List.of(admin(OWNER), member(MEMBER), member(REVOKED), member(endpoint(4)))
                     .forEach(user -> done(store.addUser(user)));
             done(store.revokeUser(REVOKED, NOW));
@@ -138,7 +135,7 @@ final class DamagedDatabaseTest {
         flipAllCopiesOf("Renamed");
         assertThat(DatabaseCheck.faultsOf(file))
                 .containsExactly("the row " + MEMBER.nkey() + " of the table users fails its checksum");
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             assertDamaged(() -> store.findUser(MEMBER));
             assertDamaged(() -> store.promoteUser(MEMBER, NOW));
             assertThat(store.findUser(OWNER)).contains(admin(OWNER));
@@ -149,7 +146,7 @@ final class DamagedDatabaseTest {
 
     @Test
     void changeOfARoomThatWasReadEarlierDoesNotVouchForItsDamage() throws Exception {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             RoomState room = store.findRoom(ROOM).orElseThrow();
             sql("UPDATE rooms SET checksum = checksum + 1");
             assertDamaged(() -> store.commit(linked(rekey(room, "owner", List.of(), NOW))));
@@ -160,7 +157,7 @@ final class DamagedDatabaseTest {
     void revokedUserAndDeletedRoomWhoseKeysAreDamagedDoNotComeBack() throws IOException {
         flipAllCopiesOf(REVOKED.nkey());
         flipAllCopiesOf(DELETED.value());
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             assertDamaged(() -> store.addUser(member(REVOKED).renamed(new Handle("zz"), NOW)));
             assertDamaged(() -> store.createRoom(openRoom(DELETED, OWNER)));
         }
@@ -186,15 +183,15 @@ final class DamagedDatabaseTest {
         EarlierSchema.takeBackToTheEighth(file);
         assertThat(DatabaseCheck.faultsOf(file)).isEmpty();
         assertThat(export()).isEqualTo(export);
-        SqliteStore.open(file, PATIENT).close();
+        SqliteStore.open(file, HangLimit.DURATION).close();
         assertWholeWithChecksums();
 
         Path copy = directory.resolve("imported.db");
-        try (SqliteSnapshotSource source = SqliteSnapshotSource.open(file, PATIENT);
-                SqliteSnapshotTarget target = SqliteSnapshotTarget.open(copy, PATIENT)) {
+        try (SqliteSnapshotSource source = SqliteSnapshotSource.open(file, HangLimit.DURATION);
+                SqliteSnapshotTarget target = SqliteSnapshotTarget.open(copy, HangLimit.DURATION)) {
             target.importFrom(source, ProgressListener.NONE, () -> {});
         }
-        file = SqliteBackup.take(copy, NOW, PATIENT);
+        file = SqliteBackup.take(copy, NOW, HangLimit.DURATION);
         assertWholeWithChecksums();
         assertThat(export()).isEqualTo(export);
     }
@@ -205,7 +202,7 @@ final class DamagedDatabaseTest {
         sql("PRAGMA user_version = 1");
         assertThat(export()).isEqualTo(export);
         flipAllCopiesOf("Renamed");
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             assertDamaged(() -> store.findUser(MEMBER));
         }
     }
@@ -221,7 +218,7 @@ final class DamagedDatabaseTest {
         sql("UPDATE users SET status = 'revoked' WHERE role = 'member'");
         sql("INSERT INTO deleted_rooms (room_id, deleted_at) VALUES ('old', 7)");
         assertThat(DatabaseCheck.faultsOf(file)).isEmpty();
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             assertThat(store.findUser(MEMBER).map(User::isActive)).contains(false);
         }
     }
@@ -230,7 +227,7 @@ final class DamagedDatabaseTest {
     void checkFindsNothingUnderWritesOrInTheFilesOfAKilledNodeAndChangesNothing() throws IOException {
         Path killed = Files.createDirectory(directory.resolve("killed")).resolve("unibus.db");
         Path log = killed.resolveSibling("unibus.db-wal");
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             CompletableFuture<Void> writes = CompletableFuture.runAsync(() ->
                     IntStream.range(10, 60).forEach(user -> done(store.addUser(member(endpoint(user))))));
             do {
@@ -265,7 +262,7 @@ final class DamagedDatabaseTest {
 
     /** Returns all that the store affirms. What it refuses to answer is left out. */
     private Set<Object> facts() {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             List<Supplier<List<?>>> reads = new ArrayList<>();
             for (Endpoint user : List.of(OWNER, MEMBER, REVOKED)) {
                 reads.add(() -> store.findUser(user).stream().toList());
@@ -303,7 +300,7 @@ final class DamagedDatabaseTest {
     }
 
     private SnapshotManifest export() {
-        try (SqliteSnapshotSource source = SqliteSnapshotSource.open(file, PATIENT)) {
+        try (SqliteSnapshotSource source = SqliteSnapshotSource.open(file, HangLimit.DURATION)) {
             return SnapshotManifest.of(source, ProgressListener.NONE, ProgressListener.Step.CHECK_SOURCE);
         }
     }

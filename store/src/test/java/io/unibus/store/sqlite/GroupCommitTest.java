@@ -5,26 +5,24 @@ import static io.unibus.store.StoreFixtures.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests group commit: writes that wait for another one share a transaction. */
-@Timeout(60)
 final class GroupCommitTest {
     @TempDir
     private Path directory;
 
     @Test
     void writesThatWaitTogetherShareOneTransaction() throws Exception {
-        try (SqliteStore store = SqliteStore.open(directory.resolve("unibus.db"), Duration.ofSeconds(20))) {
+        try (SqliteStore store = SqliteStore.open(directory.resolve("unibus.db"), HangLimit.DURATION)) {
             assertThat(transactionsOf(store, writes(store, 8))).isEqualTo(1);
             assertThat(store.users()).hasSize(8);
         }
@@ -32,7 +30,7 @@ final class GroupCommitTest {
 
     @Test
     void failingWriteIsReportedAndTheOthersAreWritten() throws Exception {
-        try (SqliteStore store = SqliteStore.open(directory.resolve("unibus.db"), Duration.ofSeconds(20))) {
+        try (SqliteStore store = SqliteStore.open(directory.resolve("unibus.db"), HangLimit.DURATION)) {
             FutureTask<Object> failing = new FutureTask<>(() -> store.writer().write(session -> {
                 UserRows.add(session, member(endpoint(100)));
                 throw new IllegalStateException("on purpose");

@@ -15,10 +15,10 @@ import io.unibus.protocol.User;
 import io.unibus.store.Race;
 import io.unibus.store.RoomState;
 import io.unibus.store.errors.StoreUnavailableException;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,15 +29,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.sqlite.JDBC;
 import org.sqlite.SQLiteConnection;
 
 /** Tests that cached reads are as current as reads from the file, whoever writes to it. */
-@Timeout(60)
 final class RecordCacheTest {
-    private static final Duration PATIENT = Duration.ofSeconds(20);
     private static final RoomId ROOM = new RoomId("room-1");
     private static final RoomId OTHER_ROOM = new RoomId("room-2");
 
@@ -49,8 +46,8 @@ final class RecordCacheTest {
 
     @BeforeEach
     void open() {
-        store = SqliteStore.open(directory.resolve("unibus.db"), PATIENT);
-        other = SqliteStore.open(directory.resolve("unibus.db"), PATIENT);
+        store = SqliteStore.open(directory.resolve("unibus.db"), HangLimit.DURATION);
+        other = SqliteStore.open(directory.resolve("unibus.db"), HangLimit.DURATION);
     }
 
     @AfterEach

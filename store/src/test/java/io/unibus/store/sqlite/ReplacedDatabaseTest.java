@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.unibus.store.AccessRecorder;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.errors.StoreUnusableException;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,13 +17,11 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,10 +31,7 @@ import org.sqlite.SQLiteConnection;
 /**
  * Tests stores whose files are moved, removed or replaced by others, while the store is open and while it is closed.
  */
-@Timeout(60)
 final class ReplacedDatabaseTest {
-    private static final Duration PATIENT = Duration.ofSeconds(20);
-
     @TempDir
     private Path directory;
 
@@ -52,7 +48,7 @@ final class ReplacedDatabaseTest {
     @ValueSource(strings = {"unibus.db", "unibus.db-wal"})
     void nothingIsAcknowledgedOnceAFileIsGone(String name) throws IOException {
         Path away = directory.resolve("away");
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             done(store.addUser(member(endpoint(1))));
             Files.move(directory.resolve(name), away);
             assertThatThrownBy(() -> store.addUser(member(endpoint(2))))
@@ -69,7 +65,7 @@ final class ReplacedDatabaseTest {
 
     @Test
     void replacedFileIsNotRead() throws IOException {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             done(store.addUser(member(endpoint(1))));
             assertThat(store.users()).hasSize(1);
             Files.copy(file, directory.resolve("other"));
@@ -92,7 +88,7 @@ final class ReplacedDatabaseTest {
             Files.copy(file, backup);
         }
         Path killed = directory.resolve("killed");
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             FileTime stopped = Files.getLastModifiedTime(file);
             store.addListener(new AccessRecorder()); // like a node, which starts the checkpoints
             while (Files.getLastModifiedTime(file).equals(stopped)) {
@@ -107,16 +103,16 @@ final class ReplacedDatabaseTest {
         Files.copy(backup, restored, StandardCopyOption.REPLACE_EXISTING);
         byte[] before = Files.readAllBytes(restored);
 
-        assertThatThrownBy(() -> SqliteStore.open(restored, PATIENT))
+        assertThatThrownBy(() -> SqliteStore.open(restored, HangLimit.DURATION))
                 .isInstanceOf(StoreUnusableException.class)
                 .hasMessageContaining("unibus.db-wal")
                 .hasMessageContaining("move");
-        assertThatThrownBy(() -> SqliteSnapshotSource.open(restored, PATIENT))
+        assertThatThrownBy(() -> SqliteSnapshotSource.open(restored, HangLimit.DURATION))
                 .isInstanceOf(StoreUnusableException.class);
         assertThat(Files.readAllBytes(restored)).isEqualTo(before);
 
         Files.delete(killed.resolve("unibus.db-wal"));
-        try (SqliteStore store = SqliteStore.open(restored, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(restored, HangLimit.DURATION)) {
             assertThat(store.users()).hasSize(kind.equals("stopped") ? 3 : 4);
         }
     }
@@ -129,15 +125,15 @@ final class ReplacedDatabaseTest {
     void everyStateThatAKilledProcessLeavesIsOpened() throws Exception {
         int users = 0;
         for (int round = 0; round < 4; round++) {
-            try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+            try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
                 for (int i = 0; i < 3; i++) {
                     done(store.addUser(member(endpoint(++users))));
                     if (i == round) {
-                        store.writer().checkpoint(PATIENT);
+                        store.writer().checkpoint(HangLimit.DURATION);
                     }
                     Path killed = directory.resolve("killed-" + users);
                     copyAsKilled(killed);
-                    try (SqliteStore again = SqliteStore.open(killed.resolve("unibus.db"), PATIENT)) {
+                    try (SqliteStore again = SqliteStore.open(killed.resolve("unibus.db"), HangLimit.DURATION)) {
                         assertThat(again.users()).hasSize(users);
                     }
                 }
@@ -168,13 +164,13 @@ final class ReplacedDatabaseTest {
     }
 
     private void addUsers(int first, int last) {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             IntStream.rangeClosed(first, last).forEach(number -> done(store.addUser(member(endpoint(number)))));
         }
     }
 
     private int users() {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             return store.users().size();
         }
     }

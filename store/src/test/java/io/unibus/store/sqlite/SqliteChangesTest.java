@@ -17,22 +17,19 @@ import io.unibus.store.ChangeSource;
 import io.unibus.store.RoomState;
 import io.unibus.store.StoreChange;
 import io.unibus.store.snapshot.ProgressListener;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which changes by other programs are reported to listeners, and how many are kept for later listeners. */
-@Timeout(60)
 final class SqliteChangesTest {
-    private static final Duration PATIENT = Duration.ofSeconds(20);
     private static final RoomId ROOM = new RoomId("room-1");
 
     @TempDir
@@ -48,7 +45,7 @@ final class SqliteChangesTest {
 
     @Test
     void changesOfUsersByHandAreTold() throws SQLException {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             done(store.addUser(admin(endpoint(1))));
             done(store.addUser(member(endpoint(2))));
             done(store.addUser(member(endpoint(3))));
@@ -79,7 +76,7 @@ final class SqliteChangesTest {
 
     @Test
     void changesOfRoomsByHandAreTold() throws SQLException {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             RoomState state = done(store.createRoom(encryptedRoom(ROOM, endpoint(1))));
             assertThat(store.commit(invitation(state, endpoint(2), MemberRole.MEMBER, NOW)))
                     .isPresent();
@@ -110,7 +107,7 @@ final class SqliteChangesTest {
 
     @Test
     void unreadableChangeIsSkipped() throws SQLException {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             store.addChangeListener(recorder, ChangePosition.NONE);
             sql("INSERT INTO users VALUES ('" + "x".repeat(56) + "', 'five', 'member', 'active', 0, 0, NULL, NULL)");
             done(store.addUser(member(endpoint(1))));
@@ -121,7 +118,7 @@ final class SqliteChangesTest {
 
     @Test
     void rolledBackChangeIsNotReportedAndLeavesNoGap() throws SQLException {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             store.addChangeListener(recorder, ChangePosition.NONE);
             recorder.forget();
             sql(
@@ -137,7 +134,7 @@ final class SqliteChangesTest {
     @Test
     void onlyTheNewestChangesAreKeptAndTheListenerLearnsOfTheGap() throws SQLException {
         int more = 2_345;
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             done(store.addUser(member(endpoint(1))));
             sql("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < "
                     + (SqliteSchema.MIN_CHANGES_KEPT + more) + ") INSERT INTO users SELECT substr('" + endpoint(2)
@@ -157,18 +154,18 @@ final class SqliteChangesTest {
     @Test
     void importIsReportedExceptIntoAnEmptyStoreWhereItIsAGap() throws SQLException {
         Path source = directory.resolve("source.db");
-        try (SqliteStore store = SqliteStore.open(source, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(source, HangLimit.DURATION)) {
             done(store.addUser(admin(endpoint(1))));
             done(store.createRoom(encryptedRoom(ROOM, endpoint(1))));
         }
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             store.addChangeListener(recorder, ChangePosition.NONE);
             recorder.forget();
             importFrom(source);
             recorder.awaitStart(ChangeSource.CHANGES);
             assertThat(recorder.starts()).isEqualTo(Map.of(ChangeSource.CHANGES, 4L));
             recorder.forget();
-            try (SqliteStore more = SqliteStore.open(source, PATIENT)) {
+            try (SqliteStore more = SqliteStore.open(source, HangLimit.DURATION)) {
                 done(more.addUser(member(endpoint(2))));
             }
             importFrom(source);
@@ -179,7 +176,7 @@ final class SqliteChangesTest {
 
     @Test
     void changesThatWereRemovedByHandAreAGap() throws SQLException {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             done(store.addUser(admin(endpoint(1))));
             done(store.addUser(member(endpoint(2))));
             sql("DELETE FROM changes");
@@ -192,11 +189,11 @@ final class SqliteChangesTest {
 
     @Test
     void upgradeOfTheFirstSchemaReportsNoChanges() throws SQLException {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             done(store.addUser(admin(endpoint(1))));
         }
         EarlierSchema.takeBackToTheFirst(file);
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             assertThat(store.users()).containsExactly(admin(endpoint(1)));
             store.addChangeListener(recorder, ChangePosition.NONE);
             done(store.addUser(member(endpoint(2))));
@@ -206,7 +203,7 @@ final class SqliteChangesTest {
 
     @Test
     void changesBeforeCloseAreReported() {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             store.addChangeListener(recorder, ChangePosition.NONE);
             done(store.addUser(member(endpoint(1))));
         }
@@ -214,8 +211,8 @@ final class SqliteChangesTest {
     }
 
     private void importFrom(Path source) {
-        try (SqliteSnapshotTarget target = SqliteSnapshotTarget.open(file, PATIENT);
-                SqliteSnapshotSource snapshot = SqliteSnapshotSource.open(source, PATIENT)) {
+        try (SqliteSnapshotTarget target = SqliteSnapshotTarget.open(file, HangLimit.DURATION);
+                SqliteSnapshotSource snapshot = SqliteSnapshotSource.open(source, HangLimit.DURATION)) {
             assertThat(target.importFrom(snapshot, ProgressListener.NONE).isConflict())
                     .isFalse();
         }

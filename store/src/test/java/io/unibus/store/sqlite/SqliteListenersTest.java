@@ -14,19 +14,17 @@ import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.AccessRecorder;
 import io.unibus.store.RoomState;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what listeners are told when several stores write to the same file, as several processes do. */
-@Timeout(60)
 final class SqliteListenersTest {
-    private static final Duration PATIENT = Duration.ofSeconds(20);
     private static final Duration MOMENT = Duration.ofMillis(50);
     private static final RoomId ROOM = new RoomId("room-1");
 
@@ -43,14 +41,14 @@ final class SqliteListenersTest {
 
     @Test
     void writesOfAnotherProcessAreHeard() {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT);
-                SqliteStore other = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION);
+                SqliteStore other = SqliteStore.open(file, HangLimit.DURATION)) {
             store.addListener(recorder);
-            recorder.awaitAny(PATIENT); // the first poll always reports
+            recorder.awaitAny(HangLimit.DURATION); // the first poll always reports
             for (int i = 0; i < 5; i++) {
                 recorder.forget();
                 done(other.addUser(admin(endpoint(i))));
-                recorder.awaitAny(PATIENT);
+                recorder.awaitAny(HangLimit.DURATION);
                 assertThat(store.findUser(endpoint(i))).isPresent();
             }
         }
@@ -58,21 +56,21 @@ final class SqliteListenersTest {
 
     @Test
     void ownWritesAreNotTakenForThoseOfAnotherProcess() {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             TransactionWriter writer = store.writer();
-            assertThat(writer.mayHaveForeignCommits(PATIENT))
+            assertThat(writer.mayHaveForeignCommits(HangLimit.DURATION))
                     .as("first question")
                     .isTrue();
             done(store.addUser(admin(endpoint(1))));
             done(store.addUser(member(endpoint(2))));
-            assertThat(writer.mayHaveForeignCommits(PATIENT)).isFalse();
+            assertThat(writer.mayHaveForeignCommits(HangLimit.DURATION)).isFalse();
             store.addUser(member(endpoint(2))); // refused, and rolled back
-            assertThat(writer.mayHaveForeignCommits(PATIENT)).isFalse();
+            assertThat(writer.mayHaveForeignCommits(HangLimit.DURATION)).isFalse();
             assertThatThrownBy(() -> writer.write(session -> {
                 UserRows.add(session, member(endpoint(3)));
                 throw new IllegalArgumentException("on purpose");
             }));
-            assertThat(writer.mayHaveForeignCommits(PATIENT))
+            assertThat(writer.mayHaveForeignCommits(HangLimit.DURATION))
                     .as("a new connection")
                     .isTrue();
             done(store.revokeUser(endpoint(2), NOW));
@@ -81,28 +79,28 @@ final class SqliteListenersTest {
                     .isPresent();
             store.confirmWritable();
             store.users();
-            assertThat(writer.mayHaveForeignCommits(PATIENT)).isFalse();
+            assertThat(writer.mayHaveForeignCommits(HangLimit.DURATION)).isFalse();
         }
     }
 
     @Test
     void writesOfAnotherProcessAreSeenAlsoAmongOwnOnes() {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT);
-                SqliteStore other = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION);
+                SqliteStore other = SqliteStore.open(file, HangLimit.DURATION)) {
             TransactionWriter writer = store.writer();
-            writer.mayHaveForeignCommits(PATIENT);
+            writer.mayHaveForeignCommits(HangLimit.DURATION);
             done(store.addUser(admin(endpoint(1))));
             done(other.addUser(member(endpoint(2))));
             done(store.addUser(member(endpoint(3))));
-            assertThat(writer.mayHaveForeignCommits(PATIENT)).isTrue();
-            assertThat(writer.mayHaveForeignCommits(PATIENT)).isFalse();
+            assertThat(writer.mayHaveForeignCommits(HangLimit.DURATION)).isTrue();
+            assertThat(writer.mayHaveForeignCommits(HangLimit.DURATION)).isFalse();
         }
     }
 
     @Test
     void busyWriterCountsAsAChange() throws InterruptedException {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
-            store.writer().mayHaveForeignCommits(PATIENT);
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
+            store.writer().mayHaveForeignCommits(HangLimit.DURATION);
             CountDownLatch held = new CountDownLatch(1);
             CountDownLatch release = new CountDownLatch(1);
             Thread holder = new Thread(
@@ -117,26 +115,26 @@ final class SqliteListenersTest {
             assertThat(store.writer().mayHaveForeignCommits(MOMENT)).isTrue();
             release.countDown();
             holder.join();
-            assertThat(store.writer().mayHaveForeignCommits(PATIENT)).isFalse();
+            assertThat(store.writer().mayHaveForeignCommits(HangLimit.DURATION)).isFalse();
         }
     }
 
     @Test
     void pollContinuesAfterAFailureAndReportsChangesMadeMeanwhile() {
         SqliteErrors errors = new SqliteErrors(file);
-        DatabaseFile database = new DatabaseFile(file, errors, PATIENT);
+        DatabaseFile database = new DatabaseFile(file, errors, HangLimit.DURATION);
         SqliteSession broken = database.prepare();
         broken.close();
-        TransactionWriter writer = new TransactionWriter(database, errors, PATIENT, broken);
-        try (SqliteStore other = SqliteStore.open(file, PATIENT);
+        TransactionWriter writer = new TransactionWriter(database, errors, HangLimit.DURATION, broken);
+        try (SqliteStore other = SqliteStore.open(file, HangLimit.DURATION);
                 DataVersionPoller poller = new DataVersionPoller(writer, recorder, new ChangeTail(other.readers()))) {
             poller.start();
-            recorder.awaitAny(PATIENT);
+            recorder.awaitAny(HangLimit.DURATION);
             recorder.forget();
-            recorder.awaitAny(PATIENT); // by the first poll that works
+            recorder.awaitAny(HangLimit.DURATION); // by the first poll that works
             recorder.forget();
             done(other.addUser(admin(endpoint(1))));
-            recorder.awaitAny(PATIENT);
+            recorder.awaitAny(HangLimit.DURATION);
         } finally {
             writer.close();
         }
@@ -144,7 +142,7 @@ final class SqliteListenersTest {
 
     @Test
     void threadLivesFromTheFirstListenerUntilTheStoreIsClosed() {
-        SqliteStore store = SqliteStore.open(file, PATIENT);
+        SqliteStore store = SqliteStore.open(file, HangLimit.DURATION);
         assertThat(pollers()).isEmpty();
         store.addListener(recorder);
         store.addListener(new AccessRecorder());

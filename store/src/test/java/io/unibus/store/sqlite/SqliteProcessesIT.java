@@ -10,13 +10,13 @@ import io.unibus.protocol.RoomId;
 import io.unibus.store.Rounds;
 import io.unibus.store.StoreFixtures;
 import io.unibus.store.StoreInvariants;
+import io.unibus.testsupport.HangLimit;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -25,13 +25,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the store with real processes: killed ones, concurrent ones, and one with a limit on the size of files. */
-@Timeout(180)
 final class SqliteProcessesIT {
-    private static final Duration PATIENT = Duration.ofSeconds(20);
     private static final int KILLS = Rounds.of(2);
     private static final int ENDLESS = 1_000_000;
 
@@ -44,13 +41,13 @@ final class SqliteProcessesIT {
     void endProcesses() throws InterruptedException {
         for (Process process : processes) {
             process.destroyForcibly();
-            assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
         }
     }
 
     @Test
     void everyAcknowledgedWriteOutlivesKillMinusNine() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("unibus.seed", 1);
         System.out.println("SqliteProcessesIT: kills with seed " + seed);
         Random random = new Random(seed);
         int first = 1;
@@ -73,7 +70,7 @@ final class SqliteProcessesIT {
     @Test
     void severalProcessesWriteAtTheSameTime() throws Exception {
         int each = 40;
-        try (SqliteStore store = SqliteStore.open(directory.resolve("unibus.db"), PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(directory.resolve("unibus.db"), HangLimit.DURATION)) {
             Process one = start(WriterProcess.class, "1000", Integer.toString(each));
             Process other = start(WriterProcess.class, "2000", Integer.toString(each));
             for (int number = 1; number <= each; number++) {
@@ -97,7 +94,7 @@ final class SqliteProcessesIT {
         assertThat(lines).hasSizeGreaterThan(2).endsWith("small");
         String failed = lines.get(lines.size() - 2);
         assertThat(failed).startsWith("failed room-").endsWith("StoreUnusableException");
-        try (SqliteStore store = SqliteStore.open(directory.resolve("unibus.db"), PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(directory.resolve("unibus.db"), HangLimit.DURATION)) {
             List<RoomId> rooms = IntStream.range(0, lines.size() - 1)
                     .mapToObj(i -> new RoomId("room-" + i))
                     .toList();
@@ -115,7 +112,7 @@ final class SqliteProcessesIT {
     }
 
     private void assertEverythingIsThere(List<String> lines, List<Integer> firsts, int next) {
-        try (SqliteStore store = SqliteStore.open(directory.resolve("unibus.db"), PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(directory.resolve("unibus.db"), HangLimit.DURATION)) {
             long epoch = 0;
             for (String line : lines) {
                 if (line.startsWith("user ")) {

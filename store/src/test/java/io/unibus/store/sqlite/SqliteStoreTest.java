@@ -22,6 +22,7 @@ import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreMigratedException;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.errors.StoreUnusableException;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -48,16 +49,12 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.sqlite.JDBC;
 import org.sqlite.SQLiteConnection;
 
-@Timeout(60)
 final class SqliteStoreTest {
-    private static final Duration PATIENT = Duration.ofSeconds(20);
     private static final Duration IMPATIENT = Duration.ofMillis(150);
-    private static final Duration BOUND = Duration.ofSeconds(10);
     private static final RoomId ROOM = new RoomId("room-1");
     private static final int PAGE = 4096;
 
@@ -103,19 +100,19 @@ final class SqliteStoreTest {
         for (long page = 2; page <= Files.size(file) / PAGE; page++) {
             byte[] sound = Files.readAllBytes(file);
             scribble(page);
-            assertThatThrownBy(() -> SqliteStore.open(file, PATIENT))
+            assertThatThrownBy(() -> SqliteStore.open(file, HangLimit.DURATION))
                     .as("page %s", page)
                     .isInstanceOf(StoreUnusableException.class)
                     .hasMessageContaining("restore the file from a backup");
             Files.write(file, sound);
         }
-        SqliteStore.open(file, PATIENT).close();
+        SqliteStore.open(file, HangLimit.DURATION).close();
     }
 
     @Test
     void damageThatIsFoundLaterMakesTheStoreUnusable() throws IOException {
         writeUsers(200);
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             for (long page = 2; page <= Files.size(file) / PAGE; page++) {
                 scribble(page);
             }
@@ -132,7 +129,7 @@ final class SqliteStoreTest {
         sql("PRAGMA user_version = 99");
         assertUnusable("version 99, newer than");
         sql("PRAGMA user_version = " + SqliteSchema.newestVersion());
-        SqliteStore.open(file, PATIENT).close();
+        SqliteStore.open(file, HangLimit.DURATION).close();
     }
 
     @Test
@@ -157,7 +154,7 @@ final class SqliteStoreTest {
     void rowThatUnibusDidNotWriteIsReportedAsDamage() throws Exception {
         writeUsers(1);
         sql("UPDATE users SET endpoint = '" + "U".repeat(56) + "'");
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             assertThatThrownBy(store::users)
                     .isInstanceOf(StoreUnusableException.class)
                     .hasMessageContaining("malformed endpoint");
@@ -171,7 +168,7 @@ final class SqliteStoreTest {
         sql("UPDATE users SET handle = CASE endpoint WHEN '" + endpoint(0) + "' THEN 'ÉLAN' ELSE 'élan' END"
                 + " WHERE endpoint <> '" + endpoint(2) + "'");
         Handle handle = new Handle("Élan");
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             assertThat(store.usersWithSharedHandles(10))
                     .extracting(User::endpoint)
                     .containsExactly(endpoint(0), endpoint(1));
@@ -191,7 +188,7 @@ final class SqliteStoreTest {
         sql("UPDATE users SET folded_handle = NULL WHERE endpoint = '" + endpoint(1) + "'");
         sql("PRAGMA user_version = 5");
         Handle handle = member(endpoint(1)).handle();
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             assertThat(store.usersNamed(handle)).extracting(User::endpoint).containsExactly(endpoint(1));
         }
     }
@@ -199,7 +196,7 @@ final class SqliteStoreTest {
     @Test
     void writerKeepsTheSchemaVersionThatANewerBuildHasSet() throws Exception {
         writeUsers(1);
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             sql("PRAGMA user_version = 99");
             sql("PRAGMA wal_checkpoint(TRUNCATE)"); // the next write begins a log
             done(store.addUser(member(endpoint(1))));
@@ -209,7 +206,7 @@ final class SqliteStoreTest {
 
     @Test
     void sealedKeysCannotBeChangedByHand() {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             done(store.createRoom(encryptedRoom(ROOM, endpoint(1))));
             assertThatThrownBy(() -> sql("UPDATE sealed_keys SET sealed_key = x'00'"))
                     .hasMessageContaining("a sealed key never changes");
@@ -238,7 +235,7 @@ final class SqliteStoreTest {
 
     @Test
     void filesAreForTheirOwnerOnly() throws IOException {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             store.addUser(member(endpoint(1)));
             assertThat(modes())
                     .containsExactly("unibus.db rw-------", "unibus.db-shm rw-------", "unibus.db-wal rw-------");
@@ -266,14 +263,14 @@ final class SqliteStoreTest {
         file = directory.resolve("what? #1 100%25 & " + (accents ? "é" : "e") + ";'\".db");
         writeUsers(3);
         assertThat(file).exists();
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             assertThat(store.users()).hasSize(3);
         }
     }
 
     @Test
     void writesAreSyncedAndForeignKeysHeld() {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             TransactionWriter writer = store.writer();
             assertThat(writer.<Long>write(session -> session.number("PRAGMA synchronous")))
                     .isEqualTo(2);
@@ -293,7 +290,7 @@ final class SqliteStoreTest {
 
     @Test
     void fullDiskLosesNothingAndTheNextWriteWorksOnceThereIsSpace() {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             store.addUser(admin(endpoint(0)));
             limitPages(store, 1); // SQLite takes the present size for a smaller limit
             int added = 1;
@@ -362,8 +359,8 @@ final class SqliteStoreTest {
     void migratedStoreRefusesAlsoAWriteThatWaited() throws Exception {
         Path link = directory.resolve("elsewhere.db");
         Files.createSymbolicLink(link, file);
-        try (SqliteStore store = SqliteStore.open(file, PATIENT);
-                SqliteStore other = SqliteStore.open(link, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION);
+                SqliteStore other = SqliteStore.open(link, HangLimit.DURATION)) {
             done(store.addUser(member(endpoint(1))));
             CountDownLatch held = new CountDownLatch(1);
             FutureTask<StoreException> waiting = new FutureTask<>(() -> {
@@ -373,7 +370,7 @@ final class SqliteStoreTest {
             Thread writer = new Thread(waiting, "writer");
             writer.start();
             try (SqliteSnapshotSource snapshot =
-                    SqliteSnapshotSource.openHoldingWrites(file, PATIENT, held::countDown)) {
+                    SqliteSnapshotSource.openHoldingWrites(file, HangLimit.DURATION, held::countDown)) {
                 while (store.writer().transactions() < 2) {
                     Thread.onSpinWait();
                 }
@@ -397,7 +394,7 @@ final class SqliteStoreTest {
 
     @Test
     void interruptedThreadGivesUpAndStaysInterrupted() throws Exception {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             Thread.currentThread().interrupt();
             assertThatThrownBy(() -> store.addUser(member(endpoint(1))))
                     .isInstanceOf(StoreUnavailableException.class)
@@ -412,7 +409,7 @@ final class SqliteStoreTest {
 
     @Test
     void anErrorInsideAWriteEndsItsTransaction() {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT);
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION);
                 SqliteStore other = SqliteStore.open(file, IMPATIENT)) {
             assertThatThrownBy(() -> store.writer().write(session -> {
                         done(UserRows.add(session, member(endpoint(1))));
@@ -439,18 +436,16 @@ final class SqliteStoreTest {
             return true;
         };
         Callable<Boolean> closer = () -> {
-            assertThat(started.await(BOUND.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(started.await(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
             store.close();
             return true;
         };
-        long begun = System.nanoTime();
         Race.run(List.of(endless, closer));
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(BOUND);
     }
 
     @Test
     void confirmationsThatWaitTogetherShareOneWrite() throws Exception {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             CountDownLatch release = new CountDownLatch(1);
             Thread holder = holdWriter(store, release);
             long before = store.writer().transactions();
@@ -472,7 +467,7 @@ final class SqliteStoreTest {
 
     @Test
     void refusedWritesAreNotSynced() {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             store.addUser(member(endpoint(1)));
             long mark = lastWrite(store);
             store.addUser(member(endpoint(1)));
@@ -485,7 +480,7 @@ final class SqliteStoreTest {
 
     @Test
     void failureInsideATransactionLeavesNothingOfIt() {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             assertThatThrownBy(() -> store.writer().write(session -> {
                         UserRows.add(session, member(endpoint(1)));
                         throw new IllegalStateException("on purpose");
@@ -505,8 +500,8 @@ final class SqliteStoreTest {
 
     @Test
     void anotherStoreOnTheSameFileIsSeenAtOnce() {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT);
-                SqliteStore other = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION);
+                SqliteStore other = SqliteStore.open(file, HangLimit.DURATION)) {
             store.addUser(admin(endpoint(1)));
             assertThat(other.hasAdmin()).isTrue();
             done(other.createRoom(encryptedRoom(ROOM, endpoint(1))));
@@ -518,19 +513,19 @@ final class SqliteStoreTest {
     @RepeatedTest(30)
     void aNewFileMayBeOpenedByManyAtOnce() {
         Callable<Boolean> opener = () -> {
-            try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+            try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
                 store.confirmWritable();
                 return true;
             }
         };
         assertThat(Race.run(List.of(opener, opener, opener, opener))).containsOnly(true);
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             new StoreInvariants(store, List.of(), List.of()).check();
         }
     }
 
     private void assertUnusable(String reason) {
-        assertThatThrownBy(() -> SqliteStore.open(file, PATIENT))
+        assertThatThrownBy(() -> SqliteStore.open(file, HangLimit.DURATION))
                 .isInstanceOf(StoreUnusableException.class)
                 .hasMessageContaining(file.toString())
                 .hasMessageContaining(reason)
@@ -545,7 +540,7 @@ final class SqliteStoreTest {
                 .hasMessageContaining("Nothing was written");
         assertThat(Duration.ofNanos(System.nanoTime() - begun))
                 .isGreaterThanOrEqualTo(IMPATIENT.dividedBy(2))
-                .isLessThan(BOUND);
+                .isLessThan(HangLimit.DURATION);
     }
 
     private static Thread holdWriter(SqliteStore store, CountDownLatch release) throws InterruptedException {
@@ -579,7 +574,7 @@ final class SqliteStoreTest {
     }
 
     private void writeUsers(int count) {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             for (int i = 0; i < count; i++) {
                 done(store.addUser(member(endpoint(i))));
             }

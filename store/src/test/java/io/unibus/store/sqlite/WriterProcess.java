@@ -13,8 +13,8 @@ import io.unibus.store.RoomState;
 import io.unibus.store.Store;
 import io.unibus.store.StoreFixtures;
 import io.unibus.store.errors.StoreException;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 
 /**
@@ -30,7 +30,7 @@ public final class WriterProcess {
         int first = Integer.parseInt(arguments[1]);
         int count = Integer.parseInt(arguments[2]);
         SqliteLibrary.unpackInto(directory.resolve("lib"));
-        try (Store store = SqliteStore.open(directory.resolve("unibus.db"), Duration.ofSeconds(20))) {
+        try (Store store = SqliteStore.open(directory.resolve("unibus.db"), HangLimit.DURATION)) {
             say("open");
             for (int number = first; number < first + count; number++) {
                 addUser(store, number);

@@ -44,12 +44,12 @@ import io.unibus.store.snapshot.SnapshotSource;
 import io.unibus.store.sqlite.SqliteBackup;
 import io.unibus.store.sqlite.SqliteSnapshotSource;
 import io.unibus.store.sqlite.SqliteStore;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -64,9 +64,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests migrations to buckets in memory, with sources that change after an interrupted run. */
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class KvMigrationTest {
-    private static final Duration PATIENT = Duration.ofSeconds(20);
     private static final List<Endpoint> PEERS = ControlPlanes.peers();
     private static final List<RoomId> ROOMS = ControlPlanes.rooms();
     private static final RoomId TEAM = new RoomId("team");
@@ -130,8 +129,8 @@ final class KvMigrationTest {
                 return;
             }
             try (InMemoryStores stores = new InMemoryStores(cluster);
-                    SqliteStore was = SqliteStore.open(before, PATIENT);
-                    SqliteStore is = SqliteStore.open(after, PATIENT)) {
+                    SqliteStore was = SqliteStore.open(before, HangLimit.DURATION);
+                    SqliteStore is = SqliteStore.open(after, HangLimit.DURATION)) {
                 JetStreamStore store = stores.open();
                 for (RoomId room : List.of(TEAM, new RoomId("lobby"))) {
                     assertThat(content(store, room)).isIn(content(was, room), content(is, room));
@@ -226,7 +225,7 @@ final class KvMigrationTest {
         Path after = withMembers(before, 5_000);
         assertThat(migrate(buckets, after, buckets.client()).isConflict()).isFalse();
         try (InMemoryStores stores = new InMemoryStores(buckets);
-                SqliteStore source = SqliteStore.open(after, PATIENT)) {
+                SqliteStore source = SqliteStore.open(after, HangLimit.DURATION)) {
             JetStreamStore store = stores.open();
             RoomId lobby = new RoomId("lobby");
             RoomState room = store.findRoom(lobby).orElseThrow();
@@ -367,7 +366,7 @@ final class KvMigrationTest {
     }
 
     private static void assertSameAs(Path database, Store store) {
-        try (SqliteStore source = SqliteStore.open(database, PATIENT)) {
+        try (SqliteStore source = SqliteStore.open(database, HangLimit.DURATION)) {
             assertThat(store.users()).isEqualTo(source.users());
             assertThat(store.invitations(Optional.empty(), PageRequest.first(9)))
                     .isEqualTo(source.invitations(Optional.empty(), PageRequest.first(9)));
@@ -403,28 +402,28 @@ final class KvMigrationTest {
 
     private Path filled(Consumer<Store> filling) {
         Path database = directory.resolve("database-" + files++);
-        try (SqliteStore store = SqliteStore.open(database, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(database, HangLimit.DURATION)) {
             filling.accept(store);
         }
         return database;
     }
 
     private static void change(Path database, Random random) {
-        try (SqliteStore store = SqliteStore.open(database, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(database, HangLimit.DURATION)) {
             ControlPlanes.fillAtRandom(store, random, random.nextInt(40));
         }
     }
 
     private Path copyWith(Path database, Consumer<Store> change) {
-        Path copy = SqliteBackup.take(database, Instant.ofEpochSecond(files++), PATIENT);
-        try (SqliteStore store = SqliteStore.open(copy, PATIENT)) {
+        Path copy = SqliteBackup.take(database, Instant.ofEpochSecond(files++), HangLimit.DURATION);
+        try (SqliteStore store = SqliteStore.open(copy, HangLimit.DURATION)) {
             change.accept(store);
         }
         return copy;
     }
 
     private static SqliteSnapshotSource open(Path database) {
-        return SqliteSnapshotSource.open(database, PATIENT);
+        return SqliteSnapshotSource.open(database, HangLimit.DURATION);
     }
 
     private static SnapshotManifest manifest(Path database) {
@@ -446,7 +445,7 @@ final class KvMigrationTest {
     }
 
     private static Random seeded(String what) {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("unibus.seed", 1);
         System.out.println("KvMigrationTest: " + what + " with seed " + seed);
         return new Random(seed);
     }

@@ -42,6 +42,7 @@ import io.unibus.store.snapshot.SnapshotSource;
 import io.unibus.store.sqlite.SqliteSnapshotSource;
 import io.unibus.store.sqlite.SqliteSnapshotTarget;
 import io.unibus.store.sqlite.SqliteStore;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -49,7 +50,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -64,9 +64,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests snapshots of the buckets and imports into them, with buckets in memory. */
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class KvSnapshotTest {
-    private static final Duration PATIENT = Duration.ofSeconds(20);
     private static final List<Endpoint> PEERS = ControlPlanes.peers();
     private static final List<RoomId> ROOMS = ControlPlanes.rooms();
 
@@ -82,7 +81,7 @@ final class KvSnapshotTest {
             int operations = random.nextInt(250);
             long seed = random.nextLong();
             Path sqlite = database();
-            try (SqliteStore store = SqliteStore.open(sqlite, PATIENT)) {
+            try (SqliteStore store = SqliteStore.open(sqlite, HangLimit.DURATION)) {
                 ControlPlanes.fillAtRandom(store, new Random(seed), operations);
             }
             Path fromSqlite = exported(sqlite);
@@ -95,7 +94,7 @@ final class KvSnapshotTest {
             assertThat(exported(copyOfCopy)).hasSameBinaryContentAs(fromSqlite);
             Path back = database();
             try (SnapshotFile source = open(fromCopy);
-                    SqliteSnapshotTarget target = SqliteSnapshotTarget.open(back, PATIENT)) {
+                    SqliteSnapshotTarget target = SqliteSnapshotTarget.open(back, HangLimit.DURATION)) {
                 target.importFrom(source, ProgressListener.NONE);
             }
             assertThat(exported(back)).hasSameBinaryContentAs(fromSqlite);
@@ -114,7 +113,7 @@ final class KvSnapshotTest {
             Path sqlite = database();
             try (InMemoryStores stores = new InMemoryStores(projected);
                     InMemoryStores others = new InMemoryStores(unprojected);
-                    SqliteStore third = SqliteStore.open(sqlite, PATIENT)) {
+                    SqliteStore third = SqliteStore.open(sqlite, HangLimit.DURATION)) {
                 InMemoryBuckets.Client client = projected.client();
                 for (Store store : List.of(stores.open(client, client), others.openNeverProjecting(), third)) {
                     ControlPlanes.fillAtRandom(store, new Random(seed), operations);
@@ -132,7 +131,7 @@ final class KvSnapshotTest {
         for (int round = 0; round < Rounds.of(3); round++) {
             Path sqlite = database();
             InMemoryBuckets buckets = InMemoryBuckets.toldAtOnce();
-            try (SqliteStore source = SqliteStore.open(sqlite, PATIENT);
+            try (SqliteStore source = SqliteStore.open(sqlite, HangLimit.DURATION);
                     InMemoryStores stores = new InMemoryStores(buckets)) {
                 ControlPlanes.fillAtRandom(source, random, 150);
                 JetStreamStore running = stores.open();
@@ -150,7 +149,7 @@ final class KvSnapshotTest {
     @EnumSource(names = {"DIE_BEFORE", "DIE_AFTER", "REFUSE", "LOSE", "HIDE"})
     void anImportThatEndsAnywhereShowsWholeRoomsAndIsCompletedByTheNext(FaultyWrites.Fault fault) throws IOException {
         Path sqlite = database();
-        try (SqliteStore source = SqliteStore.open(sqlite, PATIENT)) {
+        try (SqliteStore source = SqliteStore.open(sqlite, HangLimit.DURATION)) {
             ControlPlanes.fillRepresentative(source);
             Path snapshot = exported(sqlite);
             for (int nth = 0; ; nth++) {
@@ -174,7 +173,7 @@ final class KvSnapshotTest {
     void anImportThatEndsAtAnyFullBatchIsCompletedByTheNext(FaultyWrites.Fault fault) throws IOException {
         Path sqlite = representative();
         Path snapshot = exported(sqlite);
-        try (SqliteStore source = SqliteStore.open(sqlite, PATIENT)) {
+        try (SqliteStore source = SqliteStore.open(sqlite, HangLimit.DURATION)) {
             for (int nth = 0; ; nth++) {
                 InMemoryBuckets buckets = InMemoryBuckets.toldAtOnce();
                 if (!endsAt(buckets, nth, fault, snapshot, KvImport.Chunk.DEFAULT)) {
@@ -204,7 +203,7 @@ final class KvSnapshotTest {
     void importWritesNothingWhereARecordDiffersOrIsExtra() throws IOException {
         Path sqlite = database();
         InMemoryBuckets buckets = InMemoryBuckets.toldAtOnce();
-        try (SqliteStore source = SqliteStore.open(sqlite, PATIENT);
+        try (SqliteStore source = SqliteStore.open(sqlite, HangLimit.DURATION);
                 InMemoryStores stores = new InMemoryStores(buckets)) {
             ControlPlanes.fillRepresentative(source);
             InMemoryBuckets.Client client = buckets.client();
@@ -344,7 +343,7 @@ final class KvSnapshotTest {
 
     private Path representative() {
         Path sqlite = database();
-        try (SqliteStore source = SqliteStore.open(sqlite, PATIENT)) {
+        try (SqliteStore source = SqliteStore.open(sqlite, HangLimit.DURATION)) {
             ControlPlanes.fillRepresentative(source);
         }
         return sqlite;
@@ -420,7 +419,7 @@ final class KvSnapshotTest {
     }
 
     private Path exported(Path database) {
-        try (SqliteSnapshotSource snapshot = SqliteSnapshotSource.open(database, PATIENT)) {
+        try (SqliteSnapshotSource snapshot = SqliteSnapshotSource.open(database, HangLimit.DURATION)) {
             return exported(snapshot);
         }
     }
@@ -446,7 +445,7 @@ final class KvSnapshotTest {
     }
 
     private static Random seeded(String what) {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("unibus.seed", 1);
         System.out.println("KvSnapshotTest: " + what + " with seed " + seed);
         return new Random(seed);
     }

@@ -37,6 +37,8 @@ import io.unibus.store.snapshot.SnapshotSource;
 import io.unibus.store.sqlite.MigrationMarkers;
 import io.unibus.store.sqlite.SqliteSnapshotSource;
 import io.unibus.store.sqlite.SqliteStore;
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +56,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -62,11 +63,10 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Long variant: {@code -Dunibus.migration.kills=30} (migrations are killed).
  */
-@Timeout(300)
 final class StoreMigrationIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final RoomId TEAM = new RoomId("team");
-    private static final int KILLS = Integer.getInteger("unibus.migration.kills", 2);
+    private static final int KILLS = Integer.getInteger("unibus.migration.kills", FullTier.size(2, 4));
 
     @TempDir
     private static Path home;
@@ -305,7 +305,7 @@ final class StoreMigrationIT {
 
     @Test
     void nextRunCompletesAKilledOne() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("unibus.seed", 1);
         System.out.println("StoreMigrationIT: kills with seed " + seed);
         Random random = new Random(seed);
         try (SqliteStore store = SqliteStore.open(database, TIMEOUT)) {
@@ -337,7 +337,7 @@ final class StoreMigrationIT {
     /** The source changes after each killed run, and the next run may be online or offline. */
     @Test
     void nextRunCompletesAKilledOneAfterTheSourceHasChanged() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("unibus.seed", 1);
         System.out.println("StoreMigrationIT: kills of a source that goes on with seed " + seed);
         Random random = new Random(seed);
         try (SqliteStore store = SqliteStore.open(database, TIMEOUT)) {
@@ -394,7 +394,7 @@ final class StoreMigrationIT {
             try {
                 report = migrateOnline();
             } finally {
-                writer.join(TIMEOUT.toMillis());
+                writer.join(HangLimit.MILLIS);
             }
             assertThat(report.completed()).as("%s", report).isTrue();
             assertThat(report.readOnly()).isPositive();
@@ -547,7 +547,7 @@ final class StoreMigrationIT {
 
     /** Measures the duration of a migration by a process, and then resets both sides. */
     private Duration timeOfWhole(String how) throws Exception {
-        Duration whole = runInProcess(how, TIMEOUT.multipliedBy(6));
+        Duration whole = runInProcess(how, HangLimit.DURATION);
         assertThat(MigrationMarker.read(database)).isPresent();
         startOver();
         return whole;

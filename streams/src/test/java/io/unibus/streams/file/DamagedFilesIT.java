@@ -1,6 +1,5 @@
 package io.unibus.streams.file;
 
-import static io.unibus.streams.history.BadDiskServer.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +14,7 @@ import io.unibus.streams.history.ToldDamage;
 import io.unibus.streams.history.stream.StreamNames;
 import io.unibus.streams.jetstream.Freshness;
 import io.unibus.streams.jetstream.StreamUnavailableException;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,11 +23,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses three files of one chunk after damage: the first has an unreadable record, and the second an unreadable chunk. */
-@Timeout(60)
 @SuppressWarnings({"NullAway", "NullAway.Init"}) // the server starts before all tests
 final class DamagedFilesIT {
     private static final List<FileRecord> FILES = List.of(file(1), file(2), file(3));
@@ -35,7 +33,7 @@ final class DamagedFilesIT {
     private static BadDiskServer server;
 
     private final ToldDamage damage = new ToldDamage();
-    private final FileStreams storage = new FileStreams(server, damage, System::nanoTime, LIMIT);
+    private final FileStreams storage = new FileStreams(server, damage, System::nanoTime, HangLimit.DURATION);
 
     private static FileRecord file(int number) {
         return FileRecord.reserved(
@@ -51,7 +49,7 @@ final class DamagedFilesIT {
     static void damage(@TempDir Path directory) throws Exception {
         server = new BadDiskServer(directory);
         server.start();
-        FileStreams storage = new FileStreams(server, System::nanoTime, LIMIT);
+        FileStreams storage = new FileStreams(server, System::nanoTime, HangLimit.DURATION);
         storage.create(1);
         for (FileRecord file : FILES) {
             assertThat(storage.write(file, 0, new byte[100]) && storage.replace(file))

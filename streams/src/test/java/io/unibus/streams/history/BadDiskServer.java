@@ -8,19 +8,17 @@ import io.unibus.embeddednats.NatsBinary;
 import io.unibus.embeddednats.NatsServer;
 import io.unibus.embeddednats.ServerConfig;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 
 /** A single nats-server whose blocks a test damages between a stop and a start. Stopped by its creator. */
 @SuppressWarnings("NullAway.Init") // it is started first
 public final class BadDiskServer implements ConnectionSource {
-    public static final Duration LIMIT = Duration.ofSeconds(20);
-
     private final Path directory;
     private NatsServer server;
     private Connection connection;
@@ -36,10 +34,10 @@ public final class BadDiskServer implements ConnectionSource {
                 .build();
         server = NatsServer.builder(NatsBinary.bundled().installInto(directory.resolve("bin")), config, directory)
                 .build();
-        server.start(LIMIT);
+        server.start(HangLimit.DURATION);
         connection = Nats.connect(Options.builder()
                 .server("nats://" + server.clientAddress())
-                .connectionTimeout(LIMIT)
+                .connectionTimeout(HangLimit.DURATION)
                 .build());
     }
 

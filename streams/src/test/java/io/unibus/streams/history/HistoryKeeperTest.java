@@ -17,6 +17,8 @@ import io.unibus.store.RoomState;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.streams.history.stream.HistorySubjects;
 import io.unibus.streams.keeper.KeeperServices;
+import io.unibus.testsupport.HangLimit;
+import io.unibus.testsupport.Polling;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -27,12 +29,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class HistoryKeeperTest {
-    private static final Duration LIMIT = Duration.ofSeconds(2);
     private static final Endpoint ALICE = Endpoint.ofPublicKey(new byte[32]);
     private static final HistoryPolicy MEBIBYTE = new HistoryPolicy(Duration.ofHours(1), 1L << 20);
 
@@ -62,67 +62,64 @@ final class HistoryKeeperTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        Awaitility.await()
-                .dontCatchUncaughtExceptions()
-                .pollInterval(Duration.ofMillis(5))
-                .until(condition::getAsBoolean);
+        Polling.everyMillis(5).await("a condition", condition::getAsBoolean);
     }
 
     @Test
     void streamOfANewRoomIsCreatedAtOnce() {
-        keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
-        assertThat(streams.replicas(LIMIT)).isEqualTo(Map.of("ROOM_a", 3));
+        keeper.created(room("a", MEBIBYTE), MEBIBYTE, HangLimit.DURATION);
+        assertThat(streams.replicas(HangLimit.DURATION)).isEqualTo(Map.of("ROOM_a", 3));
     }
 
     @Test
     void missingServersLeaveFewerReplicasButAMajority() {
         streams.servers = 2;
-        keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
-        assertThat(streams.replicas(LIMIT)).isEqualTo(Map.of("ROOM_a", 2));
+        keeper.created(room("a", MEBIBYTE), MEBIBYTE, HangLimit.DURATION);
+        assertThat(streams.replicas(HangLimit.DURATION)).isEqualTo(Map.of("ROOM_a", 2));
         streams.servers = 1;
-        keeper.created(room("b", MEBIBYTE), MEBIBYTE, LIMIT);
+        keeper.created(room("b", MEBIBYTE), MEBIBYTE, HangLimit.DURATION);
         assertThat(streams.asked()).containsSequence(3, 2, 3, 2).doesNotContain(1);
-        assertThat(streams.replicas(LIMIT)).containsOnlyKeys("ROOM_a");
+        assertThat(streams.replicas(HangLimit.DURATION)).containsOnlyKeys("ROOM_a");
     }
 
     @Test
     void failedCreationOfAStreamIsRetried() {
         streams.silent = true;
-        keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
+        keeper.created(room("a", MEBIBYTE), MEBIBYTE, HangLimit.DURATION);
         keeper.start();
         streams.silent = false;
-        await(() -> streams.replicas(LIMIT).equals(Map.of("ROOM_a", 3)));
+        await(() -> streams.replicas(HangLimit.DURATION).equals(Map.of("ROOM_a", 3)));
     }
 
     @Test
     void replicasAreRaisedByTheNodeThatLeads() {
         replicas.set(1);
-        keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
+        keeper.created(room("a", MEBIBYTE), MEBIBYTE, HangLimit.DURATION);
         leads = false;
         replicas.set(3);
         room("b", MEBIBYTE);
         keeper.start();
-        await(() -> streams.replicas(LIMIT).containsKey("ROOM_b"));
-        assertThat(streams.replicas(LIMIT)).isEqualTo(Map.of("ROOM_a", 1, "ROOM_b", 3));
+        await(() -> streams.replicas(HangLimit.DURATION).containsKey("ROOM_b"));
+        assertThat(streams.replicas(HangLimit.DURATION)).isEqualTo(Map.of("ROOM_a", 1, "ROOM_b", 3));
         leads = true;
-        await(() -> streams.replicas(LIMIT).equals(Map.of("ROOM_a", 3, "ROOM_b", 3)));
+        await(() -> streams.replicas(HangLimit.DURATION).equals(Map.of("ROOM_a", 3, "ROOM_b", 3)));
     }
 
     @Test
     void aStreamThatCannotBeCreatedDoesNotKeepTheOthersBack() {
         replicas.set(1);
-        keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
+        keeper.created(room("a", MEBIBYTE), MEBIBYTE, HangLimit.DURATION);
         streams.tooLarge = Set.of("ROOM_b");
         room("b", MEBIBYTE);
         replicas.set(3);
         keeper.start();
-        await(() -> streams.replicas(LIMIT).equals(Map.of("ROOM_a", 3)));
+        await(() -> streams.replicas(HangLimit.DURATION).equals(Map.of("ROOM_a", 3)));
     }
 
     @Test
     void streamsAreConvertedOnceAllNodesCanFeedThemAndEachOnItsOwn() {
         for (String id : List.of("a", "b", "c")) {
-            keeper.created(room(id, MEBIBYTE), MEBIBYTE, LIMIT);
+            keeper.created(room(id, MEBIBYTE), MEBIBYTE, HangLimit.DURATION);
             streams.direct.add("ROOM_" + id);
         }
         streams.tooLarge = Set.of("ROOM_b");
@@ -130,7 +127,7 @@ final class HistoryKeeperTest {
         for (String id : List.of("d", "e")) { // the second proves that the pass before it is over
             room(id, MEBIBYTE);
             keeper.deleted();
-            await(() -> streams.names(LIMIT).contains("ROOM_" + id));
+            await(() -> streams.names(HangLimit.DURATION).contains("ROOM_" + id));
         }
         assertThat(streams.direct).hasSize(3);
 
@@ -142,7 +139,7 @@ final class HistoryKeeperTest {
 
     @Test
     void conversionGoesOnAfterTheLevelsOfNodesAreForgotten() {
-        keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
+        keeper.created(room("a", MEBIBYTE), MEBIBYTE, HangLimit.DURATION);
         streams.direct.add("ROOM_a");
         streams.anyIsOneWay = true;
         subjects = HistorySubjects.DIRECT;
@@ -154,24 +151,24 @@ final class HistoryKeeperTest {
 
     @Test
     void streamsOfUnknownRoomsStay() {
-        keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
+        keeper.created(room("a", MEBIBYTE), MEBIBYTE, HangLimit.DURATION);
         FakeHistoryStreams same = streams;
         HistoryKeeper other =
                 new HistoryKeeper(new MemoryStore(), same, () -> subjects, () -> 1, () -> true, () -> {}, keepers);
         other.start();
         other.close();
-        assertThat(same.replicas(LIMIT)).containsOnlyKeys("ROOM_a");
+        assertThat(same.replicas(HangLimit.DURATION)).containsOnlyKeys("ROOM_a");
     }
 
     @Test
     void streamOfADeletedRoomIsDeleted() {
-        keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
-        keeper.created(room("b", MEBIBYTE), MEBIBYTE, LIMIT);
+        keeper.created(room("a", MEBIBYTE), MEBIBYTE, HangLimit.DURATION);
+        keeper.created(room("b", MEBIBYTE), MEBIBYTE, HangLimit.DURATION);
         for (String id : List.of("a", "b")) {
             RoomState state = store.findRoom(new RoomId(id)).orElseThrow();
             assertThat(store.deleteRoom(state, Instant.EPOCH)).isTrue();
             keeper.deleted();
-            await(() -> !streams.names(LIMIT).contains("ROOM_" + id));
+            await(() -> !streams.names(HangLimit.DURATION).contains("ROOM_" + id));
         }
     }
 
@@ -180,15 +177,15 @@ final class HistoryKeeperTest {
         room("a", MEBIBYTE);
         assertThat(store.deleteRoom(store.findRoom(new RoomId("a")).orElseThrow(), Instant.EPOCH))
                 .isTrue();
-        streams.create(new RoomId("a"), MEBIBYTE, 1, 3, LIMIT);
-        streams.create(new RoomId("unknown"), MEBIBYTE, 1, 3, LIMIT);
+        streams.create(new RoomId("a"), MEBIBYTE, 1, 3, HangLimit.DURATION);
+        streams.create(new RoomId("unknown"), MEBIBYTE, 1, 3, HangLimit.DURATION);
         keeper.start();
-        await(() -> streams.names(LIMIT).equals(Set.of("ROOM_unknown")));
+        await(() -> streams.names(HangLimit.DURATION).equals(Set.of("ROOM_unknown")));
     }
 
     private Outcome<Room> create(HistoryBudget budget, String id, HistoryPolicy history) {
         return budget.createWithin(
-                RoomPolicy.DEFAULT.withHistory(history), LIMIT, () -> Outcome.done(room(id, history)));
+                RoomPolicy.DEFAULT.withHistory(history), HangLimit.DURATION, () -> Outcome.done(room(id, history)));
     }
 
     @Test
@@ -211,7 +208,7 @@ final class HistoryKeeperTest {
                 Duration.ofMillis(1),
                 () -> Outcome.done(room("b", MEBIBYTE)));
 
-        Outcome<Room> first = budget.createWithin(RoomPolicy.DEFAULT.withHistory(MEBIBYTE), LIMIT, () -> {
+        Outcome<Room> first = budget.createWithin(RoomPolicy.DEFAULT.withHistory(MEBIBYTE), HangLimit.DURATION, () -> {
             assertThatThrownBy(CompletableFuture.supplyAsync(second)::join)
                     .hasCauseInstanceOf(StoreUnavailableException.class);
             return Outcome.done(room("a", MEBIBYTE));

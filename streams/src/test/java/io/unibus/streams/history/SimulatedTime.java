@@ -1,6 +1,7 @@
 package io.unibus.streams.history;
 
 import com.google.errorprone.annotations.FormatMethod;
+import io.unibus.testsupport.HangLimit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * thread runs at a time, so a seed repeats a run exactly. Closed by its creator.
  */
 public final class SimulatedTime implements AutoCloseable {
-    private static final int TIMEOUT_SECONDS = 120;
     private static final int SHOWN_NOTES = 40;
 
     private record Event(long millis, long order, Runnable action) {}
@@ -146,7 +146,7 @@ public final class SimulatedTime implements AutoCloseable {
 
     private static void await(Semaphore signal) {
         try {
-            if (!signal.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            if (!signal.tryAcquire(HangLimit.SECONDS, TimeUnit.SECONDS)) {
                 throw new AssertionError("a thread of the simulation neither ends nor sleeps");
             }
         } catch (InterruptedException e) {
@@ -160,7 +160,7 @@ public final class SimulatedTime implements AutoCloseable {
         threads.forEach(Thread::interrupt);
         try {
             for (Thread thread : threads) {
-                TimeUnit.SECONDS.timedJoin(thread, TIMEOUT_SECONDS);
+                TimeUnit.SECONDS.timedJoin(thread, HangLimit.SECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

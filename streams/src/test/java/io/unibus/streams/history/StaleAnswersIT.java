@@ -24,11 +24,11 @@ import io.unibus.streams.jetstream.Freshness;
 import io.unibus.streams.jetstream.JetStreamClient;
 import io.unibus.streams.jetstream.KeyedStream;
 import io.unibus.streams.jetstream.StreamStatus;
+import io.unibus.testsupport.HangLimit;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,15 +38,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that an old state of a stream is not taken for the present one. The test answers in the place of JetStream. */
-@Timeout(60)
 final class StaleAnswersIT {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final RoomId ROOM = new RoomId("a");
     private static final String LEADER =
             "{'leader':'a','replicas':[{'name':'b','active':9000000000},{'name':'c','active':5}]}";
@@ -71,10 +68,10 @@ final class StaleAnswersIT {
                 .build();
         server = NatsServer.builder(NatsBinary.bundled().installInto(directory.resolve("bin")), config, directory)
                 .build();
-        server.start(LIMIT);
+        server.start(HangLimit.DURATION);
         connection = Nats.connect(Options.builder()
                 .server("nats://" + server.clientAddress())
-                .connectionTimeout(LIMIT)
+                .connectionTimeout(HangLimit.DURATION)
                 .build());
     }
 
@@ -108,12 +105,12 @@ final class StaleAnswersIT {
             answer(request, info(LEADER, 7));
         });
 
-        assertThat(streams.range(ROOM, LIMIT)).isEqualTo(new HistoryRange(1, 7));
-        assertThat(streams.queue(ROOM, () -> LIMIT).log().range()).isEqualTo(new HistoryRange(1, 7));
+        assertThat(streams.range(ROOM, HangLimit.DURATION)).isEqualTo(new HistoryRange(1, 7));
+        assertThat(streams.queue(ROOM, () -> HangLimit.DURATION).log().range()).isEqualTo(new HistoryRange(1, 7));
         assertThat(new ShardStreams(() -> connection, System::nanoTime)
-                        .lastSequence(0, Deadline.in(LIMIT, System::nanoTime)))
+                        .lastSequence(0, Deadline.in(HangLimit.DURATION, System::nanoTime)))
                 .isEqualTo(7);
-        assertThatThrownBy(() -> client.probeStatus("ANY", LIMIT)).hasMessage("it has no leader");
+        assertThatThrownBy(() -> client.probeStatus("ANY", HangLimit.DURATION)).hasMessage("it has no leader");
     }
 
     @Test
@@ -124,11 +121,11 @@ final class StaleAnswersIT {
                 new JetStreamHistory(() -> connection, () -> HistorySubjects.DIRECT, damage, System::nanoTime);
 
         damage.nodes.add("b");
-        assertThat(wary.range(ROOM, LIMIT).last()).isEqualTo(7);
+        assertThat(wary.range(ROOM, HangLimit.DURATION).last()).isEqualTo(7);
         damage.nodes.add("a");
-        assertThatThrownBy(() -> wary.range(ROOM, LIMIT)).hasMessageContaining("the damaged replica on a leads");
+        assertThatThrownBy(() -> wary.range(ROOM, HangLimit.DURATION)).hasMessageContaining("the damaged replica on a leads");
         damage.lose(BusSubjects.historyStream(ROOM), 2, 2);
-        assertThat(wary.range(ROOM, LIMIT).last()).isEqualTo(7);
+        assertThat(wary.range(ROOM, HangLimit.DURATION).last()).isEqualTo(7);
     }
 
     @Test
@@ -138,7 +135,7 @@ final class StaleAnswersIT {
         replicas.subscribe("$JS.API.STREAM.INFO.*", request -> answer(request, info(LEADER, last.incrementAndGet())));
         List<String> keys = new ArrayList<>();
 
-        assertThat(new KeyedStream(client, "CHUNKS", "_CHUNKS.", () -> LIMIT).list(">", Freshness.CONFIRMED, keys::add))
+        assertThat(new KeyedStream(client, "CHUNKS", "_CHUNKS.", () -> HangLimit.DURATION).list(">", Freshness.CONFIRMED, keys::add))
                 .isEqualTo(7);
         assertThat(keys).containsExactly("7");
     }
@@ -154,7 +151,7 @@ final class StaleAnswersIT {
                                 ? "{'error':{'err_code':10059}}"
                                 : "{'message':{'seq':1,'data':'Bw=='}}"));
 
-        assertThat(new KeyedStream(client, "CHUNKS", "_CHUNKS.", () -> LIMIT)
+        assertThat(new KeyedStream(client, "CHUNKS", "_CHUNKS.", () -> HangLimit.DURATION)
                         .find("a")
                         .orElseThrow())
                 .containsExactly(7);
@@ -166,7 +163,7 @@ final class StaleAnswersIT {
                 "{'leader':'a','replicas':[{'name':'b','lag':4,'active':5},{'name':'c','offline':true},{'name':'d','current':true,'active':5}]}";
         replicas.subscribe("$JS.API.STREAM.INFO.*", request -> answer(request, info(cluster, 7)));
 
-        assertThat(client.status("ANY", LIMIT).behind()).containsExactly(new StreamStatus.Lag("b", 4));
+        assertThat(client.status("ANY", HangLimit.DURATION).behind()).containsExactly(new StreamStatus.Lag("b", 4));
     }
 
     private static String info(String cluster, int last) {

@@ -8,7 +8,7 @@ import io.unibus.streams.history.shared.SharedBus;
 import io.unibus.streams.history.shared.SharedSubjects;
 import io.unibus.streams.keeper.KeeperServices;
 import io.unibus.streams.keeper.NodeClock;
-import java.time.Duration;
+import io.unibus.testsupport.HangLimit;
 import java.time.InstantSource;
 import java.util.OptionalLong;
 
@@ -39,7 +39,7 @@ public final class TestHistories {
                         () -> RecordGate.standalone(RecordKind.KNOWN),
                         () -> 1L << 40),
                 StreamDamage.NONE,
-                Duration.ofSeconds(2),
+                HangLimit.DURATION,
                 new KeeperServices(KeeperServices.DEFAULT_PERIOD, System::nanoTime),
                 System::nanoTime,
                 new NodeClock(InstantSource.system(), System::nanoTime, false));

@@ -18,6 +18,7 @@ import io.unibus.embeddednats.ProbeLogin;
 import io.unibus.embeddednats.Secret;
 import io.unibus.embeddednats.ServerConfig;
 import io.unibus.embeddednats.ServerTrouble;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,7 +27,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,13 +36,10 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests real servers whose routes use certificates of authorities that are derived from cluster keys. */
-@Timeout(60)
 final class RouteTlsIT {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int MAX_PROBES = 10;
     private static final Secret PASSWORD = Secret.of("secret");
@@ -192,7 +189,7 @@ final class RouteTlsIT {
     }
 
     private void await(String what, BooleanSupplier condition) {
-        assertThat(Polling.everyMillis(20).holdsWithin(LIMIT, condition::getAsBoolean))
+        assertThat(Polling.everyMillis(20).holdsWithin(HangLimit.DURATION, condition::getAsBoolean))
                 .as(what + "; said: " + String.join("\n", said))
                 .isTrue();
     }
@@ -213,7 +210,7 @@ final class RouteTlsIT {
                 .logListener(line -> said(name, line))
                 .build();
         servers.add(server);
-        server.start(LIMIT);
+        server.start(HangLimit.DURATION);
     }
 
     private void said(String server, LogLine line) {

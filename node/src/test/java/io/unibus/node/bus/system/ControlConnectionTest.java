@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.keys.ClusterKey;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -14,18 +15,13 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plays the server by hand, since a real one takes subscriptions too quickly to show the moment before. */
-@Timeout(60)
 final class ControlConnectionTest {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
-
     @Test
     void isConnectedOnlyWhenARestartedServerHasTheSubscriptions(@TempDir Path directory) throws Exception {
         BusKeys user = BusKeys.user(ClusterKey.loadOrCreate(directory.resolve("key"), new SecureRandom()), "CONTROL");
@@ -36,16 +32,16 @@ final class ControlConnectionTest {
                         user,
                         connection -> connection.subscribe("logins"),
                         () -> {})) {
-            listener.setSoTimeout((int) LIMIT.toMillis());
+            listener.setSoTimeout(HangLimit.MILLIS);
             FutureTask<Boolean> opened = new FutureTask<>(() -> {
-                control.open(LIMIT);
+                control.open(HangLimit.DURATION);
                 return control.isConnected();
             });
             new Thread(opened).start();
             try (Session first = new Session(listener.accept(), "FIRST")) {
                 first.answerUntilSubscription();
                 first.answerPing();
-                assertThat(opened).succeedsWithin(LIMIT).isEqualTo(true);
+                assertThat(opened).succeedsWithin(HangLimit.DURATION).isEqualTo(true);
             }
 
             try (Session second = new Session(listener.accept(), "SECOND")) {
@@ -53,7 +49,7 @@ final class ControlConnectionTest {
                 assertThat(control.isConnected()).isFalse();
 
                 second.answerPing();
-                Polling.everyMillis(5).await("the confirmation", LIMIT, control::isConnected);
+                Polling.everyMillis(5).await("the confirmation", control::isConnected);
             }
         }
     }
@@ -66,7 +62,7 @@ final class ControlConnectionTest {
         Session(Socket socket, String serverId) throws IOException {
             this.socket = socket;
             this.lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII));
-            socket.setSoTimeout((int) LIMIT.toMillis());
+            socket.setSoTimeout(HangLimit.MILLIS);
             send("INFO {\"server_id\":\"" + serverId + "\",\"client_id\":5,\"max_payload\":1024,\"nonce\":\"n\"}");
         }
 

@@ -19,13 +19,13 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +33,6 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code unibus check} and {@code unibus console}, with a node that enforces logins. */
@@ -105,7 +104,6 @@ class MonitorCommandsIT {
     }
 
     @Test
-    @Timeout(30)
     void consoleTellsAMemberThatItIsForAdmins() {
         CommandRun run = CommandRun.of("console --url " + node.http() + " --identity " + directory.resolve("bob.seed"));
 
@@ -156,7 +154,6 @@ class MonitorCommandsIT {
     }
 
     @Test
-    @Timeout(60)
     void consoleShowsTheTrafficOfPeersAndTheNamesInTheAuditLog() throws Exception {
         try (Console console = new Console(node.http())) {
             String key = console.logIn();
@@ -198,7 +195,7 @@ class MonitorCommandsIT {
                 HttpRequest.newBuilder(URI.create(url))
                         .method(method, HttpRequest.BodyPublishers.noBody())
                         .headers(headers)
-                        .timeout(Duration.ofSeconds(30))
+                        .timeout(HangLimit.DURATION)
                         .build(),
                 HttpResponse.BodyHandlers.ofByteArray());
     }

@@ -32,11 +32,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how the commands that copy a store treat histories, on nodes without a cluster. */
-@Timeout(120)
 final class HistoryTransferIT {
     private static final Map<NodeOption, String> DATABASE = Map.of();
     private static final Map<NodeOption, String> BUCKETS = Map.of(NodeOption.STORE, "kv");

@@ -10,7 +10,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 final class ProgressLineTest {
     private final AtomicLong nanoTime = new AtomicLong();
@@ -28,7 +27,6 @@ final class ProgressLineTest {
     }
 
     @Test
-    @Timeout(10)
     void stoppedTerminalDoesNotDelayTheWork() {
         CountDownLatch resumed = new CountDownLatch(1);
         ProgressLine line = new ProgressLine(new PrintWriter(new StoppedTerminal(resumed)), nanoTime::get);

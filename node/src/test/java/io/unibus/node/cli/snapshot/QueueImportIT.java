@@ -17,11 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that commands write no queue into a cluster with a node of an earlier release. */
-@Timeout(120)
 final class QueueImportIT {
     @TempDir
     private Path directory;

@@ -20,6 +20,7 @@ import io.unibus.protocol.Handle;
 import io.unibus.protocol.User;
 import io.unibus.protocol.UserRole;
 import io.unibus.store.MemoryStore;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -38,14 +39,12 @@ import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests signed requests over real sockets, in every bus-auth mode. */
-@Timeout(60)
 final class SignedRequestIT {
     private static final HttpLimits LIMITS = HttpLimits.DEFAULT;
     private static final String ROOM = "{\"policy\":{\"encrypted\":false}}";
@@ -337,7 +336,7 @@ final class SignedRequestIT {
         start(BusAuth.ENFORCE);
         AtomicReference<Duration> error = new AtomicReference<>(Duration.ofDays(-1));
         CheckedClock clock = new CheckedClock(() -> Instant.now().plus(error.get()), System::nanoTime);
-        Duration limit = Duration.ofSeconds(20);
+        Duration limit = HangLimit.DURATION;
         ClusterHttp http = new ClusterHttp(
                 URI.create(server.url().toString()),
                 url -> new NodeHttp(url, Optional.of(new RequestSigner(alice)), Optional.empty(), limit, limit),

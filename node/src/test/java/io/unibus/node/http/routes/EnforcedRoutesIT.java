@@ -31,13 +31,13 @@ import io.unibus.store.MemoryStore;
 import io.unibus.store.Outcome;
 import io.unibus.store.invitation.InvitationRegistry;
 import io.unibus.streams.history.TestHistories;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -50,14 +50,12 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compares the answers of every route, with bus-auth {@code enforce}, to each kind of caller with a golden file. The
  * requests use the name of a proxy, since requests from the host itself have more permissions.
  */
-@Timeout(120)
 final class EnforcedRoutesIT {
     private static final String NAME = "bus.example";
 
@@ -91,7 +89,7 @@ final class EnforcedRoutesIT {
                 Clock.systemUTC(),
                 System::nanoTime,
                 new SecureRandom(),
-                Duration.ofSeconds(5),
+                HangLimit.DURATION,
                 BusAuth.OFF,
                 new DenialCounter(Clock.systemUTC()),
                 AuditLog.ofNode(dataDir, "setup", Clock.systemUTC()),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.node.http.ServerParts;
 import io.unibus.store.MemoryStore;
 import io.unibus.store.errors.StoreUnavailableException;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -49,13 +50,13 @@ class ReadinessCheckTest {
         assertThat(readiness.report().checks()).containsEntry("store", "the store has not answered for 3 s");
         assertThat(first).isNotDone();
         goOn.countDown();
-        assertThat(first.get(10, TimeUnit.SECONDS).checks()).containsEntry("store", "ok");
+        assertThat(first.get(HangLimit.SECONDS, TimeUnit.SECONDS).checks()).containsEntry("store", "ok");
         assertThat(readiness.report().checks()).containsEntry("store", "ok");
     }
 
     private static void await(CountDownLatch latch) {
         try {
-            assertThat(latch.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(latch.await(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

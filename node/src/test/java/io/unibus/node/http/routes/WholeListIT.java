@@ -31,11 +31,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a program which knows no pages gets every list whole, from the real routes. */
-@Timeout(60)
 final class WholeListIT {
     private static final int SIZE = ListAnswers.MAX_ENTRIES + 2;
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");

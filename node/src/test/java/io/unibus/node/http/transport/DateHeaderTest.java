@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.undertow.server.HttpServerExchange;
 import io.unibus.embeddednats.HostPort;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
-import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.xnio.OptionMap;
@@ -20,7 +20,7 @@ final class DateHeaderTest {
     void dateGoesOnAfterAnotherServerOfTheProcessHasStopped() throws IOException {
         long first = dateOfNewServer();
         Polling.everyMillis(20)
-                .await("the next second", Duration.ofSeconds(10), () -> System.currentTimeMillis() >= first + 1_000);
+                .await("the next second", () -> System.currentTimeMillis() >= first + 1_000);
 
         assertThat(dateOfNewServer()).isGreaterThan(first);
     }
@@ -32,7 +32,7 @@ final class DateHeaderTest {
             int port = ((InetSocketAddress) listeners.infos().get(0).getAddress()).getPort();
             HttpURLConnection request = (HttpURLConnection)
                     URI.create("http://127.0.0.1:" + port).toURL().openConnection(Proxy.NO_PROXY);
-            request.setReadTimeout(30_000);
+            request.setReadTimeout(HangLimit.MILLIS);
             request.setRequestProperty("Connection", "close");
             return request.getDate();
         }

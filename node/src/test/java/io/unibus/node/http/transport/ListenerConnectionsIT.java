@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.undertow.server.HttpServerExchange;
 import io.unibus.embeddednats.HostPort;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -13,12 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.xnio.OptionMap;
 import org.xnio.Options;
 import org.xnio.StreamConnection;
 
-@Timeout(30)
 class ListenerConnectionsIT {
     private static final String BARE_400 = "HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
     private static final int LIMIT = 2;
@@ -38,7 +37,7 @@ class ListenerConnectionsIT {
             for (int i = 0; i < 3 * LIMIT; i++) {
                 Socket socket = new Socket(address.getAddress(), address.getPort());
                 sockets.add(socket);
-                socket.setSoTimeout(10_000);
+                socket.setSoTimeout(HangLimit.MILLIS);
                 socket.getOutputStream()
                         .write("GET / HTTP/1.1\r\nHost: localhost\r\nUpgrade: test\r\n\r\n".getBytes(US_ASCII));
                 assertThat(new String(socket.getInputStream().readAllBytes(), US_ASCII))

@@ -11,6 +11,7 @@ import io.unibus.node.http.Peers;
 import io.unibus.node.http.RawConnection;
 import io.unibus.node.http.ServerParts;
 import io.unibus.store.MemoryStore;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,17 +30,16 @@ import org.slf4j.LoggerFactory;
  * proxy and the node disagreed on the end of the first, a client could send requests in the name of another. So the
  * node must refuse an ambiguous request, and answer nothing after it.
  */
-@Timeout(60)
 class TransferEncodingFilterIT {
     private static final String SECOND = "GET /livez HTTP/1.1\\r\\nHost: 127.0.0.1\\r\\n\\r\\n";
     private static final Pattern ANSWER = Pattern.compile("HTTP/1\\.[01] [0-9]{3} ");
     private static final HttpLimits LIMITS = new HttpLimits(
-            Duration.ofSeconds(5),
-            Duration.ofSeconds(5),
+            HangLimit.DURATION,
+            HangLimit.DURATION,
             Duration.ofMillis(100),
-            Duration.ofSeconds(5),
-            Duration.ofSeconds(5),
-            Duration.ofSeconds(5));
+            HangLimit.DURATION,
+            HangLimit.DURATION,
+            HangLimit.DURATION);
 
     @SuppressWarnings("NullAway.Init")
     private static HttpServer server;

@@ -22,6 +22,7 @@ import io.unibus.protocol.internal.queue.QueueSizes;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import io.unibus.streams.history.stream.HistorySubjects;
 import io.unibus.streams.history.stream.QueueKeys;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -35,11 +36,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the storage of queues on a complete node, through the client's side of its routes. */
-@Timeout(120)
 final class QueueRoutesIT {
     private static final Identity ALICE = Identity.generate(new SecureRandom());
     private static final byte[] STATE = {1, 2, 3};
@@ -213,7 +212,7 @@ final class QueueRoutesIT {
 
         await(
                 "both are deleted",
-                () -> queue.streams.names(TestQueue.LIMIT).stream()
+                () -> queue.streams.names(HangLimit.DURATION).stream()
                         .noneMatch(name -> name.contains(queue.room.value())));
     }
 }

@@ -14,6 +14,7 @@ import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import io.unibus.streams.history.stream.QueueKeys;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,11 +29,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that snapshots and migrations carry both streams of a queue. */
-@Timeout(120)
 final class QueueTransferIT {
     private static final Identity ALICE = Identity.generate(new SecureRandom());
     private static final Map<NodeOption, String> BUCKETS = Map.of(NodeOption.STORE, "kv");
@@ -136,7 +135,7 @@ final class QueueTransferIT {
             assertThat(assertWhole(target)).isEqualTo(26);
 
             // An import that is killed before the log leaves this state.
-            new TestQueue(streams, queue.room).streams.delete(BusSubjects.historyStream(queue.room), TestQueue.LIMIT);
+            new TestQueue(streams, queue.room).streams.delete(BusSubjects.historyStream(queue.room), HangLimit.DURATION);
             assertThat(run("snapshot export DIR/broken --data-dir DIR/new").err())
                     .contains("has no log");
             succeed("snapshot import DIR/second --data-dir DIR/new");

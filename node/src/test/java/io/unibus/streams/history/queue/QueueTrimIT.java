@@ -19,6 +19,7 @@ import io.unibus.streams.history.stream.QueueKeys;
 import io.unibus.streams.history.stream.QueueStream;
 import io.unibus.streams.jetstream.StreamRecord;
 import io.unibus.streams.jetstream.StreamUnavailableException;
+import io.unibus.testsupport.HangLimit;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -35,13 +36,11 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests trimming on a server without a node, so that each test decides when a trim runs, pauses or dies. */
-@Timeout(120)
 final class QueueTrimIT {
     private static final Endpoint ALICE = Identity.generate(new SecureRandom()).endpoint();
     private static final InstantSource NOW = InstantSource.system();
@@ -69,14 +68,14 @@ final class QueueTrimIT {
 
     private static TestQueue create() {
         TestQueue created = new TestQueue(account, new RoomId("q" + ++rooms));
-        created.streams.createQueue(created.room, 1, TestQueue.LIMIT);
-        created.streams.createLog(created.room, TestQueue.POLICY, 1, TestQueue.LIMIT);
+        created.streams.createQueue(created.room, 1, HangLimit.DURATION);
+        created.streams.createLog(created.room, TestQueue.POLICY, 1, HangLimit.DURATION);
         return created;
     }
 
     private QueueFrames frames(QueueStream stream) {
         return new QueueFrames(
-                queue.room, stream, queue.streams, new HistoryReader(queue.streams, System::nanoTime, TestQueue.LIMIT));
+                queue.room, stream, queue.streams, new HistoryReader(queue.streams, System::nanoTime, HangLimit.DURATION));
     }
 
     private QueueAccess access(QueueStream stream) {
@@ -87,7 +86,7 @@ final class QueueTrimIT {
                 frames(stream),
                 losses,
                 NOW,
-                Deadline.in(TestQueue.LIMIT, System::nanoTime),
+                Deadline.in(HangLimit.DURATION, System::nanoTime),
                 () -> {});
     }
 

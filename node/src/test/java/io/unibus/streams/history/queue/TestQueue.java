@@ -24,6 +24,7 @@ import io.unibus.streams.history.stream.HistorySubjects;
 import io.unibus.streams.history.stream.JetStreamHistory;
 import io.unibus.streams.history.stream.QueueKeys;
 import io.unibus.streams.history.stream.QueueStream;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +39,6 @@ import java.util.function.BooleanSupplier;
 
 /** A queue of the smallest size, whose frames and checkpoints are made up: a node reads neither. */
 public final class TestQueue {
-    public static final Duration LIMIT = Duration.ofSeconds(30);
     public static final HistoryPolicy POLICY = new HistoryPolicy(Duration.ofHours(1), HistoryPolicy.LEAST_BYTES);
 
     final RoomId room;
@@ -51,7 +51,7 @@ public final class TestQueue {
         this.account = account;
         this.room = room;
         this.streams = new JetStreamHistory(account, () -> HistorySubjects.ONE_WAY, System::nanoTime);
-        this.stream = streams.queue(room, () -> LIMIT);
+        this.stream = streams.queue(room, () -> HangLimit.DURATION);
     }
 
     public static HistoryAccount logIn(TestNode node, Path dataDir) {
@@ -68,7 +68,7 @@ public final class TestQueue {
     }
 
     public static void await(String what, BooleanSupplier condition) {
-        Polling.everyMillis(2).await(what, LIMIT, condition::getAsBoolean);
+        Polling.everyMillis(2).await(what, condition::getAsBoolean);
     }
 
     byte[] frame(long position) {
@@ -111,7 +111,7 @@ public final class TestQueue {
     public QueueStorage over(TestNode node, Identity member) {
         Optional<RequestSigner> signer = Optional.of(new RequestSigner(member));
         return new HttpQueueStorage(
-                new ClusterHttp(node.http(), url -> new NodeHttp(url, signer, Optional.empty(), LIMIT, LIMIT)),
+                new ClusterHttp(node.http(), url -> new NodeHttp(url, signer, Optional.empty(), HangLimit.DURATION, HangLimit.DURATION)),
                 room,
                 new ThreadRuntime(Optional.empty()));
     }

@@ -1,6 +1,5 @@
 package io.unibus.streams.history.shared;
 
-import static io.unibus.streams.history.BadDiskServer.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,6 +20,7 @@ import io.unibus.streams.jetstream.StreamRecord;
 import io.unibus.streams.jetstream.StreamUnavailableException;
 import io.unibus.streams.keeper.KeeperServices;
 import io.unibus.streams.keeper.NodeClock;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -31,11 +31,9 @@ import java.util.function.IntToLongFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads shared histories after damage. Each has a shard, in which its first marker and five messages have the sequences 1 to 6. */
-@Timeout(60)
 final class DamagedShardIT {
     private static final HistoryPolicy POLICY = new HistoryPolicy(Duration.ofHours(1), 1L << 20);
     private static final SharedRoom HOLES = new SharedRoom(new RoomId("holes"), 0);
@@ -65,7 +63,7 @@ final class DamagedShardIT {
                 System::nanoTime,
                 new NodeClock(InstantSource.system(), System::nanoTime, false));
         for (SharedRoom room : Set.of(HOLES, CUT, BAD_HEAD, GONE, PURGED)) {
-            histories.created(room, LIMIT);
+            histories.created(room, HangLimit.DURATION);
             for (int i = 0; i < 5; i++) {
                 append(room);
             }
@@ -86,7 +84,7 @@ final class DamagedShardIT {
     }
 
     private static long append(SharedRoom room) {
-        Deadline deadline = Deadline.in(LIMIT, System::nanoTime);
+        Deadline deadline = Deadline.in(HangLimit.DURATION, System::nanoTime);
         RecordMark head = streams.head(room, deadline).orElseThrow();
         ShardWrite write = new ShardWrite(room, head);
         long now = InstantSource.system().millis();
@@ -97,9 +95,9 @@ final class DamagedShardIT {
 
     private static RecordPage read(SharedRoom room) {
         HistoryReader reader = new HistoryReader(
-                new JetStreamHistory(server, () -> HistorySubjects.ONE_WAY, System::nanoTime), System::nanoTime, LIMIT);
+                new JetStreamHistory(server, () -> HistorySubjects.ONE_WAY, System::nanoTime), System::nanoTime, HangLimit.DURATION);
         return histories.read(
-                room, POLICY, LIMIT, messages -> reader.read(messages, 0, 100, any -> RecordVisibility.Verdict.SHOWN));
+                room, POLICY, HangLimit.DURATION, messages -> reader.read(messages, 0, 100, any -> RecordVisibility.Verdict.SHOWN));
     }
 
     @Test
@@ -113,7 +111,7 @@ final class DamagedShardIT {
                         streams,
                         System::nanoTime,
                         shard -> InstantSource.system().millis())
-                .extent(HOLES, POLICY, Deadline.in(LIMIT, System::nanoTime));
+                .extent(HOLES, POLICY, Deadline.in(HangLimit.DURATION, System::nanoTime));
         assertThat(extent.flatMap(HistoryExtent::firstKept).map(RecordMark::sequence))
                 .as("a purge spares what another replica may have")
                 .contains(1L);
@@ -122,7 +120,7 @@ final class DamagedShardIT {
     /** The reader asks its clock after it has found the oldest record, and before it looks for the first live one. */
     @Test
     void purgeDuringTheSearchIsNoHole() {
-        Deadline deadline = Deadline.in(LIMIT, System::nanoTime);
+        Deadline deadline = Deadline.in(HangLimit.DURATION, System::nanoTime);
         IntToLongFunction purgingClock = shard -> {
             streams.purge(PURGED, 4, deadline);
             return InstantSource.system().millis();
