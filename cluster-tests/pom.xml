@@ -17,14 +17,33 @@
   </properties>
 
   <dependencies>
-    <!-- Only for the order of the build: what is tested is the packaged node/target/unibus.jar, as a process. -->
+    <!-- For the commands that prepare a test. What is tested is the packaged node/target/unibus.jar, as a process.
+         Logback would be a second binding of SLF4J, also in the programs that inherit this class path. -->
     <dependency>
       <groupId>io.unibus</groupId>
       <artifactId>unibus-node</artifactId>
-      <type>pom</type>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>ch.qos.logback</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
-    <!-- The same for the tarball and the Debian package. -->
+    <dependency>
+      <groupId>io.unibus</groupId>
+      <artifactId>unibus-node</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>ch.qos.logback</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Only for the order of the build: the tarball and the Debian package. -->
     <dependency>
       <groupId>io.unibus</groupId>
       <artifactId>unibus-packaging</artifactId>

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
-/** The packages of this build. A test that asks for a missing one is skipped: an edit loop may leave out their module. */
+/** The packages of this build. A test that asks for a missing one is skipped: only {@code -Ppackages} builds them. */
 final class BuiltPackages {
     private static final Path DIRECTORY = Unibus.root().resolve("packaging/target");
 
@@ -26,7 +26,7 @@ final class BuiltPackages {
             List<Path> current = files.filter(file -> file.toString().endsWith(suffix))
                     .filter(file -> isNewer(file, Unibus.jar()))
                     .toList();
-            Assumptions.assumeTrue(current.size() == 1, "the " + suffix + " package was not built with this jar");
+            Assumptions.assumeTrue(current.size() == 1, "the " + suffix + " package was not built with this jar: run Maven with -Ppackages");
             return current.get(0);
         }
     }

@@ -14,6 +14,7 @@ import io.unibus.client.Identity;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.GrantRequest;
 import io.unibus.protocol.RoomId;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -33,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #withDefaults} made it. The factory methods begin a login and do not wait for its end.
  */
 final class BusMember implements AutoCloseable {
-    private static final Duration FLUSH_LIMIT = Duration.ofSeconds(10);
-
     private final AtomicInteger losses = new AtomicInteger();
     private final AtomicLong firstLoss = new AtomicLong();
     private volatile boolean letIn;
@@ -189,7 +188,7 @@ final class BusMember implements AutoCloseable {
         Connection present = connected();
         present.createDispatcher(listener::accept).subscribe(subject);
         try {
-            present.flush(FLUSH_LIMIT);
+            present.flush(HangLimit.DURATION);
         } catch (TimeoutException e) {
             throw new AssertionError(e);
         } catch (InterruptedException e) {
@@ -219,7 +218,7 @@ final class BusMember implements AutoCloseable {
         try {
             Subscription subscription = connected().subscribe(subject);
             publish(subject, "echo");
-            boolean heard = subscription.nextMessage(Duration.ofSeconds(10)) != null;
+            boolean heard = subscription.nextMessage(HangLimit.DURATION) != null;
             subscription.unsubscribe();
             return heard;
         } catch (IllegalStateException notConnected) {

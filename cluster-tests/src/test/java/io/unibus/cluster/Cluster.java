@@ -10,6 +10,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.UserRole;
 import io.unibus.store.records.Bucket;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -30,10 +31,9 @@ import javax.net.ssl.SSLContext;
 /** Several nodes that form one cluster. {@link Scenario#aCluster} makes it; the scenario also ends its nodes. */
 final class Cluster {
     /** The time after a fault within which all nodes must serve again. */
-    static final Duration RECOVERY_LIMIT = Duration.ofSeconds(60);
+    static final Duration RECOVERY_LIMIT = TierLimit.ofSeconds(60);
 
-    private static final Duration REPLICAS_LIMIT = Duration.ofSeconds(90);
-    private static final Duration COMMAND_LIMIT = Duration.ofMinutes(2);
+    private static final Duration REPLICAS_LIMIT = TierLimit.ofSeconds(90);
     private static final String AUTHORITY = "cluster-ca.pem";
     private static final int BUCKETS = 5;
     private static final Duration POLL = Duration.ofMillis(50);
@@ -57,6 +57,7 @@ final class Cluster {
         private final Map<String, String> environment = new LinkedHashMap<>();
         private int size = 3;
         private boolean partitions;
+        private boolean oneAddress;
         private boolean secured;
 
         Builder(Scenario scenario) {
@@ -72,6 +73,17 @@ final class Cluster {
         Builder withPartitions() {
             partitions = true;
             return this;
+        }
+
+        /** Puts all nodes on free ports of 127.0.0.1. That excludes partitions and {@link Cluster#nodeAt}. */
+        Builder onOneAddress() {
+            oneAddress = true;
+            return this;
+        }
+
+        /** Lets operations on the store outlast a busy machine. {@link Judge#REVOCATION_BOUND} then does not hold. */
+        Builder withLongOpTimeout() {
+            return with("--op-timeout", Unibus.LONG_OP_TIMEOUT);
         }
 
         /** Sets {@code --bus-auth enforce} and {@code --tls auto}, as {@code unibus init} does. */
@@ -99,8 +111,7 @@ final class Cluster {
 
         /** Returns a cluster on whose hosts nothing runs yet. */
         Cluster prepare() {
-            LoopbackNetwork loopback = LoopbackNetwork.unused(new Random());
-            ClusterNetwork network = partitions ? namespaces(loopback) : loopback;
+            ClusterNetwork network = network();
             String routes = String.join(
                     ",",
                     IntStream.rangeClosed(1, size)
@@ -125,13 +136,22 @@ final class Cluster {
         }
 
         private Path writeAuthority(Path key) {
-            Unibus.Result printed = scenario.unibus().run("ca", "--cluster-key", key.toString());
-            assertThat(printed.exitCode()).as(printed.errors()).isZero();
+            String certificate = Unibus.runInProcess("ca", "--cluster-key", key.toString());
             try {
-                return Files.writeString(scenario.directory(AUTHORITY), printed.output());
+                return Files.writeString(scenario.directory(AUTHORITY), certificate);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
+        }
+
+        private ClusterNetwork network() {
+            if (oneAddress) {
+                OneAddressNetwork network = OneAddressNetwork.reserve();
+                scenario.closeAfterwards(network);
+                return network;
+            }
+            LoopbackNetwork loopback = LoopbackNetwork.unused(new Random());
+            return partitions ? namespaces(loopback) : loopback;
         }
 
         private NamespaceNetwork namespaces(LoopbackNetwork loopback) {
@@ -151,8 +171,7 @@ final class Cluster {
     /** Creates a new secret for the nodes of a cluster, and returns its file. */
     static Path makeKey(Scenario scenario, String name) {
         Path file = scenario.directory(name);
-        Unibus.Result made = scenario.unibus().run("cluster-key", file.toString());
-        assertThat(made.exitCode()).as(made.errors()).isZero();
+        Unibus.runInProcess("cluster-key", file.toString());
         return file;
     }
 
@@ -316,14 +335,12 @@ final class Cluster {
     void addAdmin(Endpoint endpoint) {
         ClusterNode node =
                 nodes.stream().filter(ClusterNode::isRunning).findFirst().orElseThrow();
-        operate(
-                node,
-                "user",
-                "add",
-                endpoint.nkey(),
-                "--handle",
-                "admin-" + endpoint.nkey().substring(50),
-                "--admin");
+        String handle = "--handle=admin-" + endpoint.nkey().substring(50);
+        if (node.here().isEmpty() && node.jar().equals(Unibus.jar())) {
+            Unibus.runInProcess("user", "add", endpoint.nkey(), handle, "--admin", "--data-dir=" + node.dataDirectory());
+        } else {
+            operate(node, "user", "add", endpoint.nkey(), handle, "--admin");
+        }
     }
 
     /** Adds users who are no admins, and waits until all nodes serve them. */
@@ -361,6 +378,6 @@ final class Cluster {
         ProcessBuilder builder = scenario.unibus().builder(List.of(arguments));
         builder.command().addAll(0, node.here());
         builder.environment().put("UNIBUS_JAR", node.jar().toString());
-        return scenario.unibus().run(builder, COMMAND_LIMIT);
+        return scenario.unibus().run(builder, HangLimit.DURATION);
     }
 }

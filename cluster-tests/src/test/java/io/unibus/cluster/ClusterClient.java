@@ -42,17 +42,16 @@ final class ClusterClient {
      * @param timeout how long a request is repeated
      */
     ClusterClient(List<URI> nodes, Identity identity, int first, Duration timeout, History history) {
-        this(nodes, Optional.empty(), identity, first, timeout, history, 1);
+        this(impatient(nodes, Optional.empty(), identity), identity, first, timeout, history, 1);
     }
 
     /** Makes a client of all nodes of a cluster, with or without TLS. */
     ClusterClient(Cluster cluster, Identity identity, int first, Duration timeout, History history) {
-        this(cluster.urls(), cluster.node(1).trust(), identity, first, timeout, history, 1);
+        this(impatient(cluster.urls(), cluster.node(1).trust(), identity), identity, first, timeout, history, 1);
     }
 
     private ClusterClient(
-            List<URI> nodes,
-            Optional<SSLContext> trust,
+            List<ControlPlaneClient> nodes,
             Identity identity,
             int first,
             Duration timeout,
@@ -60,9 +59,7 @@ final class ClusterClient {
             int offset) {
         this.offset = offset;
         this.identity = identity;
-        this.nodes = nodes.stream()
-                .map(url -> ImpatientClients.of(url, identity, trust, CONNECT_LIMIT, REQUEST_LIMIT))
-                .toList();
+        this.nodes = nodes;
         this.history = history;
         this.timeout = timeout;
         this.current = (first - 1) % nodes.size();
@@ -70,7 +67,19 @@ final class ClusterClient {
 
     /** Returns a client that asks only this node, and repeats nothing. */
     static ClusterClient ofOne(ClusterNode node, Identity identity, History history) {
-        return new ClusterClient(List.of(node.url()), node.trust(), identity, 1, Duration.ZERO, history, node.number());
+        List<ControlPlaneClient> one = impatient(List.of(node.url()), node.trust(), identity);
+        return new ClusterClient(one, identity, 1, Duration.ZERO, history, node.number());
+    }
+
+    /** Returns a client like {@link #ofOne} that waits for each answer, for a cluster without faults. */
+    static ClusterClient patientWithOne(ClusterNode node, Identity identity, History history) {
+        return new ClusterClient(List.of(node.patientClient(identity)), identity, 1, Duration.ZERO, history, node.number());
+    }
+
+    private static List<ControlPlaneClient> impatient(List<URI> nodes, Optional<SSLContext> trust, Identity identity) {
+        return nodes.stream()
+                .map(url -> ImpatientClients.of(url, identity, trust, CONNECT_LIMIT, REQUEST_LIMIT))
+                .toList();
     }
 
     Endpoint caller() {

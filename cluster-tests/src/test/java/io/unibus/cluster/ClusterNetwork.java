@@ -23,6 +23,11 @@ interface ClusterNetwork {
     /** Returns the host at which a node listens for HTTP and for peers, as seen on its own host. */
     String host(int node);
 
+    /** Returns the port that a node uses in place of a usual one, such as {@link #HTTP_PORT}. */
+    default int port(int node, int usual) {
+        return usual;
+    }
+
     /** Returns the URL at which the test reaches the HTTP of a node, also when it is cut off from the other nodes. */
     URI url(int node);
 

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
+import io.unibus.client.ImpatientClients;
 import io.unibus.client.ProblemException;
+import io.unibus.client.UnreachableException;
 import io.unibus.protocol.JsonObject;
+import io.unibus.testsupport.HangLimit;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +51,7 @@ final class ClusterNode {
     }
 
     private void addAdminListener() {
-        option("--admin", network.host(number) + ":" + ClusterNetwork.ADMIN_PORT);
+        option("--admin", network.host(number) + ":" + network.port(number, ClusterNetwork.ADMIN_PORT));
     }
 
     /** Sets the authentication and TLS of {@code unibus init}, before the first start. */
@@ -67,12 +70,17 @@ final class ClusterNode {
         return ControlPlaneClient.of(url(), identity, trust);
     }
 
+    /** Returns a client that asks only this node, and waits for each answer until the {@link HangLimit}. */
+    ControlPlaneClient patientClient(Identity identity) {
+        return ImpatientClients.of(url(), identity, trust, HangLimit.DURATION, HangLimit.DURATION);
+    }
+
     /** Returns whether the node serves a user now. */
     boolean knows(Identity identity) {
         try {
             client(identity).roomsOf(identity.endpoint());
             return true;
-        } catch (ProblemException e) {
+        } catch (ProblemException | UnreachableException e) {
             return false;
         }
     }
@@ -104,7 +112,7 @@ final class ClusterNode {
     /** Returns the URL at which the test counts as the node's host, and so may read status and metrics. */
     URI hostUrl() {
         return trust.isPresent()
-                ? URI.create("http://" + url().getHost() + ":" + ClusterNetwork.ADMIN_PORT)
+                ? URI.create("http://" + url().getHost() + ":" + network.port(number, ClusterNetwork.ADMIN_PORT))
                 : network.adminUrl(number).orElseGet(this::url);
     }
 
@@ -152,13 +160,13 @@ final class ClusterNode {
     /** Starts the node, and does not wait until it is ready. */
     ClusterNode start() {
         assertThat(isRunning()).as("%s is running", name()).isFalse();
-        NodeProcess.Builder builder = scenario.aNode()
+        NodeProcess.Builder builder = new NodeProcess.Builder(scenario)
                 .in(dataDirectory())
                 .named(name())
                 .environment("UNIBUS_JAR", jar.toString())
                 .through(Stream.concat(here().stream(), shell.stream()).toList())
-                .http(network.host(number) + ":" + ClusterNetwork.HTTP_PORT)
-                .nats(network.host(number) + ":" + ClusterNetwork.NATS_PORT);
+                .http(network.host(number) + ":" + network.port(number, ClusterNetwork.HTTP_PORT))
+                .nats(network.host(number) + ":" + network.port(number, ClusterNetwork.NATS_PORT));
         options.forEach(builder::with);
         environment.forEach(builder::environment);
         NodeProcess started = builder.start();
@@ -291,7 +299,7 @@ final class ClusterNode {
         assertThat(isRunning()).as("%s is running", name()).isFalse();
         Await.until(
                 "the end of what " + name() + " left",
-                Duration.ofSeconds(10),
+                HangLimit.DURATION,
                 () -> Proc.touching(dataDirectory()).isEmpty());
     }
 

@@ -2,6 +2,7 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -9,7 +10,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,8 +43,6 @@ import java.util.function.Predicate;
  * </pre>
  */
 final class Driver {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
-
     private final Process process;
     private final Path log;
     private final PrintStream commands;
@@ -89,7 +87,7 @@ final class Driver {
     /** Begins a command that lasts, and returns when it is in effect. */
     Task open(String... words) {
         Task task = begin(words);
-        Await.until(task.name + " to be in effect", LIMIT, () -> task.isOpen || task.isOver());
+        Await.until(task.name + " to be in effect", HangLimit.DURATION, () -> task.isOpen || task.isOver());
         assertThat(task.isOpen)
                 .as("%s is in effect; it said %s", task.name, task.lines)
                 .isTrue();
@@ -122,7 +120,7 @@ final class Driver {
 
     /** Requires that the program ends in order after {@link #endInput}. */
     void awaitEnd() throws InterruptedException {
-        assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS))
+        assertThat(process.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS))
                 .as(this::log)
                 .isTrue();
         assertThat(process.exitValue()).as(this::log).isZero();
@@ -163,7 +161,7 @@ final class Driver {
         }
 
         String next() {
-            Await.until("a line of " + name, LIMIT, () -> !lines.isEmpty() || isOver());
+            Await.until("a line of " + name, HangLimit.DURATION, () -> !lines.isEmpty() || isOver());
             return Optional.ofNullable(lines.poll()).orElseThrow(() -> new AssertionError(name + " has ended"));
         }
 
@@ -175,7 +173,7 @@ final class Driver {
 
         /** Waits for the end, and returns the remaining lines. */
         List<String> rest() {
-            Await.until("the end of " + name, LIMIT, this::isOver);
+            Await.until("the end of " + name, HangLimit.DURATION, this::isOver);
             return List.copyOf(lines);
         }
 
@@ -184,7 +182,7 @@ final class Driver {
             if (!hasEnded) {
                 commands.println(number + " stop");
             }
-            Await.until("the end of " + name, LIMIT, this::isOver);
+            Await.until("the end of " + name, HangLimit.DURATION, this::isOver);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,7 @@ import java.util.regex.Pattern;
 
 /** The shell of somebody who follows the guides, with a directory, a node and a profile of its own. */
 final class GuideShell {
-    static final Duration LIMIT = Duration.ofMinutes(2);
+    static final Duration LIMIT = HangLimit.DURATION;
 
     private final Scenario scenario;
     private final Map<String, String> variables = new HashMap<>();

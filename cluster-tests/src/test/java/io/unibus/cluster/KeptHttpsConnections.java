@@ -1,5 +1,6 @@
 package io.unibus.cluster;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -15,7 +16,6 @@ import javax.net.ssl.SSLSocket;
 /** HTTPS connections to one node that are kept open and used in turn. Closed by whoever made them. */
 final class KeptHttpsConnections implements AutoCloseable {
     private static final Duration PACE = Duration.ofMillis(20);
-    private static final int LIMIT_MILLIS = 30_000;
     private static final String END_OF_ANSWER = "live\"}";
 
     private final List<SSLSocket> sockets = new CopyOnWriteArrayList<>();
@@ -35,7 +35,7 @@ final class KeptHttpsConnections implements AutoCloseable {
             SSLSocket socket =
                     (SSLSocket) trust.getSocketFactory().createSocket(address.getAddress(), address.getPort());
             connections.sockets.add(socket);
-            socket.setSoTimeout(LIMIT_MILLIS);
+            socket.setSoTimeout(HangLimit.MILLIS);
             socket.startHandshake();
         }
         return connections;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
+import io.unibus.testsupport.HangLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,7 +20,6 @@ import java.util.concurrent.ConcurrentMap;
 
 /** The ledgers of all rooms of a test. Thread-safe. */
 final class Ledgers {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Duration COMPARISON_LIMIT = Duration.ofMinutes(30);
     private static final int AT_ONCE = 8;
 
@@ -51,7 +51,7 @@ final class Ledgers {
     RoomLedger await(RoomId id) {
         return Await.value(
                 "the ledger of " + id,
-                LIMIT,
+                HangLimit.DURATION,
                 () -> Optional.ofNullable(ledgers.get(id)).or(() -> Optional.ofNullable(refusedRooms.get(id))));
     }
 

@@ -3,16 +3,26 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.unibus.client.BusRoom;
 import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.From;
 import io.unibus.client.Identity;
-import io.unibus.client.OutcomeUnknownException;
+import io.unibus.client.MessageHistory;
 import io.unibus.client.ProblemException;
+import io.unibus.client.Receipt;
+import io.unibus.client.UnibusClient;
 import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.User;
 import io.unibus.protocol.UserRole;
 import io.unibus.store.records.Bucket;
+import io.unibus.testsupport.HangLimit;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -22,10 +32,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests what a cluster of three promises: two nodes go on without the third, and one node alone denies everything.
- * {@link NodeLossIT} and {@link QuorumLossIT} test the same under load.
+ * The nodes have {@code enforce} and TLS. {@link FaultSuiteIT} and {@link QuorumLossIT} test the same under load.
  */
 final class MajorityIT {
     private static final int UNAVAILABLE = 503;
+    private static final String MESSAGE = "said while three nodes ran";
+    private static final RoomPolicy KEPT =
+            RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), 1 << 20));
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -35,16 +48,15 @@ final class MajorityIT {
 
     @Test
     void clusterGoesOnWithoutOneNodeAndDeniesWithoutTwo() {
-        Cluster cluster = scenario.aCluster()
-                .withNodes(3)
-                .with("--bus-auth", "enforce")
-                .start()
-                .awaitReady();
-        cluster.addAdmin(admin.endpoint());
-        Endpoint before = addUser(cluster.node(1));
+        Cluster cluster = scenario.aCluster().onOneAddress().secured().start().awaitReady();
         cluster.awaitReplicas(3);
+        cluster.addAdmin(admin.endpoint());
+        cluster.awaitKnown(admin);
+        Endpoint before = addUser(cluster.node(1));
         ClusterNode leader = cluster.awaitLeader(Bucket.USERS);
         List<ClusterNode> survivors = cluster.others(leader);
+        RoomId room = storeMessage(leader);
+        cluster.awaitSafeToStop(leader); // a replica that is still behind would be a second fault
 
         leader.killHost();
 
@@ -52,6 +64,8 @@ final class MajorityIT {
             Endpoint after = addUser(writer);
             survivors.forEach(reader -> requireUsers(reader, before, after));
         }
+        assertThat(Retries.value("the history", () -> readHistory(survivors.get(0), room)))
+                .containsExactly(MESSAGE);
 
         survivors.get(0).killHost();
         Await.pause(Judge.REVOCATION_BOUND); // for so long a node may answer from what a quorum last confirmed
@@ -62,18 +76,35 @@ final class MajorityIT {
         assertThat(last.isReady()).as("the last node says that it is ready").isFalse();
     }
 
+    private RoomId storeMessage(ClusterNode node) {
+        try (UnibusClient client = connect(node)) {
+            BusRoom room = Retries.value("a new room", () -> client.createRoom(Optional.empty(), KEPT));
+            assertThat(room.publish(MESSAGE)).succeedsWithin(HangLimit.DURATION).matches(Receipt::isStored);
+            return room.id();
+        }
+    }
+
+    private List<String> readHistory(ClusterNode node, RoomId room) {
+        List<String> texts = new ArrayList<>();
+        try (UnibusClient client = connect(node);
+                MessageHistory history = client.room(room).history(From.beginning())) {
+            history.forEach(message -> texts.add(message.text()));
+        }
+        return texts;
+    }
+
+    private UnibusClient connect(ClusterNode node) {
+        return UnibusClient.builder(node.url())
+                .trust(node.trust().orElseThrow())
+                .identity(admin)
+                .stateless()
+                .waitForNode(HangLimit.DURATION)
+                .connect();
+    }
+
     /** Adds a user through this node as soon as the buckets have leaders. */
     private Endpoint addUser(ClusterNode node) {
-        return Await.value("a write through " + node, Cluster.RECOVERY_LIMIT, () -> {
-            try {
-                return Optional.of(api(node).addUser(newUser()).endpoint());
-            } catch (ProblemException e) {
-                assertThat(e.status()).as(e.getMessage()).isEqualTo(UNAVAILABLE);
-                return Optional.empty();
-            } catch (OutcomeUnknownException e) { // it was sent to the leader that died
-                return Optional.empty();
-            }
-        });
+        return Retries.value("a write through " + node, () -> api(node).addUser(newUser()).endpoint());
     }
 
     private void requireUsers(ClusterNode node, Endpoint... users) {
@@ -100,6 +131,6 @@ final class MajorityIT {
     }
 
     private ControlPlaneClient api(ClusterNode node) {
-        return ControlPlaneClient.of(node.url(), admin);
+        return node.patientClient(admin);
     }
 }

@@ -1,5 +1,6 @@
 package io.unibus.cluster;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -7,7 +8,6 @@ import java.net.URI;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,6 @@ final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
     private static final String NOBODY = "02:00:00:00:00:ff";
     private static final String CONGESTED = "rate 1mbit burst 4kb latency 200ms";
     private static final Path NAMESPACES = Path.of("/run/netns");
-    private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final AtomicInteger COUNT = new AtomicInteger();
 
     private final String name = PREFIX + ProcessHandle.current().pid() + "-" + COUNT.incrementAndGet() + "-";
@@ -134,7 +133,7 @@ final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
             throw new AssertionError(e.toString(), e);
         }
         doors.forEach((socket, port) -> {
-            Await.until("the relay into " + name + node, LIMIT, () -> Files.exists(socket));
+            Await.until("the relay into " + name + node, HangLimit.DURATION, () -> Files.exists(socket));
             relays.add(
                     Relay.start(new InetSocketAddress(outside.host(node), port), UnixDomainSocketAddress.of(socket)));
         });
@@ -248,7 +247,7 @@ final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
         for (Process process : processes) {
             process.destroy();
             try {
-                process.waitFor(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+                process.waitFor(HangLimit.MILLIS, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

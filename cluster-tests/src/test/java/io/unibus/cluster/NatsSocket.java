@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Talks to the bus over plain sockets, in the text of the NATS protocol. */
 final class NatsSocket {
-    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final Duration LIMIT = TierLimit.ofSeconds(40);
 
     private NatsSocket() {}
 

@@ -3,6 +3,7 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.protocol.JsonObject;
+import io.unibus.testsupport.HangLimit;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,8 +27,8 @@ import java.util.regex.Pattern;
 
 /** A node in a process of its own. {@link Scenario#aNode} makes it; the scenario also ends it and checks its log. */
 final class NodeProcess {
-    static final Duration START_LIMIT = Duration.ofSeconds(30);
-    static final Duration STOP_LIMIT = Duration.ofSeconds(20);
+    static final Duration START_LIMIT = HangLimit.DURATION;
+    static final Duration STOP_LIMIT = TierLimit.ofSeconds(20);
 
     private static final Pattern READY = Pattern.compile(
             "node ready http=(\\S+) nats=(\\S+) store=(\\S+) replicas=(\\d+) version=(\\S+) in=([0-9.]+)s");
@@ -251,7 +252,7 @@ final class NodeProcess {
     /** Kills the Java process with SIGKILL, and returns when it has ended. */
     void killJvm() {
         process.destroyForcibly();
-        awaitExit(Duration.ofSeconds(10));
+        awaitExit(HangLimit.DURATION);
     }
 
     /** Asks the node to end with SIGTERM, and returns at once. */

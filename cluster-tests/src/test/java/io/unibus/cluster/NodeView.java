@@ -12,6 +12,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomLinks;
 import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.chain.RoomLink;
+import io.unibus.testsupport.HangLimit;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +33,6 @@ import java.util.stream.Collectors;
 final class NodeView implements RoomView {
     private static final int NOT_FOUND = 404;
     private static final int UNAVAILABLE = 503;
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final Map<Endpoint, ControlPlaneClient> clients = new TreeMap<>();
@@ -126,7 +126,7 @@ final class NodeView implements RoomView {
                 if (e.status() == NOT_FOUND) {
                     return Optional.empty();
                 }
-                if (e.status() != UNAVAILABLE || System.nanoTime() - begin > TIMEOUT.toNanos()) {
+                if (e.status() != UNAVAILABLE || System.nanoTime() - begin > HangLimit.DURATION.toNanos()) {
                     throw e;
                 }
             }

@@ -1,7 +1,7 @@
 package io.unibus.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,17 +38,17 @@ final class Orphans {
     }
 
     /**
-     * Waits until all processes have ended, which must be within a second of the kill, and returns how long it took.
+     * Waits until all processes have ended, and returns how long it took. The full tier allows a second from the kill.
      */
     Duration awaitEnd() {
         if (any() && time.isZero()) {
             Await.until(
                     "the end of " + processes,
-                    LIMIT.multipliedBy(5),
+                    HangLimit.DURATION,
                     () -> processes.stream().noneMatch(Proc::isRunning));
             time = Duration.ofNanos(System.nanoTime() - killedAt);
         }
-        assertThat(time).as("time until %s had ended", processes).isLessThan(LIMIT);
+        FullTier.requireWithin("the end of " + processes, time, LIMIT);
         return time;
     }
 }

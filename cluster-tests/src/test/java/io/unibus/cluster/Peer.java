@@ -6,6 +6,7 @@ import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -18,7 +19,6 @@ import java.util.concurrent.TimeoutException;
 final class Peer implements AutoCloseable {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
     /** The time limit for thousands of messages on a busy machine. */
-    private static final Duration FLUSH_LIMIT = Duration.ofSeconds(20);
 
     private final Connection connection;
 
@@ -65,7 +65,7 @@ final class Peer implements AutoCloseable {
     /** Waits until the server has read all that was published. */
     void flush() {
         try {
-            connection.flush(FLUSH_LIMIT);
+            connection.flush(HangLimit.DURATION);
         } catch (TimeoutException e) {
             throw new AssertionError(e);
         } catch (InterruptedException e) {

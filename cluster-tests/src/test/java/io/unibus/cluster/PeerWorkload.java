@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  */
 final class PeerWorkload implements AutoCloseable {
     /** The time within which work must succeed while a majority of the nodes is healthy. */
-    static final Duration LIMIT = Duration.ofSeconds(90);
+    static final Duration LIMIT = TierLimit.ofSeconds(90);
 
     static final int PEERS = 4;
 

@@ -24,8 +24,8 @@ import io.unibus.store.snapshot.SnapshotFile;
 import io.unibus.store.snapshot.SnapshotRecord;
 import io.unibus.store.snapshot.SnapshotSection;
 import io.unibus.store.snapshot.SnapshotSource;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -167,7 +167,7 @@ final class Population implements SnapshotSource {
         command.addAll(List.of(where));
         Unibus unibus = scenario.unibus();
         Unibus.Result imported =
-                unibus.run(unibus.builder(command), Duration.ofSeconds(30 + count() / RECORDS_PER_SECOND));
+                unibus.run(unibus.builder(command), HangLimit.DURATION.plusSeconds(count() / RECORDS_PER_SECOND));
         assertThat(imported.exitCode()).as(imported.errors()).isZero();
     }
 

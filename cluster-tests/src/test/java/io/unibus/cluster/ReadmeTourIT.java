@@ -3,10 +3,8 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.Identity;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,9 +14,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The tours of the README and of the manual do what they say, typed line by line into one shell. */
 final class ReadmeTourIT {
-    private static final Duration LIMIT = Duration.ofMinutes(3);
-    private static final int HTTP_PORT = 8420;
-    private static final int NATS_PORT = 4222;
+    /** A tour has many commands. */
+    private static final Duration LIMIT = HangLimit.DURATION.multipliedBy(3);
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -56,33 +53,18 @@ final class ReadmeTourIT {
 
     private Unibus.Result type(String page, Path directory, String... options) throws IOException {
         Files.createSymbolicLink(directory.resolve("bin"), Unibus.root().resolve("bin"));
-        NodeProcess.Builder builder =
-                scenario.aNode().in(directory.resolve("unibus-data")).with(options);
-        boolean asTyped = isFree(HTTP_PORT) && isFree(NATS_PORT);
-        if (asTyped) {
-            builder.http("127.0.0.1:" + HTTP_PORT).nats("127.0.0.1:" + NATS_PORT);
-        }
-        URI url = builder.start().awaitReady().http();
+        // The commands find the node by its data directory, so the default ports stay free for the reader's own node.
+        scenario.aNode().in(directory.resolve("unibus-data")).with(options).start().awaitReady();
 
         // longer pauses, for a listener that is slow to start or to print what it hears
         String typed = Readme.tour(page).replace("sleep 3", "sleep 10").replace("sleep 1;", "sleep 10;");
         ProcessBuilder shell = scenario.unibus().builder(List.of()).directory(directory.toFile());
         shell.command("bash", "-euo", "pipefail", "-c", typed);
         shell.environment().put("XDG_CONFIG_HOME", directory.resolve("config").toString());
-        if (!asTyped) {
-            shell.environment().put("UNIBUS_URL", url.toString());
-        }
+        shell.environment().put("XDG_STATE_HOME", directory.resolve("state").toString());
         Unibus.Result result = scenario.unibus().run(shell, LIMIT);
 
         assertThat(result.exitCode()).as(result.output() + result.errors()).isZero();
         return result;
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException taken) {
-            return false;
-        }
     }
 }

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * makes them until every server has had one. Closed by whoever made it.
  */
 final class Replicas implements AutoCloseable {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration LIMIT = TierLimit.ofSeconds(20);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
     private static final Duration LIFE = Duration.ofMinutes(1);
 

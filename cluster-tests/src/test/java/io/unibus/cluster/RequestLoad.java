@@ -25,7 +25,7 @@ final class RequestLoad {
     /** The time that a thread may need to get a core on a busy machine. */
     private static final Duration LATENESS = Duration.ofSeconds(2);
 
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration LIMIT = TierLimit.ofSeconds(90);
 
     private record End(int number, Optional<CallException> error, Duration took) {}
 

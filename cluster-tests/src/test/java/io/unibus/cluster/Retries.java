@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 /** Repeats a request while the cluster is unavailable, as a program does. At the time limit, it fails with the last answer. */
 final class Retries {
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration LIMIT = TierLimit.ofSeconds(90);
     private static final Duration PAUSE = Duration.ofMillis(200);
     private static final int UNAVAILABLE = 503;
 

@@ -3,6 +3,7 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.protocol.Endpoint;
+import io.unibus.testsupport.FullTier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
@@ -37,7 +38,7 @@ final class Scenario implements BeforeAllCallback, BeforeEachCallback, AfterEach
     private static final Pattern ACTION = Pattern.compile("(WARN|ERROR) +(\\w+Guard|Supervisor) ");
     private static final int SHOWN_ACTIONS = 8;
     private static final int SHOWN_WARNINGS = 40;
-    private static final Duration END_LIMIT = Duration.ofSeconds(5);
+    private static final Duration END_LIMIT = TierLimit.ofSeconds(5);
 
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final List<Pattern> expectedErrors = new ArrayList<>();
@@ -81,8 +82,10 @@ final class Scenario implements BeforeAllCallback, BeforeEachCallback, AfterEach
         return root().resolve(name);
     }
 
+    /** Returns the options of a single node. Only in the full tier does it have the product's short {@code --op-timeout}. */
     NodeProcess.Builder aNode() {
-        return new NodeProcess.Builder(this);
+        NodeProcess.Builder node = new NodeProcess.Builder(this);
+        return FullTier.isRunning() ? node : node.environment("UNIBUS_OP_TIMEOUT", Unibus.LONG_OP_TIMEOUT);
     }
 
     Cluster.Builder aCluster() {
@@ -97,9 +100,7 @@ final class Scenario implements BeforeAllCallback, BeforeEachCallback, AfterEach
     void addAdmin(Endpoint endpoint) {
         String data = directory("data").toString();
         String handle = "admin-" + endpoint.nkey().substring(50);
-        Unibus.Result added =
-                unibus().run("user", "add", endpoint.nkey(), "--handle", handle, "--admin", "--data-dir", data);
-        assertThat(added.exitCode()).as(added.errors()).isZero();
+        Unibus.runInProcess("user", "add", endpoint.nkey(), "--handle", handle, "--admin", "--data-dir", data);
     }
 
     /** Allows errors in the logs whose lines contain this text. */
@@ -133,6 +134,7 @@ final class Scenario implements BeforeAllCallback, BeforeEachCallback, AfterEach
 
     @Override
     public void afterAll(ExtensionContext context) throws Exception {
+        failed |= context.getExecutionException().isPresent(); // shared nodes did not start
         end();
     }
 

@@ -15,6 +15,7 @@ import io.unibus.protocol.Handle;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.net.Socket;
@@ -46,7 +47,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * log.
  */
 final class SecretsIT {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final String PASSWORD = "a-password-of-a-client";
     private static final String TOKEN = "a-token-of-a-client";
     private static final String MESSAGE = "what alice says in an encrypted room";
@@ -64,7 +64,7 @@ final class SecretsIT {
         Identity admin = Identity.create(adminFile);
         Identity alice = Identity.create(aliceFile);
         Cluster cluster = scenario.aCluster()
-                .withNodes(3)
+                .withLongOpTimeout()
                 .with("--bus-auth", "enforce")
                 .with("--log-level", "debug")
                 .environment("UNIBUS_NATS_DEBUG", "trace")
@@ -110,7 +110,7 @@ final class SecretsIT {
         HistoryPolicy hour = new HistoryPolicy(Duration.ofHours(1), 1 << 20);
         try (UnibusClient client = UnibusClient.connect(node.url(), seed)) {
             BusRoom room = client.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withHistory(hour));
-            Receipt receipt = room.publish(MESSAGE).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+            Receipt receipt = room.publish(MESSAGE).get(HangLimit.SECONDS, TimeUnit.SECONDS);
             assertThat(receipt.isStored()).isTrue();
             RoomSecret secret = new Rooms(client.controlPlane(), Identity.load(seed)).secret(room.id(), Epoch.FIRST);
             Field bytes = RoomSecret.class.getDeclaredField("bytes"); // no method returns them
@@ -121,12 +121,14 @@ final class SecretsIT {
 
     private static void useAll(Cluster cluster, Identity admin, Identity alice) throws IOException {
         cluster.addAdmin(admin.endpoint());
+        cluster.awaitKnown(admin);
         ControlPlaneClient.of(cluster.node(1).url(), admin)
                 .addUser(new AddUserRequest(alice.endpoint(), new Handle("alice"), UserRole.MEMBER));
+        cluster.awaitKnown(alice);
         new Rooms(ControlPlaneClient.of(cluster.node(2).url(), alice), alice)
                 .create(Optional.empty(), RoomPolicy.DEFAULT);
         try (BusMember member = BusMember.of(cluster.node(3).nats(), alice)) {
-            Await.until("a login", LIMIT, member::isConnected);
+            Await.until("a login", HangLimit.DURATION, member::isConnected);
         }
         logIn(cluster.node(1), "\"user\":\"somebody\",\"pass\":\"" + PASSWORD + "\"");
         logIn(cluster.node(1), "\"auth_token\":\"" + TOKEN + "\"");
@@ -136,7 +138,7 @@ final class SecretsIT {
     private static void logIn(ClusterNode node, String fields) throws IOException {
         try (Socket socket = new Socket()) {
             socket.connect(Peer.addressOf("nats://" + node.nats()));
-            socket.setSoTimeout((int) LIMIT.toMillis());
+            socket.setSoTimeout(HangLimit.MILLIS);
             socket.getOutputStream()
                     .write(("CONNECT {\"verbose\":false," + fields + "}\r\nPING\r\n").getBytes(StandardCharsets.UTF_8));
             assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))

@@ -3,6 +3,7 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.store.sqlite.SqliteStore;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,7 +15,6 @@ import java.util.List;
  */
 final class StoreCopy implements AutoCloseable {
     private static final Duration COMMAND_LIMIT = Duration.ofMinutes(10);
-    private static final Duration READ_LIMIT = Duration.ofSeconds(10);
 
     private final SqliteStore store;
 
@@ -35,7 +35,7 @@ final class StoreCopy implements AutoCloseable {
                         : List.of("--nats-url=nats://" + node.nats()));
         run(unibus, export);
         run(unibus, List.of("snapshot", "import", snapshot.toString(), "--db", database.toString()));
-        return new StoreCopy(SqliteStore.open(database, READ_LIMIT));
+        return new StoreCopy(SqliteStore.open(database, HangLimit.DURATION));
     }
 
     private static void run(Unibus unibus, List<String> command) {

@@ -18,7 +18,7 @@ final class StreamLoad {
 
     private static final int PARTS_OF_BURST = 50;
     private static final Duration PAUSE = Duration.ofMillis(50);
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration LIMIT = TierLimit.ofSeconds(90);
 
     private final AtomicInteger sent = new AtomicInteger();
     private final AtomicInteger received = new AtomicInteger();

@@ -1,6 +1,10 @@
 package io.unibus.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.unibus.client.ChildJava;
+import io.unibus.node.cli.CommandRun;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 final class Unibus {
     private static final Path ROOT =
             Path.of(System.getProperty("unibus.root", "..")).toAbsolutePath().normalize();
-    private static final Duration COMMAND_LIMIT = Duration.ofSeconds(30);
 
     private final Path logs;
 
@@ -24,6 +27,9 @@ final class Unibus {
     /** The Java options of a node that checks its disk again and again. */
     static final String QUICK_CHECKS =
             ChildJava.COMPILER_OPTIONS + " -Dunibus.verify.period-millis=" + DamageReports.PERIOD.toMillis();
+
+    /** The {@code --op-timeout} of a node whose test is not about time-outs. The client library gives up after ten seconds. */
+    static final String LONG_OP_TIMEOUT = "9s";
 
     Unibus(Path logs) {
         this.logs = logs;
@@ -57,9 +63,19 @@ final class Unibus {
         return ROOT.resolve("node/target/unibus.jar");
     }
 
+    /**
+     * Runs a command that only prepares a test in this process, requires its success, and returns its output. The command sees the
+     * environment of this process, so its arguments must name all paths.
+     */
+    static String runInProcess(String... arguments) {
+        CommandRun run = CommandRun.of(List.of(arguments));
+        assertThat(run.exitCode()).as("%s: %s", List.of(arguments), run.err()).isZero();
+        return run.out();
+    }
+
     /** Runs a command to its end. */
     Result run(String... arguments) {
-        return run(builder(List.of(arguments)), COMMAND_LIMIT);
+        return run(builder(List.of(arguments)), HangLimit.DURATION);
     }
 
     /** Runs a command to its end. */

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Threads of a test, one for each piece of work; a failure of any is a failure of the test. */
 final class Workers implements AutoCloseable {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = TierLimit.ofSeconds(30);
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Future<?>> work = new ArrayList<>();

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 final class Workload implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Pace BESIDE_PEERS = new Pace(Duration.ofMillis(600), Duration.ofSeconds(2));
-    private static final Duration END_LIMIT = Duration.ofSeconds(60);
+    private static final Duration END_LIMIT = TierLimit.ofSeconds(60);
 
     private final Cluster cluster;
     private final Identity admin;

@@ -7,7 +7,7 @@ import io.unibus.client.ProblemException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
-import java.time.Duration;
+import io.unibus.testsupport.HangLimit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -15,34 +15,31 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Two owners change the key of one room at the same moment, each through a node of its own, again and again.
  *
  * <p>Long variant: {@code -Dunibus.races=1000} (two nodes race to rekey).
  */
-final class RekeyRaceIT {
+final class RekeyRaceCheck {
     private static final int RACERS = 2;
 
-    @RegisterExtension
-    final Scenario scenario = new Scenario();
-
-    private final Random random = Settings.random();
-    private final List<Identity> owners = IntStream.range(0, RACERS)
-            .mapToObj(i -> Identity.generate(Randoms.secure(random)))
-            .toList();
-    private final List<Endpoint> everyone =
-            owners.stream().map(Identity::endpoint).toList();
+    private final Random random;
+    private final List<Identity> owners;
+    private final List<Endpoint> everyone;
     private final History history = new History();
     private final Ledgers rooms = new Ledgers();
     private final AtomicInteger[] wins = {new AtomicInteger(), new AtomicInteger()};
 
-    @Test
-    void everyRaceHasOneWinnerWhoseKeysAreTheWholeEpoch() {
-        Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
-        cluster.awaitReplicas(3);
+    RekeyRaceCheck(Random random) {
+        this.random = random;
+        this.owners = IntStream.range(0, RACERS)
+                .mapToObj(i -> Identity.generate(Randoms.secure(random)))
+                .toList();
+        this.everyone = owners.stream().map(Identity::endpoint).toList();
+    }
+
+    void run(Cluster cluster) {
         RoomId room = createRoom(cluster);
         CyclicBarrier start = new CyclicBarrier(RACERS);
         long begin = System.nanoTime();
@@ -51,10 +48,10 @@ final class RekeyRaceIT {
                 int number = racer;
                 racers.begin(() -> race(cluster.node(1 + number), number, room, start));
             }
-            racers.awaitEnd(Duration.ofSeconds(60L + Settings.races()));
+            racers.awaitEnd(HangLimit.DURATION.plusSeconds(Settings.races()));
         }
         System.out.printf(
-                "RekeyRaceIT: %d races in %d ms, won %s, answers %s%n",
+                "RekeyRaceCheck: %d races in %d ms, won %s, answers %s%n",
                 Settings.races(), (System.nanoTime() - begin) / 1_000_000, List.of(wins), history.answers());
         assertThat(IntStream.range(0, RACERS).map(racer -> wins[racer].get()).sum())
                 .as("races with one winner")
@@ -67,7 +64,7 @@ final class RekeyRaceIT {
     }
 
     private RoomId createRoom(Cluster cluster) {
-        ClusterClient client = ClusterClient.ofOne(cluster.node(1), owners.get(0), new History());
+        ClusterClient client = ClusterClient.patientWithOne(cluster.node(1), owners.get(0), new History());
         RoomWriter writer = new RoomWriter(client, rooms, random);
         RoomId room = writer.freshId();
         assertThat(writer.create(room, Optional.empty())).isTrue();
@@ -76,7 +73,7 @@ final class RekeyRaceIT {
     }
 
     private void race(ClusterNode node, int number, RoomId room, CyclicBarrier start) {
-        ClusterClient client = ClusterClient.ofOne(node, owners.get(number), history);
+        ClusterClient client = ClusterClient.patientWithOne(node, owners.get(number), history);
         RoomWriter writer = new RoomWriter(client, rooms, new Random(number));
         for (int round = 0; round < Settings.races(); round++) {
             writer.readChain(room);
@@ -93,7 +90,7 @@ final class RekeyRaceIT {
 
     private static void await(CyclicBarrier barrier) {
         try {
-            barrier.await(30, TimeUnit.SECONDS);
+            barrier.await(HangLimit.SECONDS, TimeUnit.SECONDS);
         } catch (Exception e) { // the other has failed
             throw new AssertionError(e);
         }

@@ -14,32 +14,27 @@ import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.UserRole;
-import java.time.Duration;
+import io.unibus.testsupport.HangLimit;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** All nodes know which rooms a connection has named, since each may close the connections to the others. */
-final class NamedRoomsClusterIT {
-    private static final Duration SOON = Duration.ofSeconds(20);
-
-    @RegisterExtension
-    final Scenario scenario = new Scenario();
-
-    private final Identity admin = Identity.generate(Randoms.secure(Settings.random()));
-    private final Identity bot = Identity.generate(Randoms.secure(Settings.random()));
+final class NamedRoomsCheck {
+    private final Identity admin;
+    private final Identity bot;
     private final List<String> disconnections = new CopyOnWriteArrayList<>();
 
-    @Test
-    void otherNodesCloseAConnectionForARoomThatItHasAskedForAndForNoOther() {
-        Cluster cluster = scenario.aCluster()
-                .withNodes(3)
-                .with("--bus-auth", "enforce")
-                .start()
-                .awaitReady();
+    NamedRoomsCheck(Random random) {
+        this.admin = Identity.generate(Randoms.secure(random));
+        this.bot = Identity.generate(Randoms.secure(random));
+    }
+
+    /** Pauses the second node for a moment. */
+    void run(Cluster cluster) {
         cluster.addAdmin(admin.endpoint());
+        cluster.awaitKnown(admin);
         ClusterNode home = cluster.node(2);
         ControlPlaneClient elsewhere = ControlPlaneClient.of(cluster.node(1).url(), admin);
         elsewhere.addUser(new AddUserRequest(bot.endpoint(), new Handle("bot"), UserRole.MEMBER));
@@ -48,10 +43,10 @@ final class NamedRoomsClusterIT {
         RoomId ignored = rooms.create(Optional.empty(), new RoomPolicy(false)).roomId();
         rooms.invite(joined, bot.endpoint(), MemberRole.MEMBER);
         rooms.invite(ignored, bot.endpoint(), MemberRole.MEMBER);
-        Await.until("both invitations to be known at " + home, SOON, () -> roomsOfBot(home) == 2);
+        Await.until("both invitations to be known at " + home, HangLimit.DURATION, () -> roomsOfBot(home) == 2);
 
         try (UnibusClient client = connect(home)) {
-            assertThat(client.room(joined).publish("granted")).succeedsWithin(SOON);
+            assertThat(client.room(joined).publish("granted")).succeedsWithin(HangLimit.DURATION);
             rooms.remove(ignored, bot.endpoint());
             Await.pause(Judge.REVOCATION_BOUND);
             assertThat(disconnections).isEmpty();
@@ -59,11 +54,19 @@ final class NamedRoomsClusterIT {
             home.pauseJvm();
             try {
                 rooms.remove(joined, bot.endpoint());
-                Await.until("the connection to be closed", SOON, () -> !disconnections.isEmpty());
+                Await.until(
+                        "another node to close the connection",
+                        TierLimit.ofSeconds(20),
+                        () -> !disconnections.isEmpty()
+                                && cluster.others(home).stream().anyMatch(this::hasClosedBot));
             } finally {
                 home.resume();
             }
         }
+    }
+
+    private boolean hasClosedBot(ClusterNode node) {
+        return node.log().contains("closed a connection of " + bot.endpoint());
     }
 
     private int roomsOfBot(ClusterNode node) {
@@ -80,6 +83,7 @@ final class NamedRoomsClusterIT {
         return UnibusClient.builder(node.url())
                 .identity(bot)
                 .stateless()
+                .waitForNode(HangLimit.DURATION)
                 .listener(new ClientListener() {
                     @Override
                     public void onDisconnected(String reason) {

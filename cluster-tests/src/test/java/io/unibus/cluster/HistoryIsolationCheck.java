@@ -11,36 +11,31 @@ import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests that the answer which a replicated stream sends to a duplicate reaches no subject that its publisher has named. */
-final class HistoryIsolationIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+/** Checks that the answer which a replicated stream sends to a duplicate reaches no subject that its publisher has named. */
+final class HistoryIsolationCheck {
     private static final RoomPolicy KEPT =
             new RoomPolicy(false).withHistory(new HistoryPolicy(Duration.ofHours(1), 8L << 20));
 
-    @RegisterExtension
-    final Scenario scenario = new Scenario();
-
-    private final Identity admin = Identity.generate(Randoms.secure(Settings.random()));
+    private final Identity admin;
     /** The subjects of the messages that the server has published as answers, in either account. */
     private final Queue<String> answered = new ConcurrentLinkedQueue<>();
 
-    @Test
-    void answersReachNoSubjectThatAPeerNames() throws Exception {
-        Cluster cluster = scenario.aCluster()
-                .withNodes(3)
-                .environment("UNIBUS_JAVA_OPTS", Unibus.QUICK_KEEPERS)
-                .start()
-                .awaitReady();
+    HistoryIsolationCheck(Random random) {
+        this.admin = Identity.generate(Randoms.secure(random));
+    }
+
+    /** Needs {@link Unibus#QUICK_KEEPERS}, and a bus on which a peer may use any subject. */
+    void run(Scenario scenario, Cluster cluster) throws Exception {
         cluster.addAdmin(admin.endpoint());
         Rooms rooms = new Rooms(ControlPlaneClient.of(cluster.node(1).url(), admin), admin);
         RoomId own = rooms.create(Optional.empty(), KEPT).roomId();
@@ -53,18 +48,18 @@ final class HistoryIsolationIT {
                 "team.plain");
         Connection history = ControlLogin.toHistory(cluster.node(1).nats(), cluster.key());
         scenario.closeAfterwards(history);
-        Await.until("the histories to be protected", LIMIT, () -> noneIsDirect(history));
+        Await.until("the histories to be protected", HangLimit.DURATION, () -> noneIsDirect(history));
         history.createDispatcher(message -> {
                     if (new String(message.getData(), StandardCharsets.UTF_8).contains("\"duplicate\"")) {
                         answered.add(message.getSubject());
                     }
                 })
                 .subscribe(">");
-        history.flush(LIMIT);
+        history.flush(HangLimit.DURATION);
 
         for (ClusterNode node : cluster.nodes()) {
             try (BusMember member = BusMember.of(node.nats(), admin)) {
-                Await.until("the bus to let its member in", LIMIT, member::isConnected);
+                Await.until("the bus to let its member in", HangLimit.DURATION, member::isConnected);
                 Queue<String> heard = new ConcurrentLinkedQueue<>();
                 member.subscribe(BusSubjects.logged(own), heard::add);
                 replies.forEach(reply -> member.subscribe(reply, text -> answered.add(reply)));
@@ -73,7 +68,7 @@ final class HistoryIsolationIT {
 
                 replies.forEach(reply -> member.publishOnce(BusSubjects.written(own), reply, node.name()));
 
-                Await.until("the stream to answer", LIMIT, () -> answered.size() >= expected);
+                Await.until("the stream to answer", HangLimit.DURATION, () -> answered.size() >= expected);
                 store(member, own, "after " + node.name(), heard);
             }
         }
@@ -82,7 +77,7 @@ final class HistoryIsolationIT {
     }
 
     private static void store(BusMember member, RoomId room, String text, Queue<String> heard) {
-        Await.until("the receipt of " + text, LIMIT, () -> {
+        Await.until("the receipt of " + text, HangLimit.DURATION, () -> {
             member.publishOnce(BusSubjects.written(room), "nowhere", text);
             return heard.contains(text);
         });

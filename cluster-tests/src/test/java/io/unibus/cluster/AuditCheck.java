@@ -14,54 +14,50 @@ import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests that each of three nodes logs the requests that it was sent, and every change of the cluster. */
-final class AuditIT {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+/** Checks that each of three nodes logs the requests that it was sent, and every change of the cluster. */
+final class AuditCheck {
     private static final int ROOMS = 10;
 
-    @RegisterExtension
-    final Scenario scenario = new Scenario();
+    private final Cluster cluster;
+    private final Random random;
+    private final Identity admin;
+    private final Identity owner;
 
-    private final Random random = Settings.random();
-    private final Identity admin = newIdentity();
-    private final Identity owner = newIdentity();
-
-    @SuppressWarnings("NullAway.Init") // started by each test
-    private Cluster cluster;
+    AuditCheck(Cluster cluster, Random random) {
+        this.cluster = cluster;
+        this.random = random;
+        this.admin = Identity.generate(Randoms.secure(random));
+        this.owner = Identity.generate(Randoms.secure(random));
+    }
 
     private Identity newIdentity() {
         return Identity.generate(Randoms.secure(random));
     }
 
     private ControlPlaneClient api(int node, Identity identity) {
-        return ControlPlaneClient.of(cluster.node(node).url(), identity);
+        return cluster.node(node).patientClient(identity);
     }
 
-    @Test
-    void everyChangeIsThereOnceAsAskedAndOnEachNodeAsChanged() throws IOException {
-        cluster = scenario.aCluster()
-                .withNodes(3)
-                .with("--bus-auth", "enforce")
-                .start()
-                .awaitReady();
+    /** Counts all lines of the logs, so nothing may have changed in the cluster before. */
+    void requireEachChangeOnce() throws IOException {
         cluster.addAdmin(admin.endpoint());
+        cluster.awaitKnown(admin);
         add(1, owner);
+        cluster.awaitKnown(owner);
         for (int i = 0; i < ROOMS; i++) {
             useARoom(1 + i % 3);
         }
@@ -90,7 +86,7 @@ final class AuditIT {
                 + ROOMS; // who leaves with a rekey
         assertThat(changed).hasSize((int) (done.size() + more));
         System.out.printf(
-                "AuditIT: %d changes asked for and done, %d lines of changes on each of three nodes%n",
+                "AuditCheck: %d changes asked for and done, %d lines of changes on each of three nodes%n",
                 done.size(), changed.size());
     }
 
@@ -110,11 +106,10 @@ final class AuditIT {
         api(node, admin).addUser(new AddUserRequest(user.endpoint(), handle, UserRole.MEMBER));
     }
 
-    @Test
-    void nodeThatWasDownWritesWhatHasChangedMeanwhile() {
-        cluster = scenario.aCluster().withNodes(3).start().awaitReady();
-        cluster.awaitReplicas(3);
+    /** Restarts the second node, which must not have been restarted before. */
+    void requireChangesMissedWhileDown() {
         cluster.addAdmin(admin.endpoint());
+        cluster.awaitKnown(admin);
         Identity guest = newIdentity();
         add(1, guest);
         awaitSameChanges();
@@ -124,7 +119,7 @@ final class AuditIT {
         cluster.awaitReady();
         Await.until(
                 "the revocation in the log of the node that was down",
-                LIMIT,
+                HangLimit.DURATION,
                 () -> lines(2, "changed").stream()
                         .anyMatch(line -> words(line).equals("user-revoked " + guest.endpoint())));
         assertThat(lines(2, "started")).hasSize(2);
@@ -132,7 +127,7 @@ final class AuditIT {
 
     /** Waits until each change that was asked for and done is in the log of each node, in the same order. */
     private void awaitSameChanges() {
-        Await.until("the same changes on all nodes", LIMIT, () -> {
+        Await.until("the same changes on all nodes", HangLimit.DURATION, () -> {
             List<JsonObject> changed = lines(1, "changed");
             return done().stream().allMatch(asked -> changed.stream().anyMatch(change -> isOf(change, asked)))
                     && Stream.of("rooms", "users").allMatch(source -> {
@@ -168,7 +163,7 @@ final class AuditIT {
     private static List<String> answers(List<JsonObject> asked, String answer) {
         return asked.stream()
                 .filter(line -> line.requiredString("answer").equals(answer))
-                .map(AuditIT::words)
+                .map(AuditCheck::words)
                 .toList();
     }
 
