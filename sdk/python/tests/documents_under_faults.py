@@ -26,7 +26,7 @@ def text(document: int) -> str:
 def browse(url: str) -> str:
     """Returns what the page shows at the end of its events."""
     shown = ""
-    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=4 * TIMEOUT) as events:
+    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, timeout=2 * TIMEOUT) as events:
         for line in filter(bytes.strip, events):
             if part := json.loads(line.removeprefix(b"data: ")):
                 shown = ("" if part["restarted"] else shown) + part["text"]
@@ -44,7 +44,7 @@ def kill_with_gateway(worker: asyncio.subprocess.Process) -> None:
 class DocumentsTest(Test):
     def test_each_document_gets_its_children_once_and_a_number_of_its_own(self) -> None:
         with TestBus() as self.bus:
-            run(self.process(), 6 * TIMEOUT)
+            run(self.process(), 3 * TIMEOUT)
 
     async def process(self) -> None:
         async with contextlib.AsyncExitStack() as self.programs:

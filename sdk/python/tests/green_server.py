@@ -16,7 +16,7 @@ def shout(job: unibus.sync.IncomingJob) -> str:
 
 
 def ask(text: str) -> str:
-    return queue.submit("shout", text).result(timeout=30).text
+    return queue.submit("shout", text).result().text
 
 
 with unibus.sync.connect() as bus:

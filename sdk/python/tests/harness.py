@@ -19,7 +19,8 @@ from tests import ROOT
 from unibus.testing import TestBus
 
 LAUNCHER = Path(os.environ.get("SDK_TEST_UNIBUS", ROOT / "../../bin/unibus")).absolute()
-TIMEOUT = 60
+TIMEOUT = 120
+"""The seconds of each wait for something that must happen. This limit only ends a test that hangs."""
 SMALL = unibus.Retention(max_bytes=16 << 20)
 """The size of most queues. All tests share one node, which holds only 27 of the default size."""
 

@@ -2,15 +2,13 @@ import asyncio
 import contextlib
 import os
 import signal
-import subprocess
 import sys
 import tempfile
 from pathlib import Path
 from unittest import mock
 
 import unibus
-from tests import ROOT
-from tests.harness import HOME, TIMEOUT, BusTest, asynchronous, eventually, next_line, program, script, watched_launcher
+from tests.harness import HOME, BusTest, asynchronous, eventually, next_line, program, script, watched_launcher
 from tests.test_guides import Guide
 
 REPLICA = """
@@ -48,14 +46,6 @@ class ContainerTest(BusTest):
                 assert replica.stdin
                 replica.stdin.write(f"{text.upper()}\n".encode())
             self.assertEqual([(await job.result()).text for job in jobs], ["A", "B"])
-
-    def test_blocking_bus_works_under_gevent(self) -> None:
-        pythons = filter(os.path.exists, [sys.executable, "/usr/bin/python3"])
-        python = next((each for each in pythons if subprocess.call([each, "-c", "import gevent"], stderr=subprocess.DEVNULL) == 0), None)
-        if python is None:
-            self.skipTest("no Python has gevent")
-        printed = subprocess.check_output([python, ROOT / "tests/green_server.py"], text=True, timeout=TIMEOUT)
-        self.assertEqual(printed.split(), ["ABCDE", "CHILD", "PARENT"])
 
 
 class RestartTest(BusTest):

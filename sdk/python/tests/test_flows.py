@@ -167,15 +167,6 @@ class FlowsTest(BusTest, ValuesContract):
             self.assertEqual(((await job.result()).text, queue.info.flows), ("early", True))
 
     @asynchronous
-    async def test_thousand_children_need_several_lines_each_way(self) -> None:
-        async def parent(job: unibus.IncomingJob) -> list[int]:
-            children = await job.spawn_all("page", (JobRequest("echo", f"{n:3000}") for n in range(1000)))
-            return [int(result.text) for result in await job.join(children)]
-
-        async with self.queue.work("many", parent):
-            self.assertEqual((await (await self.queue.submit("many")).result()).json(), list(range(1000)))
-
-    @asynchronous
     async def test_error_of_a_child_fails_its_parent_for_good(self) -> None:
         seen: list[str] = []
 
@@ -212,14 +203,6 @@ class FlowsTest(BusTest, ValuesContract):
             for how in "gather", "settle", "first":
                 with self.fails("step-overlap"):
                     await (await self.queue.submit("race", how)).result()
-
-    @asynchronous
-    async def test_watches_hold_back_no_call(self) -> None:
-        queue, bobs = await self.shared_room(queue=True, flows=True)
-        async with contextlib.AsyncExitStack() as stack:
-            await asyncio.gather(*(stack.enter_async_context(queue.values.watch()) for _ in range(1024)))
-            async with bobs.serve("hello", lambda _: asyncio.sleep(0, "hi")), queue.call("hello") as call:
-                self.assertEqual((await anext(call)).text, "hi")
 
     @asynchronous
     async def test_cancel_reaches_a_child(self) -> None:

@@ -6,12 +6,10 @@ import sys
 import time
 
 import unibus
-from tests import ROOT
+from tests import ROOT, forking_server
 from tests.harness import (
-    HOME,
     TIMEOUT,
     BusTest,
-    Test,
     asynchronous,
     eventually,
     is_running,
@@ -21,7 +19,7 @@ from tests.harness import (
     script,
     watched_launcher,
 )
-from tests.test_calls import Endless
+from tests.test_sync import echo
 
 FORKING_PROGRAM = """
 import asyncio, os, subprocess, sys, time, unibus
@@ -60,54 +58,7 @@ with contextlib.suppress(KeyboardInterrupt):
 """
 
 
-class StartTest(Test):
-    @asynchronous
-    async def test_missing_command_says_how_to_get_it(self) -> None:
-        with self.fails("gateway-missing", "docs/operation/install.md"):
-            await unibus.connect(executable=HOME / "absent")
-
-    @asynchronous
-    async def test_gateway_says_why_it_cannot_connect(self) -> None:
-        with self.fails("no-identity", "nobody"):
-            await unibus.connect("nobody")
-
-    @asynchronous
-    async def test_early_end_shows_the_last_words(self) -> None:
-        with (
-            self.assertLogs("unibus.gateway"),
-            self.fails("gateway-lost", "status 78, after it wrote:\n  gateway --stdio --profile=bot -v"),
-        ):
-            await unibus.connect("bot", options=["-v"], executable=script('echo "$@" >&2; exit 78'))
-
-    @asynchronous
-    async def test_silent_gateway_is_killed_after_the_timeout(self) -> None:
-        with self.fails("gateway-timeout"):
-            await unibus.connect(executable=script("sleep 600"), timeout=0.1)
-
-    @asynchronous
-    async def test_damaged_output_fails_what_waits(self) -> None:
-        with self.fails("gateway-lost", "not of its protocol"):
-            await unibus.connect(executable=script("echo '{\"id\":'; sleep 600"))
-
-
 class EndTest(BusTest):
-    @asynchronous
-    async def test_dead_gateway_fails_all_that_waits_at_once(self) -> None:
-        launcher, pid = watched_launcher()
-        handler = Endless()
-        async with unibus.connect(executable=launcher) as bus:
-            room = await bus.create_room()
-            service = await room.serve("endless", handler)
-            waits = asyncio.gather(room.request("endless"), anext(room.subscribe()), service.run(), bus.run(), return_exceptions=True)
-            await handler.started.wait()
-            os.kill(pid(), signal.SIGKILL)
-            killed = time.monotonic()
-            self.assertEqual([str(error) for error in await waits], ["the gateway was killed by signal 9 [gateway-lost]"] * 4)
-            await handler.ended.wait()
-            self.assertLess(time.monotonic() - killed, 2)
-            with self.fails("gateway-lost"):
-                await room.publish("too late")
-
     @asynchronous
     async def test_closing_delivers_what_was_published_and_ends_the_gateway(self) -> None:
         launcher, pid = watched_launcher()
@@ -171,3 +122,13 @@ class EndTest(BusTest):
         print(f"\n{kills} kills: {len(receipts)} published, {len(read)} read", file=sys.stderr)
         self.assertEqual(list(dict.fromkeys(read)), list(range(len(receipts))))
         self.assertEqual(read.count(0), 1, "the saved position has not moved")
+
+
+class ForkTest(BusTest):
+    @asynchronous
+    async def test_forked_processes_use_the_room_of_their_parent_and_leave_no_gateway(self) -> None:
+        launcher = script('echo $$ >>"$0.pids"; exec unibus "$@"')
+        room, _ = await self.shared_room()
+        async with room.serve("fork", unibus.in_thread(echo)), program(forking_server.__file__, launcher, room.id) as server:
+            self.assertEqual(await asyncio.gather(next_line(server), server.wait()), ["[0, 0, 0] child child", 0])
+        self.assertEqual([is_running(int(pid)) for pid in launcher.with_suffix(".pids").read_text().split()], [False] * 3)

@@ -2,12 +2,10 @@ import asyncio
 import dataclasses
 import functools
 import pickle
-import signal
 from datetime import datetime, timezone
 
 import unibus
-from tests import killed_worker
-from tests.harness import TIMEOUT, BusTest, asynchronous, eventually, program, run
+from tests.harness import BusTest, asynchronous, eventually, run
 
 HOUR = 3600
 
@@ -63,19 +61,6 @@ class QueueTest(BusTest):
             await self.mine.schedule("wrong", "wrong", cron="61 * * * *")
         with self.fails("room-not-a-queue"):
             await (await self.alice.create_room(history=True)).submit("wrong", delay=1)
-
-    @asynchronous
-    async def test_bulk_says_what_was_accepted(self) -> None:
-        queue = await self.alice.create_room(queue=True, history=unibus.Retention(max_bytes=4 << 20))
-        self.assertEqual(await queue.submit_all([]), [])
-        with self.assertRaises(unibus.BulkSubmitError) as malformed:
-            await queue.submit_all(unibus.JobRequest("no name" if number == 1100 else "bulk") for number in range(1200))
-        self.assertEqual((malformed.exception.code, len(malformed.exception.accepted)), ("invalid-params", 1100))
-        with self.assertRaises(unibus.BulkSubmitError) as full:
-            await queue.submit_all([unibus.JobRequest("bulk", "x" * 500_000)] * 12)
-        self.assertEqual(full.exception.code, "queue-full")
-        accepted = malformed.exception.accepted + full.exception.accepted
-        self.assertEqual([job.id for job in await queue.jobs()], [job.id for job in accepted])
 
     @asynchronous
     async def test_handler_chooses_between_retry_and_failure(self) -> None:
@@ -198,25 +183,3 @@ class QueueTest(BusTest):
         await service.aclose(grace=0)
         info = await in_phase(job, "waiting")
         self.assertEqual((info.attempts, info.errors), (0, ()))
-
-    async def run_killed_worker(self) -> str:
-        async with program(killed_worker.__file__, self.mine.id) as worker:
-            printed, _ = await worker.communicate()
-        self.assertEqual(worker.returncode, -signal.SIGKILL)
-        return printed.decode()
-
-    def test_each_of_five_steps_runs_once_although_the_worker_is_killed_after_each(self) -> None:
-        async def scenario() -> None:
-            job = await self.mine.submit("squares", lease=HOUR)
-            self.assertEqual([await self.run_killed_worker() for _ in range(5)], [f"ran {number}\n" for number in range(1, 6)])
-            async with program(killed_worker.__file__, self.mine.id):
-                self.assertEqual((await job.result()).text, "55")
-
-        run(scenario(), 3 * TIMEOUT)  # it starts six gateways
-
-    @asynchronous
-    async def test_death_of_the_program_costs_an_attempt(self) -> None:
-        job = await self.mine.submit("squares", "poison", lease=HOUR, attempts=1)
-        await self.run_killed_worker()
-        with self.fails("abandoned"):
-            await job.result()

@@ -3,7 +3,7 @@ import random
 from datetime import datetime, timedelta, timezone
 
 import unibus
-from tests.harness import BusTest, asynchronous
+from tests.harness import TIMEOUT, BusTest, asynchronous
 
 
 class MessagesTest(BusTest):
@@ -16,7 +16,7 @@ class MessagesTest(BusTest):
         self.assertEqual(receipt, unibus.Receipt(stored=False, position=None))
         self.assertEqual((message.text, message.type), ("Grüße\n\u2028🚌", "text/plain"))
         self.assertEqual((message.sender, message.sender_name, message.mine), (self.alice.endpoint, "alice", False))
-        self.assertLess(abs(datetime.now(timezone.utc) - message.sent_at), timedelta(minutes=1))
+        self.assertLess(abs(datetime.now(timezone.utc) - message.sent_at), timedelta(seconds=TIMEOUT))
 
     @asynchronous
     async def test_bytes_stay_bytes(self) -> None:

@@ -220,16 +220,3 @@ class FailuresTest(BusTest):
                 errors = (await job.info()).errors
                 self.assertEqual(len(errors), attempts)
                 self.assertRegex(errors[0].message, pattern)
-
-    @asynchronous
-    async def test_time_limit_does_not_count_while_another_handler_holds_the_loop(self) -> None:
-        async def handler(job: unibus.IncomingJob) -> str:
-            if job.text == "long":
-                time.sleep(2.5)  # noqa: ASYNC251
-            return job.text
-
-        queue = await self.alice.create_room(queue=True)
-        short = unibus.JobRequest("render", "short", time_limit=2, attempts=1)
-        jobs = await queue.submit_all([short, unibus.JobRequest("render", "long"), short, short])
-        async with queue.work("render", handler):
-            self.assertEqual([(await job.result()).text for job in jobs], ["short", "long", "short", "short"])

@@ -11,8 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from queue import SimpleQueue
 
 import unibus
-from tests import forking_server
-from tests.harness import TIMEOUT, BusTest, Test, asynchronous, is_running, next_line, program, script
+from tests.harness import TIMEOUT, BusTest, Test, asynchronous, script
 from tests.list_api import class_facts
 from unibus import sync
 from unibus.testing import FakeCall, FakeJob, TestBus
@@ -210,14 +209,6 @@ class BlockingTest(Test):
 
 
 class ElsewhereTest(BusTest):
-    @asynchronous
-    async def test_forked_processes_use_the_room_of_their_parent_and_leave_no_gateway(self) -> None:
-        launcher = script('echo $$ >>"$0.pids"; exec unibus "$@"')
-        room, _ = await self.shared_room()
-        async with room.serve("fork", unibus.in_thread(echo)), program(forking_server.__file__, launcher, room.id) as server:
-            self.assertEqual(await asyncio.gather(next_line(server), server.wait()), ["[0, 0, 0] child child", 0])
-        self.assertEqual([is_running(int(pid)) for pid in launcher.with_suffix(".pids").read_text().split()], [False] * 3)
-
     @asynchronous
     async def test_asynchronous_bus_refuses_another_loop_and_stays_usable(self) -> None:
         room = await self.alice.create_room()

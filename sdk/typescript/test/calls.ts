@@ -81,7 +81,7 @@ test('a slow reader holds up a generator, and break ends it', async () => {
   assert.deepEqual(reported, []);
 });
 
-test("an abort and a deadline reach the handler's signal", async () => {
+test("an abort reaches the handler's signal", async () => {
   const [worker, caller] = await sharedRoom('calls.abort');
   const abort = new AbortController();
   let aborted = 0;
@@ -93,8 +93,6 @@ test("an abort and a deadline reach the handler's signal", async () => {
 
   await assert.rejects(caller.request('wait', '', { signal: abort.signal }), { name: 'AbortError' });
   await until(() => aborted === 1);
-  await assert.rejects(caller.request('wait', '', { timeoutMs: 1000 }), { code: 'deadline', ran: 'unknown' });
-  await until(() => aborted === 2);
 });
 
 test('both sides of a call talk in turns', async () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { alice, directory, lastGateway, next, open, script, test, testBus, until } from './fixture.js';
+import { alice, directory, HANG_LIMIT_MS, lastGateway, next, open, script, test, testBus, until } from './fixture.js';
 
 test('the next gateway takes over, with a profile from a pipe and after a failed start', async () => {
   const profile = join(directory, 'profile.pipe');
@@ -10,7 +10,7 @@ test('the next gateway takes over, with a profile from a pipe and after a failed
   const executable = await script('flaky', 'rm "$0.broken" 2>/dev/null && exit 78; exec unibus "$@"');
   const written = writeFile(profile, await readFile(await testBus.profile('bob')));
   let log = '';
-  await using bus = await open({ profile, executable, restartGateway: true, waitForNodeMs: 60_000, log: (line) => (log += line) });
+  await using bus = await open({ profile, executable, restartGateway: true, waitForNodeMs: HANG_LIMIT_MS, log: (line) => (log += line) });
   await written;
   const running = bus.run();
   const room = await bus.createRoom();

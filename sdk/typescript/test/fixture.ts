@@ -11,6 +11,8 @@ import { fileURLToPath } from 'node:url';
 import { type Bus, type ConnectOptions, type CreateRoomOptions, connect, type Room, type Stream } from 'unibus';
 import { TestBus } from 'unibus/testing';
 
+/** The limit of each wait for something that must happen. It only ends a test that hangs. */
+export const HANG_LIMIT_MS = 120_000;
 export const packageRoot = fileURLToPath(new URL('../..', import.meta.url));
 export const directory = await mkdtemp(join(tmpdir(), 'unibus-ts-'));
 const launcher = resolve(process.env.SDK_TEST_UNIBUS ?? join(packageRoot, '../../bin/unibus'));
@@ -50,7 +52,7 @@ after(async () => {
 });
 
 export function test(name: string, body: (t: TestContext) => Promise<void>): void {
-  void nodeTest(name, { timeout: 90_000 }, body);
+  void nodeTest(name, { timeout: 2 * HANG_LIMIT_MS }, body); // so that a wait fails first, and names its condition
 }
 
 export function open(options?: ConnectOptions): Promise<Bus> {
@@ -85,7 +87,7 @@ export async function stop(child: ChildProcess, signal: NodeJS.Signals): Promise
 }
 
 export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + 60_000;
+  const deadline = performance.now() + HANG_LIMIT_MS;
   while (!(await condition())) {
     assert(performance.now() < deadline, `Still false: ${condition}`);
     await sleep(10);

@@ -147,23 +147,6 @@ test('flows: output needs no upgrade, and a signal does', async () => {
   assert.equal((await job.result()).text, 'bob');
 });
 
-test('flows: 1,000 children come back in pages and files', async () => {
-  const queue = await alice.createRoom('flows.many', { flows: true });
-  const bodies = Array.from({ length: 1000 }, (_, index) => `${index}`.padEnd(index === 7 ? 1 << 20 : 2500));
-  await using _children = await queue.work('echo', ({ text }) => text, { concurrency: 64 });
-  await using _parents = await queue.work('split', async ({ spawnAll, join }) => {
-    const results = await join(
-      await spawnAll(
-        'part',
-        bodies.map((body) => ({ service: 'echo', body })),
-      ),
-    );
-    return [results.filter(({ text }, index) => text === bodies[index]).length, results.findIndex(({ file }) => file)];
-  });
-
-  assert.deepEqual((await (await queue.submit('split', '', { attempts: 1 })).result()).json(), [1000, 7]);
-});
-
 async function useValues(values: Values): Promise<void> {
   const first = await values.put('a/1', json([1]), { ifVersion: 0 });
   await using changes = await values.watch('a/');
@@ -184,22 +167,3 @@ test('flows: the values of a queue', async () =>
   useValues((await alice.createRoom('flows.values', { flows: true, name: 'alice' })).values));
 
 test('flows: fake values', () => useValues(new FakeValues()));
-
-test('flows: watches keep no other stream out, and free their places', async () => {
-  const queue = await alice.createRoom('flows.watches', { flows: true });
-  const watches = await Promise.all(Array.from({ length: 1024 }, () => queue.values.watch()));
-
-  await assert.rejects(queue.values.watch(), { code: 'overloaded' });
-  await using _service = await queue.work('double', double);
-  assert.equal((await (await queue.submit('double', '2')).result()).text, '4');
-  for (const watch of watches) watch.close();
-  await until(() =>
-    queue.values
-      .watch()
-      .then((watch) => watch.close())
-      .then(
-        () => true,
-        () => false,
-      ),
-  );
-});

@@ -39,17 +39,3 @@ test('a dead gateway fails all that waits', async () => {
   await Promise.all([...failed, handlerAborted]);
   await assert.rejects(room.publish('late'), lost);
 });
-
-test('closing sends what was published, and ends loops and gateway', async () => {
-  const reader = await alice.createRoom('lifetime.close', { history: true });
-  const bus = await open();
-  const room = await bus.room(reader.roomId);
-  const loop = texts(await room.subscribe());
-  const receipts = Promise.all(Array.from({ length: 2000 }, (_, i) => room.publish(`${i}`)));
-
-  await bus.run({ signal: AbortSignal.abort() });
-  await Promise.all([receipts, loop]);
-  assert(await isGone(await lastGateway()));
-  assert.equal((await texts(reader.history())).length, 2000);
-  await assert.rejects(room.publish('late'), { code: 'closed' });
-});

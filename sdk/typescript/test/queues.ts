@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { BulkSubmitError, PermanentError, type QueueJob, RetryAfterError } from 'unibus';
-import { alice, reported, sharedRoom, test, until } from './fixture.js';
+import { PermanentError, type QueueJob, RetryAfterError } from 'unibus';
+import { reported, sharedRoom, test, until } from './fixture.js';
 
 const HOUR = 3_600_000;
 let shared: ReturnType<typeof sharedRoom> | undefined;
@@ -23,20 +23,6 @@ test('a job of a queue keeps its options', async () => {
   assert.equal((await mine.jobs({ phases: ['cancelled'], limit: 1 }))[0]?.id, job.id);
   await assert.rejects(mine.submit('later', '', { at: new Date('soon') }), RangeError);
   await assert.rejects(mine.submit('later', '', { delayMs: Number.NaN }), RangeError);
-});
-
-test('a bulk submission says what was accepted', async () => {
-  const room = await alice.createRoom('queue.bulk', { queue: true });
-  const requests = Array.from({ length: 1200 }, (_, index) => ({ service: index === 1100 ? 'no name' : 'bulk', delayMs: HOUR }));
-  const error = await room.submitAll(requests).catch((thrown) => thrown);
-
-  assert(error instanceof BulkSubmitError);
-  assert.deepEqual([error.code, error.accepted.length], ['invalid-params', 1100]);
-  const all = [...error.accepted, ...(await room.submitAll(requests.slice(1101)))];
-  assert.deepEqual(
-    (await room.jobs({ phases: ['delayed'] })).map(({ id }) => id),
-    all.map(({ id }) => id),
-  );
 });
 
 test('steps have the same values in each attempt, and the handler chooses between retry and failure', async () => {

@@ -93,11 +93,3 @@ test('failures of jobs show their cause', async () => {
   }
   assert.equal(reported.splice(before).length, 7);
 });
-
-test('a time limit does not count while another handler holds the event loop', async () => {
-  const room = await alice.createRoom('steps.limits', { queue: true });
-  const short = { service: 'render', body: '0', timeLimitMs: 2000, attempts: 1 };
-  const jobs = await room.submitAll([short, { service: 'render', body: '2500' }, short, short]);
-  await using _ = await room.work('render', ({ text }) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Number(text)));
-  for (const job of jobs) assert.equal((await job.result()).attempt, 1);
-});

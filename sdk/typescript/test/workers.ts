@@ -108,3 +108,25 @@ test('run rejects with the error of the last service, once nothing listens', asy
   await assert.rejects(service.closed, await running);
   await assert.rejects(bus.run(), { code: 'removed' });
 });
+
+test('a time limit does not count while another handler holds the event loop', async () => {
+  const room = await alice.createRoom('steps.limits', { queue: true });
+  const short = { service: 'render', body: '0', timeLimitMs: 2000, attempts: 1 };
+  const jobs = await room.submitAll([short, { service: 'render', body: '2500' }, short, short]);
+  await using _ = await room.work('render', ({ text }) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Number(text)));
+  for (const job of jobs) assert.equal((await job.result()).attempt, 1);
+});
+
+test("a deadline reaches the handler's signal", async () => {
+  const [worker, caller] = await sharedRoom('workers.deadline');
+  let isAborted = false;
+  await using _ = await worker.serve('wait', async (call) => {
+    if ((await call.text()) === 'find the worker') return;
+    if (!call.signal.aborted) await once(call.signal, 'abort');
+    isAborted = true;
+  });
+  await caller.request('wait', 'find the worker', { wait: true });
+
+  await assert.rejects(caller.request('wait', '', { timeoutMs: 1000 }), { code: 'deadline', ran: 'unknown' });
+  await until(() => isAborted);
+});

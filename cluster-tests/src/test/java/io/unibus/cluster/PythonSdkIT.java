@@ -1,41 +1,94 @@
 package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs the tests of the Python library against the packaged jar. */
 final class PythonSdkIT {
+    /** The rules that live only in the library, and the successes and errors of each feature. */
+    private static final List<String> CORE = List.of(
+            "test_calls",
+            "test_files",
+            "test_flows",
+            "test_gateway",
+            "test_hook",
+            "test_package",
+            "test_queues",
+            "test_rooms",
+            "test_steps",
+            "test_sync",
+            "test_testing");
+
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
     private final SdkTools tools = new SdkTools(scenario);
 
     @Test
-    void thePythonLibraryPassesItsTests() {
+    void theLibraryPassesItsCoreTests() {
         tools.assumePython();
 
-        String printed = tools.run(SdkTools.PYTHON, "python3", "-m", "unittest", "--verbose");
+        requirePassing("python3", CORE);
+    }
 
-        System.out.println(printed);
-        assertThat(printed).containsPattern("(?m)^Ran [1-9]").doesNotContain("skipped=");
+    /** Runs each {@code test*.py} that is not of the core. */
+    @Test
+    void theLibraryPassesItsExtendedTests() throws IOException {
+        tools.assumePython();
+
+        try (Stream<Path> files = Files.list(SdkTools.PYTHON.resolve("tests"))) {
+            List<String> modules = files.map(file -> file.toFile().getName())
+                    .filter(name -> name.startsWith("test") && name.endsWith(".py"))
+                    .map(name -> name.replace(".py", ""))
+                    .filter(module -> !CORE.contains(module))
+                    .sorted()
+                    .toList();
+            requirePassing("python3", modules);
+        }
     }
 
     @Test
     void theDocumentsExampleSurvivesKilledWorkersAndARestartedNode() {
         tools.assumePython();
 
-        assertThat(tools.run(SdkTools.PYTHON, "python3", "-m", "unittest", "tests.documents_under_faults"))
-                .containsPattern("(?m)^Ran [1-9]");
+        requirePassing("python3", List.of("documents_under_faults"));
+    }
+
+    @Test
+    void theBlockingBusWorksUnderGevent() {
+        tools.assumePython();
+        String pinned = System.getenv().getOrDefault("MCP_TEST_TOOLS", ".") + "/bin/python3";
+        Optional<String> python = Stream.of(Path.of(pinned).toAbsolutePath().toString(), "python3", "/usr/bin/python3")
+                .filter(each -> Command.problemOf(List.of(each, "-c", "import gevent")).isEmpty())
+                .findFirst();
+        assumeTrue(python.isPresent(), "no python3 in $MCP_TEST_TOOLS/bin, on the PATH or in /usr/bin has gevent");
+
+        requirePassing(python.orElseThrow(), List.of("under_gevent"));
     }
 
     /** The pinned Python has pydantic, since the package {@code mcp} needs it. */
     @Test
     void modelsOfPydanticAreValues() {
-        String python = SdkTools.pinned("python3").toString();
+        requirePassing(SdkTools.pinned("python3").toString(), List.of("pydantic_values"));
+    }
 
-        assertThat(tools.run(SdkTools.PYTHON, python, "-m", "unittest", "tests.pydantic_values"))
-                .containsPattern("(?m)^Ran [1-9]");
+    private void requirePassing(String python, List<String> modules) {
+        List<String> command = new ArrayList<>(List.of(python, "-m", "unittest", "--verbose"));
+        modules.forEach(module -> command.add("tests." + module));
+
+        String printed = tools.run(SdkTools.PYTHON, command.toArray(String[]::new));
+
+        System.out.println(printed);
+        assertThat(printed).containsPattern("(?m)^Ran [1-9]").doesNotContain("skipped=");
     }
 }

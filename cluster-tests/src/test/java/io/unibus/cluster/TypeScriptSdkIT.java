@@ -14,10 +14,20 @@ final class TypeScriptSdkIT {
     private final SdkTools tools = new SdkTools(scenario);
 
     @Test
-    void theTypeScriptLibraryPassesItsTests() throws IOException, InterruptedException {
-        tools.installTypeScriptTools();
+    void theLibraryPassesItsCoreTests() throws IOException, InterruptedException {
+        requirePassing("core");
+    }
 
-        String printed = tools.run(SdkTools.TYPESCRIPT, "npm", "test");
+    @Test
+    void theLibraryPassesItsExtendedTests() throws IOException, InterruptedException {
+        requirePassing("extended");
+    }
+
+    private void requirePassing(String suites) throws IOException, InterruptedException {
+        tools.installTypeScriptTools();
+        tools.run(SdkTools.TYPESCRIPT, "npm", "run", "build:tests");
+
+        String printed = tools.run(SdkTools.TYPESCRIPT, "node", "--test", "--test-reporter=spec", "build/test/" + suites + ".js");
 
         System.out.println(printed);
         assertThat(printed).containsPattern("(?m) pass [1-9]").containsPattern("(?m) skipped 0$");

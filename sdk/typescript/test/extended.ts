@@ -1,0 +1,6 @@
+// The suites that take long or depend on real time.
+import './scale.js';
+import './workers.js';
+import './deployment.js';
+import './examples.js';
+import './guides.js';
