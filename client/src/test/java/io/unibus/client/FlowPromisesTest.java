@@ -5,6 +5,7 @@ import static io.unibus.client.QueueScene.LONG;
 import static io.unibus.client.QueueScene.MOMENT;
 import static io.unibus.client.QueueScene.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.unibus.client.call.ServiceOffer;
@@ -218,15 +219,20 @@ final class FlowPromisesTest {
 
     @Test
     void resultThatNeverFitsFailsItsChild() {
+        // The worker writes a frame in each round trip for as long as the result is refused.
+        world.bob.network.latency = Duration.ofMillis(125);
         upgradeAndWork(job -> {
             if (job.text().isEmpty()) {
-                job.reply("x".repeat(400_000));
+                job.reply("x".repeat(80_000)); // small, since the worker sends it 30 times
             } else {
+                job.step("fill", () -> "x".repeat(275_000));
                 joinAll(job, List.of(JOB.attempts(1)));
             }
         });
+        JobHandle parent = scene.submit(JOB.text("x".repeat(700_000)));
 
-        assertFails("queue-full", scene.submit(JOB.text("x".repeat(700_000))));
+        assertFails("queue-full", parent);
+        assertThatThrownBy(() -> parent.await(MOMENT)).hasMessageContaining("no space for the result of this child");
     }
 
     @Test

@@ -15,6 +15,8 @@ import io.unibus.client.job.SharedValue;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.testing.TestBus;
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.time.Duration;
 import java.util.Collections;
@@ -28,15 +30,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests children, signals and values between real clients, at their limits. */
-@Timeout(300)
 final class FlowsIT {
-    private static final Duration SOON = Duration.ofMinutes(2);
+    private static final int MANY = FullTier.size(500, 10_000);
 
     @RegisterExtension
     final TestBus bus = new TestBus();
@@ -78,16 +78,16 @@ final class FlowsIT {
                     job.join(all).stream().map(JobResult::text).toList().equals(texts)));
         });
 
-        parents.forEach(parent -> assertThat(parent.await(SOON).text()).isEqualTo("true"));
+        parents.forEach(parent -> assertThat(parent.await(HangLimit.DURATION).text()).isEqualTo("true"));
     }
 
     @Test
-    void defaultQueueHoldsTenThousandValuesForALaterMember() throws Exception {
+    void defaultQueueHoldsManyValuesForALaterMember() throws Exception {
         BusRoom room = queueOf(64);
         String text = "x".repeat(1_024);
         ExecutorService writers = Executors.newFixedThreadPool(8);
         try {
-            for (Future<Long> put : writers.invokeAll(IntStream.range(0, 10_000)
+            for (Future<Long> put : writers.invokeAll(IntStream.range(0, MANY)
                     .<Callable<Long>>mapToObj(i -> () -> room.values().put("memory/" + i, text))
                     .toList())) {
                 assertThat(put.get()).isPositive();
@@ -99,29 +99,28 @@ final class FlowsIT {
 
         JobQueue later = invite(room, "bob");
 
-        assertThat(later.values().list("memory/")).hasSize(10_000);
+        assertThat(later.values().list("memory/")).hasSize(MANY);
         assertThat(later.values().get("memory/0").map(SharedValue::text)).contains(text);
-        assertThat(later.stats().fullness()).isBetween(0.2, 0.35);
+        assertThat(later.stats().fullness() * 10_000 / MANY).as("the share of 10,000 values").isBetween(0.2, 0.35);
     }
 
     @Test
-    void tenThousandJobsWaitWithoutAFrame() throws InterruptedException {
+    void manyJobsWaitWithoutAFrame() throws InterruptedException {
         BusRoom room = queueOf(64);
         List<JobHandle> jobs = room.jobs()
-                .submitAll(Collections.nCopies(10_000, JobRequest.to("ask").lease(Duration.ofSeconds(3))));
+                .submitAll(Collections.nCopies(MANY, JobRequest.to("ask").lease(Duration.ofSeconds(3))));
         invite(room, "bob").work("ask", job -> job.reply(job.waitForSignal("go").text()));
         Polling.everyMillis(200)
                 .await(
                         "all waits",
-                        SOON,
-                        () -> room.jobs().stats().services().get(0).delayed() == 10_000);
+                        () -> room.jobs().stats().services().get(0).delayed() == MANY);
         long before = room.publish("before").join().position().orElseThrow();
 
         Thread.sleep(4_000); // more than a lease
 
         assertThat(room.publish("after").join().position().orElseThrow()).isEqualTo(before + 1);
         jobs.get(7).signal("go", "now");
-        assertThat(jobs.get(7).await(SOON).text()).isEqualTo("now");
+        assertThat(jobs.get(7).await(HangLimit.DURATION).text()).isEqualTo("now");
     }
 
     @Test
@@ -131,7 +130,7 @@ final class FlowsIT {
         old.jobs().work("parent", job -> job.join(List.of(job.spawn("one", JobRequest.to("nobody")))));
         JobHandle parent = old.jobs().submit("parent", "");
         Polling.everyMillis(20)
-                .await("the join", SOON, () -> parent.details().waitsFor().isPresent());
+                .await("the join", () -> parent.details().waitsFor().isPresent());
         JobQueue target = queueOf(1).jobs();
 
         Map<String, JobHandle> copies = old.salvageJobs().copyTo(target);

@@ -25,6 +25,8 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.testing.TestBus;
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -34,14 +36,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a queue between real clients when it is full, large, trimmed or rekeyed. */
-@Timeout(120)
 final class QueueIT {
-    private static final Duration SOON = Duration.ofSeconds(60);
-
     @RegisterExtension
     final TestBus bus = new TestBus();
 
@@ -79,7 +77,7 @@ final class QueueIT {
 
     private static void assertAllDone(List<JobHandle> jobs) {
         for (int i = 0; i < jobs.size(); i++) {
-            assertThat(jobs.get(i).await(SOON).text()).isEqualTo(Integer.toString(i));
+            assertThat(jobs.get(i).await(HangLimit.DURATION).text()).isEqualTo(Integer.toString(i));
         }
     }
 
@@ -106,7 +104,7 @@ final class QueueIT {
         CountDownLatch seen = new CountDownLatch(1);
         invite(room, "bob", "serve:talk").work("talk", job -> {
             job.emit("first");
-            if (seen.await(SOON.toSeconds(), TimeUnit.SECONDS)) {
+            if (seen.await(HangLimit.SECONDS, TimeUnit.SECONDS)) {
                 job.emit("second");
             }
         });
@@ -116,12 +114,12 @@ final class QueueIT {
                 LiveOutput other = reader.find(job.id()).orElseThrow().output()) {
             assertThat(List.of(own, other))
                     .allSatisfy(output ->
-                            assertThat(output.next(SOON).map(OutputPart::text)).contains("first"));
+                            assertThat(output.next(HangLimit.DURATION).map(OutputPart::text)).contains("first"));
             room.rekey();
             seen.countDown();
             for (LiveOutput output : List.of(own, other)) {
-                assertThat(output.next(SOON).map(OutputPart::text)).contains("second");
-                assertThat(output.next(SOON)).isEmpty();
+                assertThat(output.next(HangLimit.DURATION).map(OutputPart::text)).contains("second");
+                assertThat(output.next(HangLimit.DURATION)).isEmpty();
             }
         }
     }
@@ -132,9 +130,9 @@ final class QueueIT {
         invite(room, "bob").work("zeros", job -> job.reply(MessageType.BYTES, new byte[Integer.parseInt(job.text())]));
         JobHandle small = room.jobs().submit("zeros", "1");
         JobHandle large = room.jobs().submit("zeros", "1000000");
-        Endpoint worker = large.await(SOON).worker();
+        Endpoint worker = large.await(HangLimit.DURATION).worker();
         for (int i = 0; i < 14; i++) {
-            room.jobs().submit("zeros", "800000").await(SOON);
+            room.jobs().submit("zeros", "800000").await(HangLimit.DURATION);
         }
 
         JobQueue later = invite(room, "carol");
@@ -142,8 +140,8 @@ final class QueueIT {
         JobHandle found = later.find(large.id().substring(0, 12)).orElseThrow();
         assertThat(found.info().service()).isEqualTo("zeros");
         assertThat(found.info().submitter()).isEqualTo(alice.endpoint());
-        assertThat(found.await(SOON).worker()).isEqualTo(worker);
-        assertThat(later.find(large.id()).orElseThrow().await(SOON).bytes()).hasSize(1_000_000);
+        assertThat(found.await(HangLimit.DURATION).worker()).isEqualTo(worker);
+        assertThat(later.find(large.id()).orElseThrow().await(HangLimit.DURATION).bytes()).hasSize(1_000_000);
     }
 
     @Test
@@ -152,9 +150,9 @@ final class QueueIT {
         JobRequest early = JobRequest.to("large").key("early");
         JobHandle waiting = room.jobs().submit("first-word", "0 waits");
         invite(room, "bob").work("large", job -> job.reply(MessageType.BYTES, new byte[800_000]));
-        room.jobs().submit(early).await(SOON);
+        room.jobs().submit(early).await(HangLimit.DURATION);
         for (int i = 0; i < 40; i++) {
-            assertThat(room.jobs().submit("large", "").await(SOON).bytes()).hasSize(800_000);
+            assertThat(room.jobs().submit("large", "").await(HangLimit.DURATION).bytes()).hasSize(800_000);
         }
         room.remove(bus.profile("bob").identity().endpoint());
         bus.restart();
@@ -164,14 +162,15 @@ final class QueueIT {
         assertAllDone(List.of(waiting));
         JobHandle again = connect("alice").room(room.id()).jobs().submit(early);
         assertThat(again.isDuplicate()).isTrue();
-        assertThatThrownBy(() -> again.await(SOON))
+        assertThatThrownBy(() -> again.await(HangLimit.DURATION))
                 .hasMessageContaining("is done, but the queue no longer has its result");
     }
 
     @Test
     void aBacklogBeyondTheCacheIsDoneAndItsResultsAreFoundLater() {
         BusRoom room = queueOf(64);
-        List<JobHandle> jobs = room.jobs().submitAll(jobsOf(12_000, 1_000));
+        int count = FullTier.size(400, 12_000);
+        List<JobHandle> jobs = room.jobs().submitAll(jobsOf(count, 12_000_000 / count));
         AtomicInteger runs = new AtomicInteger();
         for (String worker : List.of("bob", "carol")) {
             invite(room, worker).work("first-word", job -> {
@@ -186,13 +185,13 @@ final class QueueIT {
         assertThat(later.list()).isEmpty();
         assertThat(later.stats().services())
                 .extracting(QueueStats.ServiceStats::doneTotal)
-                .containsExactly(12_000L);
+                .containsExactly((long) count);
         assertThat(later.find(jobs.get(7).id().substring(0, 16))
                         .orElseThrow()
-                        .await(SOON)
+                        .await(HangLimit.DURATION)
                         .text())
                 .isEqualTo("7");
-        assertThat(later.list(Set.of(JobPhase.DONE), 20_000)).hasSize(12_000);
+        assertThat(later.list(Set.of(JobPhase.DONE), 20_000)).hasSize(count);
         assertThat(later.find("0".repeat(32))).isEmpty();
     }
 
@@ -207,14 +206,14 @@ final class QueueIT {
             }
         });
 
-        assertThat(jobs.submit("nap", "").await(SOON).attempt()).isEqualTo(1);
+        assertThat(jobs.submit("nap", "").await(HangLimit.DURATION).attempt()).isEqualTo(1);
     }
 
     @Test
     void messagesAloneDoNotFillTheLog() {
         BusRoom room = queueOf(1);
         for (int i = 0; i < 25; i++) {
-            assertThat(room.publish(MessageType.BYTES, new byte[800_000])).succeedsWithin(SOON);
+            assertThat(room.publish(MessageType.BYTES, new byte[800_000])).succeedsWithin(HangLimit.DURATION);
         }
     }
 }
