@@ -8,6 +8,7 @@ import io.unibus.client.internal.http.ClusterHttp;
 import io.unibus.client.internal.http.NodeAnswer;
 import io.unibus.client.internal.http.NodeHttp;
 import io.unibus.protocol.RoomId;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -40,7 +41,7 @@ final class ClusterHttpTest {
     void start() throws IOException {
         first = FakeNode.start();
         second = FakeNode.start();
-        client = ControlPlaneClient.of(first.url(), me, Optional.empty(), Duration.ofSeconds(2), Duration.ofSeconds(2));
+        client = ControlPlaneClient.of(first.url(), me, Optional.empty(), HangLimit.DURATION, HangLimit.DURATION);
         client.addNodes(List.of(first.url(), second.url()));
         for (FakeNode node : List.of(first, second)) {
             node.answerWith("GET /rooms/", 200, "application/json", OK);
@@ -95,7 +96,7 @@ final class ClusterHttpTest {
             undecided.answerWith(
                     "GET /rooms/", 503, "application/problem+json", "{\"code\":\"quorum-unconfirmed\",\"status\":503}");
             ControlPlaneClient other = ControlPlaneClient.of(
-                    undecided.url(), me, Optional.empty(), Duration.ofSeconds(2), Duration.ofSeconds(2));
+                    undecided.url(), me, Optional.empty(), HangLimit.DURATION, HangLimit.DURATION);
             other.addNodes(List.of(second.url()));
 
             assertThat(other.members(ROOM)).isEmpty();
@@ -148,7 +149,7 @@ final class ClusterHttpTest {
             refusing.answerWith(
                     "GET /rooms/", 404, "application/problem+json", "{\"code\":\"room-not-found\",\"status\":404}");
             ControlPlaneClient other = ControlPlaneClient.of(
-                    refusing.url(), me, Optional.empty(), Duration.ofSeconds(2), Duration.ofSeconds(2));
+                    refusing.url(), me, Optional.empty(), HangLimit.DURATION, HangLimit.DURATION);
             other.addNodes(List.of(second.url()));
 
             assertThatExceptionOfType(ProblemException.class)
@@ -160,9 +161,11 @@ final class ClusterHttpTest {
 
     @Test
     void aWriteWithoutAnAnswerIsNotRepeatedElsewhere() {
+        ControlPlaneClient hasty = ControlPlaneClient.of(first.url(), me, HangLimit.DURATION, Duration.ofSeconds(2));
+        hasty.addNodes(List.of(second.url()));
         first.hang("POST /users/");
 
-        assertThatExceptionOfType(OutcomeUnknownException.class).isThrownBy(() -> client.revokeUser(me.endpoint()));
+        assertThatExceptionOfType(OutcomeUnknownException.class).isThrownBy(() -> hasty.revokeUser(me.endpoint()));
 
         assertThat(second.requests()).isEmpty();
     }

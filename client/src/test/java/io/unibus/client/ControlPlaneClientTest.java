@@ -18,6 +18,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.User;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -51,7 +52,7 @@ final class ControlPlaneClientTest {
     @BeforeEach
     void start() throws IOException {
         node = FakeNode.start();
-        client = ControlPlaneClient.of(node.url(), me, Duration.ofSeconds(5), Duration.ofSeconds(10));
+        client = ControlPlaneClient.of(node.url(), me, HangLimit.DURATION, HangLimit.DURATION);
     }
 
     @AfterEach
@@ -239,7 +240,7 @@ final class ControlPlaneClientTest {
         CountDownLatch answered = new CountDownLatch(1);
         List<Future<?>> callers = new ArrayList<>();
         for (int i = 0; i < 2 * ForkJoinPool.getCommonPoolParallelism(); i++) {
-            callers.add(ForkJoinPool.commonPool().submit(() -> answered.await(30, TimeUnit.SECONDS)));
+            callers.add(ForkJoinPool.commonPool().submit(() -> answered.await(1, TimeUnit.HOURS)));
         }
         try {
             node.answerWith("GET /nodes", 200, "application/json", "[]");
@@ -248,7 +249,7 @@ final class ControlPlaneClientTest {
             answered.countDown();
         }
         for (Future<?> caller : callers) {
-            caller.get(10, TimeUnit.SECONDS);
+            caller.get(HangLimit.SECONDS, TimeUnit.SECONDS);
         }
     }
 
@@ -333,6 +334,6 @@ final class ControlPlaneClientTest {
     }
 
     private ControlPlaneClient hasty() {
-        return ControlPlaneClient.of(node.url(), me, Duration.ofSeconds(5), Duration.ofMillis(300));
+        return ControlPlaneClient.of(node.url(), me, HangLimit.DURATION, Duration.ofMillis(300));
     }
 }

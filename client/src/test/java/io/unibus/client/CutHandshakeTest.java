@@ -2,6 +2,7 @@ package io.unibus.client;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,13 +25,13 @@ final class CutHandshakeTest {
                     new StatusClient(URI.create("https://127.0.0.1:" + server.getLocalPort()), Optional.empty());
             assertThatThrownBy(client::status).isInstanceOf(UnreachableException.class);
         }
-        cutter.join(10_000);
+        cutter.join(HangLimit.MILLIS);
     }
 
     private static void cutAll(ServerSocket server, boolean resets) {
         while (!server.isClosed()) {
             try (Socket socket = server.accept()) {
-                socket.setSoTimeout(5_000);
+                socket.setSoTimeout(HangLimit.MILLIS);
                 socket.setSoLinger(resets, 0);
                 int unused = socket.getInputStream().read(new byte[4_096]);
             } catch (IOException e) {

@@ -13,7 +13,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -178,7 +177,6 @@ final class IdentityTest {
     }
 
     @Test
-    @Timeout(30)
     void aPipeIsRefusedAndNotWaitedFor() throws Exception {
         Path pipe = directory.resolve("pipe");
         int made = new ProcessBuilder("mkfifo", "-m", "600", pipe.toString())

@@ -1,10 +1,10 @@
 package io.unibus.client;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,7 +24,6 @@ public final class NodeJsProgram {
     private static final NpmDirectory PACKAGE = new NpmDirectory(DIRECTORY, Optional.empty());
     private static final Pattern VERSION = Pattern.compile("v(\\d+)\\.(\\d+)\\..*");
     private static final Pattern MINIMUM = Pattern.compile("\"node\": \">=(\\d+)\\.(\\d+)\\.");
-    private static final Duration RUN_LIMIT = Duration.ofMinutes(1);
 
     private NodeJsProgram() {}
 
@@ -55,7 +54,7 @@ public final class NodeJsProgram {
     static String run(String script, List<String> words) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("node", script));
         command.addAll(words);
-        return PACKAGE.run(RUN_LIMIT, command);
+        return PACKAGE.run(HangLimit.DURATION, command);
     }
 
     /** Runs a command that needs the global {@code WebSocket}, which Node.js 20 has by a flag, and returns its output. */
@@ -80,7 +79,7 @@ public final class NodeJsProgram {
             Assumptions.assumeTrue(findOnPath(program).isPresent(), "there is no " + program + " on this machine");
         }
         Files.createDirectories(DIRECTORY);
-        String version = PACKAGE.run(RUN_LIMIT, List.of("node", "--version")).strip();
+        String version = PACKAGE.run(HangLimit.DURATION, List.of("node", "--version")).strip();
         String wanted = Files.readString(SOURCES.resolve("package.json"));
         Matcher found = VERSION.matcher(version);
         Matcher minimum = MINIMUM.matcher(wanted);

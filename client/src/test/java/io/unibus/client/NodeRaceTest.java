@@ -3,22 +3,25 @@ package io.unibus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
+import io.unibus.client.internal.token.InviterAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests with which node a client of several begins. The time limit is below that of a request to a frozen node. */
-@Timeout(10)
+/** Tests with which node a client of several begins. */
 final class NodeRaceTest {
+    /** Longer than the test may take, so that a wait for the frozen node fails it. */
+    private static final Duration FOR_EVER = Duration.ofHours(1);
+
     private ServerSocket frozen;
     private FakeNode first;
     private FakeNode second;
@@ -88,7 +91,7 @@ final class NodeRaceTest {
     private static void assertAnsweredBy(FakeNode node, List<URI> urls) {
         node.answerWith("GET /users", 200, "application/json", "[]");
         ControlPlaneClient client =
-                ControlPlaneClient.of(urls, Identity.generate(SeededRandom.fresh()), Optional.empty());
+                ControlPlaneClient.of(new InviterAddress(urls, Optional.empty(), List.of()), Identity.generate(SeededRandom.fresh()), FOR_EVER, FOR_EVER);
 
         assertThat(client.users()).isEmpty();
         assertThat(client.preferred()).isEqualTo(node.url());

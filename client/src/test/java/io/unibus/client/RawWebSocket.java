@@ -3,6 +3,7 @@ package io.unibus.client;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.unibus.protocol.JsonObject;
+import io.unibus.testsupport.HangLimit;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -23,7 +24,6 @@ import javax.net.ssl.SSLException;
 
 /** A client of a node's {@code /bus} that sends the lines of NATS itself, and reads only when it is told to. */
 public final class RawWebSocket implements AutoCloseable {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final Pattern LENGTH = Pattern.compile("(?i)Content-Length: (\\d+)");
     private static final int BINARY = 0x82;
     private static final int CLOSE = 0x88;
@@ -50,14 +50,14 @@ public final class RawWebSocket implements AutoCloseable {
         Socket socket = new Socket();
         socket.setReceiveBufferSize(64 * 1024);
         socket.setTcpNoDelay(true);
-        socket.connect(new InetSocketAddress(node.getHost(), node.getPort()), (int) LIMIT.toMillis());
+        socket.connect(new InetSocketAddress(node.getHost(), node.getPort()), HangLimit.MILLIS);
         return socket;
     }
 
     /** Asks for an upgrade, and reads the answer and, if that is 101, the server's {@code INFO}. */
     public static RawWebSocket over(Socket socket, String host, String... fields) throws IOException {
         RawWebSocket client = new RawWebSocket(socket);
-        client.waitAtMost(LIMIT);
+        client.waitAtMost(HangLimit.DURATION);
         List<String> lines = new ArrayList<>(List.of(
                 "GET /bus HTTP/1.1",
                 "Host: " + host,

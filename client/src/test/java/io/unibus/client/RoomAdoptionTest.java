@@ -7,8 +7,8 @@ import io.unibus.protocol.Epoch;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,6 +167,6 @@ final class RoomAdoptionTest {
 
     private Rooms roomsOf(Identity identity) {
         return new Rooms(
-                ControlPlaneClient.of(node.url(), identity, Duration.ofSeconds(5), Duration.ofSeconds(10)), identity);
+                ControlPlaneClient.of(node.url(), identity, HangLimit.DURATION, HangLimit.DURATION), identity);
     }
 }

@@ -21,6 +21,7 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.chain.RoomLink;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -548,7 +549,7 @@ final class RoomChainsTest {
     }
 
     private ControlPlaneClient client(Identity identity) {
-        return ControlPlaneClient.of(node.url(), identity, Duration.ofSeconds(5), Duration.ofSeconds(10));
+        return ControlPlaneClient.of(node.url(), identity, HangLimit.DURATION, HangLimit.DURATION);
     }
 
     /** Returns the owner's rooms in a client that has verified nothing yet. */

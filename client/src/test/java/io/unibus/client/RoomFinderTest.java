@@ -10,9 +10,9 @@ import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -76,7 +76,7 @@ final class RoomFinderTest {
 
     @Test
     void subjectThatWasGivenToAnotherRoomNoLongerMeansTheFirst(@TempDir Path directory) {
-        try (StateDirectory state = StateDirectory.open(directory.resolve("state"), Duration.ofSeconds(5))) {
+        try (StateDirectory state = StateDirectory.open(directory.resolve("state"), HangLimit.DURATION)) {
             Rooms here = new Rooms(ControlPlaneClient.of(node.url(), alice), alice, state);
             Rooms there = new Rooms(ControlPlaneClient.of(other.url(), alice), alice, state);
             RoomId first = here.create(Optional.of(TEAM), RoomPolicy.DEFAULT).roomId();

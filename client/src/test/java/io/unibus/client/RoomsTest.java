@@ -12,6 +12,7 @@ import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -107,7 +108,7 @@ final class RoomsTest {
     @Test
     void anOutcomeThatCannotBeReadStaysUnknown() {
         Rooms hasty = new Rooms(
-                ControlPlaneClient.of(node.url(), owner, Duration.ofSeconds(5), Duration.ofMillis(300)), owner);
+                ControlPlaneClient.of(node.url(), owner, HangLimit.DURATION, Duration.ofMillis(300)), owner);
         node.lose("POST /rooms");
         node.hang("GET /rooms/");
 
@@ -475,7 +476,7 @@ final class RoomsTest {
 
     private Rooms roomsOf(Identity identity) {
         return new Rooms(
-                ControlPlaneClient.of(node.url(), identity, Duration.ofSeconds(5), Duration.ofSeconds(10)), identity);
+                ControlPlaneClient.of(node.url(), identity, HangLimit.DURATION, HangLimit.DURATION), identity);
     }
 
     private static String rekeyOf(RoomId room) {

@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.testsupport.HangLimit;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * thread waits for it, so a seed still repeats its events. Closed by the test.
  */
 final class SimulatedThreads implements AutoCloseable {
-    private static final Duration LONGEST_TURN = Duration.ofSeconds(60);
-
     /** The time for the requests of one task on a healthy network. */
     private static final Duration LONGEST_REQUESTS = Duration.ofMillis(100);
 
@@ -101,7 +100,7 @@ final class SimulatedThreads implements AutoCloseable {
         private void takeTurn() {
             turn.release();
             try {
-                if (!returned.tryAcquire(LONGEST_TURN.toSeconds(), TimeUnit.SECONDS)) {
+                if (!returned.tryAcquire(HangLimit.SECONDS, TimeUnit.SECONDS)) {
                     throw new AssertionError("a task blocks outside simulated time: " + List.of(getStackTrace()));
                 }
             } catch (InterruptedException e) {

@@ -10,6 +10,7 @@ import io.unibus.client.internal.state.PinnedChain;
 import io.unibus.client.internal.state.PositionStore;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.chain.RoomLink;
+import io.unibus.testsupport.HangLimit;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -128,7 +129,7 @@ final class StateDirectoryTest {
 
             assertThat(System.nanoTime() - begin).isGreaterThanOrEqualTo(timeout.toNanos());
             user.getOutputStream().close();
-            StateDirectory.open(directory, Duration.ofSeconds(30)).close();
+            StateDirectory.open(directory, HangLimit.DURATION).close();
         } finally {
             end(user.destroyForcibly());
         }
@@ -229,7 +230,7 @@ final class StateDirectoryTest {
                 users.add(CompletableFuture.runAsync(() -> rooms.verify(room.id)));
             }
             for (CompletableFuture<Void> user : users) {
-                user.get(60, TimeUnit.SECONDS);
+                user.get(HangLimit.SECONDS, TimeUnit.SECONDS);
             }
 
             assertThat(directory.resolve("rooms/" + room.id + ".links"))
@@ -270,7 +271,7 @@ final class StateDirectoryTest {
     }
 
     private static void end(Process process) throws InterruptedException {
-        if (!process.waitFor(30, TimeUnit.SECONDS)) {
+        if (!process.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS)) {
             process.destroyForcibly().waitFor();
         }
     }

@@ -11,6 +11,7 @@ import io.unibus.node.cli.CommandRun;
 import io.unibus.node.cli.Main;
 import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,11 +31,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests commands and the library with profiles, against a node with TLS that lets only its users in. */
-@Timeout(120)
 @SuppressWarnings("NullAway.Init")
 final class ProfileCommandsIT {
     @TempDir
@@ -193,7 +192,7 @@ final class ProfileCommandsIT {
                         state.toString()),
                 "serve deployed env --jobs --wait-for-node 60s -- sh " + script);
         try {
-            assertThat(succeed(admin, "job submit deployed env x --wait --json --timeout 60s")
+            assertThat(succeed(admin, "job submit deployed env x --wait --json --timeout " + HangLimit.SECONDS + "s")
                             .out())
                     .contains("secret=unset");
         } finally {
@@ -217,7 +216,7 @@ final class ProfileCommandsIT {
             throws IOException, InterruptedException {
         Process process = start(variables, words);
         try {
-            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
             return process.exitValue() + " " + Files.readString(directory.resolve("output"));
         } finally {
             process.destroyForcibly();

@@ -17,6 +17,8 @@ import io.unibus.protocol.frame.EpochFrameKey;
 import io.unibus.protocol.frame.FrameRefusedException;
 import io.unibus.protocol.frame.SealedFrame;
 import io.unibus.store.Store;
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,7 +38,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Follows the procedures of the manual for people who go: a revocation, a restore, a stolen seed and a lost one. In commands,
  * {@code @name} stands for an endpoint.
  */
-@Timeout(90)
 @SuppressWarnings("NullAway.Init")
 final class DepartingMembersIT {
     private static final Duration PROMISED = Duration.ofSeconds(5);
@@ -79,8 +79,7 @@ final class DepartingMembersIT {
                     "no rekeys");
 
             Duration took = Duration.ofNanos(System.nanoTime() - revokedAt);
-            System.out.println("three rooms were rekeyed " + took.toMillis() + " ms after the revocation");
-            assertThat(took).isLessThan(PROMISED);
+            FullTier.requireWithin("the rekey of three rooms after a revocation", took, PROMISED);
             for (BusRoom room : rooms) {
                 assertThat(room.verify().orElseThrow().state().members()).containsOnlyKeys(alice.endpoint());
                 RoomSecret key = Objects.requireNonNull(keys.get(room.id()));
@@ -406,8 +405,8 @@ final class DepartingMembersIT {
     private static byte[] tapped(Connection tap, BusRoom room, String text) throws Exception {
         Subscription frames = tap.subscribe(room.subject().value());
         tap.flush(PROMISED);
-        room.publish(text).get(20, TimeUnit.SECONDS);
-        byte[] frame = frames.nextMessage(PROMISED).getData();
+        room.publish(text).get(HangLimit.SECONDS, TimeUnit.SECONDS);
+        byte[] frame = frames.nextMessage(HangLimit.DURATION).getData();
         frames.unsubscribe();
         return frame;
     }

@@ -9,6 +9,7 @@ import io.unibus.protocol.frame.FrameHeader;
 import io.unibus.protocol.frame.FrameRefusal;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.frame.SealedFrame;
+import io.unibus.testsupport.HangLimit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,13 +26,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests an evil node that changes, repeats or drops frames on the bus: clients refuse the frames that were changed or
  * come again, and say what is missing.
  */
-@Timeout(60)
 final class EvilBusIT extends EvilSceneBase {
     private EvilBus bus;
     private WatchedPeer bob;
@@ -89,13 +88,13 @@ final class EvilBusIT extends EvilSceneBase {
         for (String text : said) {
             receipts.add(scene.victim.publish(text));
             if (receipts.size() % 500 == 250) {
-                receipts.get(receipts.size() - 100).get(20, TimeUnit.SECONDS);
+                receipts.get(receipts.size() - 100).get(HangLimit.SECONDS, TimeUnit.SECONDS);
                 bus.cut();
             }
         }
 
         for (CompletableFuture<Receipt> receipt : receipts) {
-            receipt.get(20, TimeUnit.SECONDS);
+            receipt.get(HangLimit.SECONDS, TimeUnit.SECONDS);
         }
         WatchedPeer.await(() -> heard.size() >= said.size(), "not all are heard");
         assertThat(heard).containsExactlyElementsOf(said);
@@ -115,7 +114,7 @@ final class EvilBusIT extends EvilSceneBase {
         }
 
         for (CompletableFuture<Receipt> receipt : receipts) {
-            receipt.get(30, TimeUnit.SECONDS);
+            receipt.get(HangLimit.SECONDS, TimeUnit.SECONDS);
         }
 
         assertThat(bus.logins()).hasSize(logins);
@@ -126,7 +125,7 @@ final class EvilBusIT extends EvilSceneBase {
         BusRoom other = scene.alice.connect(node.http()).createRoom();
         other.invite(scene.mallory.endpoint());
         scene.mallory.join(scene.evil.http(), other.id());
-        other.publish("evil").get(10, TimeUnit.SECONDS);
+        other.publish("evil").get(HangLimit.SECONDS, TimeUnit.SECONDS);
         scene.mallory.awaitShown("evil");
 
         byte[] frame = bus.heard(other.subject().value()).get(0).data();
@@ -223,7 +222,7 @@ final class EvilBusIT extends EvilSceneBase {
     @Threat("read messages")
     void nothingThatPassesHoldsAMessageOrARoomKey() throws Exception {
         scene.room.rekey();
-        scene.victim.publish("an answer").get(10, TimeUnit.SECONDS);
+        scene.victim.publish("an answer").get(HangLimit.SECONDS, TimeUnit.SECONDS);
         bob.awaitShown("an answer");
 
         String passed = scene.evil.passed();
@@ -275,7 +274,7 @@ final class EvilBusIT extends EvilSceneBase {
         WatchedPeer.await(() -> bus.logins().size() > logins, "the client does not connect again");
         bus.greet(UnaryOperator.identity());
 
-        receipt.get(20, TimeUnit.SECONDS);
+        receipt.get(HangLimit.SECONDS, TimeUnit.SECONDS);
         scene.bob.awaitShown("sent in the end");
         assertThat(bus.published(subject)).hasSize(1);
     }

@@ -36,10 +36,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests what an evil node and an evil member can do to the calls between Alice and Bob, and to Bob's view of who is there. */
-@Timeout(60)
 final class EvilCallsIT extends EvilSceneBase {
     /** The bodies of the calls that {@link #echo} has handled. */
     private final List<String> ran = new CopyOnWriteArrayList<>();

@@ -41,13 +41,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests files through a node that lies when it is told to. Alice owns each room, and Bob is a member. */
-@Timeout(90)
 final class EvilFilesIT {
-
     private static final int CHUNK = FileReservation.PLAIN_BYTES;
     private static final String CHUNKS = "GET /rooms/.*/chunks/.*";
     private static final Deque<AutoCloseable> OPENED = new ArrayDeque<>();
@@ -117,7 +114,6 @@ final class EvilFilesIT {
 
     /** Takes the minute for which a transfer asks again. */
     @Test
-    @Timeout(180)
     void chunkThatNeverArrivesGivesAnErrorAndNoFile() {
         String id = put("one");
         node.answer("GET .*/chunks/2", (request, truth) -> {

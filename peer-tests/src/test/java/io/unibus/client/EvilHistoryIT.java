@@ -23,6 +23,7 @@ import io.unibus.protocol.frame.FrameSealer;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.message.JobRecord;
 import io.unibus.protocol.message.JobRecordCodec;
+import io.unibus.testsupport.HangLimit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -45,10 +46,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests what an evil node and an evil member can do with the history of a room. */
-@Timeout(60)
 final class EvilHistoryIT extends EvilSceneBase {
     private static final RoomPolicy KEPT =
             RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofDays(1), 16 << 20));
@@ -79,7 +78,7 @@ final class EvilHistoryIT extends EvilSceneBase {
                 ? List.of(packet.withData(new byte[] {1, 2, 3}), packet)
                 : List.of(packet));
 
-        Receipt receipt = scene.victim.publish("stored all the same").get(20, TimeUnit.SECONDS);
+        Receipt receipt = scene.victim.publish("stored all the same").get(HangLimit.SECONDS, TimeUnit.SECONDS);
 
         assertThat(taken).isTrue();
         assertThat(receipt.isStored()).isTrue();
@@ -113,7 +112,7 @@ final class EvilHistoryIT extends EvilSceneBase {
             JobHandle job = scene.victim.jobs().submit(JobRequest.to("echo").text("honest"));
             scene.room.jobs().work("echo", incoming -> incoming.reply(incoming.text()));
 
-            assertThat(job.await(Duration.ofSeconds(20)).text()).isEqualTo("honest");
+            assertThat(job.await(HangLimit.DURATION).text()).isEqualTo("honest");
             assertThat(scene.room.jobs().list())
                     .extracting(JobInfo::id)
                     .containsExactly(
@@ -148,7 +147,7 @@ final class EvilHistoryIT extends EvilSceneBase {
                                 packet.data())
                         : packet));
 
-        Receipt receipt = scene.victim.publish("at its place").get(20, TimeUnit.SECONDS);
+        Receipt receipt = scene.victim.publish("at its place").get(HangLimit.SECONDS, TimeUnit.SECONDS);
         scene.say("after it");
 
         bob.awaitShown("after it");
@@ -162,7 +161,7 @@ final class EvilHistoryIT extends EvilSceneBase {
         BusRoom flooded = scene.mallory.join(node.http(), scene.room.id());
         String filler = "x".repeat(800 << 10);
         for (long sent = 0; sent <= KEPT.history().orElseThrow().maxBytes(); sent += filler.length()) {
-            flooded.publish(filler).get(20, TimeUnit.SECONDS);
+            flooded.publish(filler).get(HangLimit.SECONDS, TimeUnit.SECONDS);
         }
 
         try (MessageHistory history = scene.room.history(From.beginning())) {
@@ -353,7 +352,7 @@ final class EvilHistoryIT extends EvilSceneBase {
     private static void awaitIdle(BusRoom room) throws Exception {
         CompletableFuture<RoomMessage> first = new CompletableFuture<>();
         RoomSubscription probe = room.subscribe(From.beginning(), first::complete);
-        first.get(20, TimeUnit.SECONDS);
+        first.get(HangLimit.SECONDS, TimeUnit.SECONDS);
         probe.close();
     }
 
@@ -449,7 +448,7 @@ final class EvilHistoryIT extends EvilSceneBase {
         Connection publisher = Nats.connect(node.bus());
         try {
             publisher.publish(written, new Headers().put("Nats-Msg-Id", id), data);
-            publisher.flush(Duration.ofSeconds(5));
+            publisher.flush(HangLimit.DURATION);
         } finally {
             publisher.close();
         }
@@ -486,7 +485,7 @@ final class EvilHistoryIT extends EvilSceneBase {
             publisher.publish(written, scene.sealed(mallory.endpoint(), mallory, now, after));
             publisher.publish(written, scene.sealed(mallory.endpoint(), mallory, now.plusSeconds(61), after));
             publisher.publish(written, late);
-            publisher.flush(Duration.ofSeconds(5));
+            publisher.flush(HangLimit.DURATION);
         } finally {
             publisher.close();
         }

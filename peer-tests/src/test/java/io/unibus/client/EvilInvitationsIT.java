@@ -23,6 +23,7 @@ import io.unibus.protocol.invitation.InvitationStatus;
 import io.unibus.protocol.invitation.InvitationTerms;
 import io.unibus.protocol.invitation.Redemption;
 import io.unibus.protocol.invitation.RegisteredInvitation;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -42,11 +43,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that an evil node can neither use, alter nor revive an invitation string, nor lead its joiner astray. */
-@Timeout(60)
 final class EvilInvitationsIT {
     private static final SecureRandom random = new SecureRandom();
     private static final String INVITATION = "GET /invitations/[^/]+";
@@ -257,7 +256,7 @@ final class EvilInvitationsIT {
 
     private synchronized StateDirectory state(Identity identity) {
         StateDirectory state =
-                StateDirectory.open(directory.resolve(identity.endpoint().nkey()), Duration.ofSeconds(5));
+                StateDirectory.open(directory.resolve(identity.endpoint().nkey()), HangLimit.DURATION);
         states.add(state);
         return state;
     }

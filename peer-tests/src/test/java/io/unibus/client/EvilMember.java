@@ -26,9 +26,9 @@ import io.unibus.protocol.message.Announcement;
 import io.unibus.protocol.message.AnnouncementCodec;
 import io.unibus.protocol.message.CallMessage;
 import io.unibus.protocol.message.CallMessageCodec;
+import io.unibus.testsupport.HangLimit;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -43,7 +43,6 @@ import java.util.stream.Stream;
  */
 final class EvilMember {
     private static final SecureRandom random = new SecureRandom();
-    private static final Duration SOON = Duration.ofSeconds(15);
 
     private final Identity identity;
     private final ChainState state;
@@ -176,7 +175,7 @@ final class EvilMember {
     }
 
     static byte[] nextOn(Subscription subscription) throws InterruptedException {
-        Message message = subscription.nextMessage(SOON);
+        Message message = subscription.nextMessage(HangLimit.DURATION);
         assertThat(message).as("a message on " + subscription.getSubject()).isNotNull();
         return message.getData();
     }
@@ -186,7 +185,7 @@ final class EvilMember {
         for (byte[] frame : frames) {
             connection.publish(subject, frame);
         }
-        connection.flush(SOON);
+        connection.flush(HangLimit.DURATION);
     }
 
     /** Returns a direct frame that names other instances. */

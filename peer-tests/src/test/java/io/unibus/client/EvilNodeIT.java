@@ -25,6 +25,7 @@ import io.unibus.protocol.chain.RoomLink;
 import io.unibus.protocol.frame.EpochFrameKey;
 import io.unibus.protocol.frame.FrameRefusal;
 import io.unibus.protocol.frame.SealedFrame;
+import io.unibus.testsupport.HangLimit;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,12 +35,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests that clients believe nothing that an evil node tells them over HTTP about rooms, unless an owner has signed it.
  */
-@Timeout(60)
 final class EvilNodeIT extends EvilSceneBase {
     private static final SecureRandom random = new SecureRandom();
 
@@ -194,7 +193,7 @@ final class EvilNodeIT extends EvilSceneBase {
         });
         scene.restartBob();
 
-        scene.victim.publish("not in clear").get(10, TimeUnit.SECONDS);
+        scene.victim.publish("not in clear").get(HangLimit.SECONDS, TimeUnit.SECONDS);
         bob.awaitShown("not in clear");
 
         assertThat(SealedFrame.parse(scene.lastPublished()).header().sender()).isEqualTo(bob.endpoint());
@@ -234,7 +233,7 @@ final class EvilNodeIT extends EvilSceneBase {
                 told.roomId(), told.subject(), Epoch.FIRST, told.policy(), told.role(), told.joinedAt()));
         scene.restartBob();
 
-        scene.victim.publish("in which?").get(10, TimeUnit.SECONDS);
+        scene.victim.publish("in which?").get(HangLimit.SECONDS, TimeUnit.SECONDS);
         bob.awaitShown("in which?");
 
         assertThat(SealedFrame.parse(scene.lastPublished()).header().epoch()).isEqualTo(new Epoch(2));
@@ -288,7 +287,7 @@ final class EvilNodeIT extends EvilSceneBase {
         try (EpochFrameKey kept = scene.key(mallory, Epoch.FIRST)) {
             scene.room.remove(mallory.endpoint());
 
-            scene.victim.publish("who reads this?").get(10, TimeUnit.SECONDS);
+            scene.victim.publish("who reads this?").get(HangLimit.SECONDS, TimeUnit.SECONDS);
             bob.awaitShown("who reads this?");
             assertThat(EvilScene.open(kept, scene.lastPublished())).containsExactly("who reads this?");
         }

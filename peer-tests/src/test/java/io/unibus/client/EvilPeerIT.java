@@ -27,13 +27,11 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests what an evil member, a former one and a thief can do to a peer: it refuses each attempt with the reason, and
  * shows nothing of it.
  */
-@Timeout(60)
 final class EvilPeerIT extends EvilSceneBase {
     private static final SecureRandom random = new SecureRandom();
 

@@ -18,6 +18,7 @@ import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.frame.FrameRefusal;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -34,15 +35,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a guest whose client ignores its limits, on a node whose bus enforces nothing. */
-@Timeout(90)
 final class EvilRightsIT {
-    private static final Duration SOON = Duration.ofSeconds(30);
     private static final Polling POLL = Polling.everyMillis(20);
     private static final HistoryPolicy KEPT = new HistoryPolicy(Duration.ofHours(1), 8 << 20);
 
@@ -118,14 +116,14 @@ final class EvilRightsIT {
         List<String> heard = new CopyOnWriteArrayList<>();
         room.subscribe(message -> heard.add(message.text()));
 
-        assertThat(evil.publish("forged")).succeedsWithin(SOON);
-        POLL.await("the refusal", SOON, () -> room.refusals().containsKey(FrameRefusal.NOT_ALLOWED));
+        assertThat(evil.publish("forged")).succeedsWithin(HangLimit.DURATION);
+        POLL.await("the refusal", () -> room.refusals().containsKey(FrameRefusal.NOT_ALLOWED));
         assertThat(heard).isEmpty();
         if (hasHistory) {
-            assertThat(room.publish("true")).succeedsWithin(SOON);
+            assertThat(room.publish("true")).succeedsWithin(HangLimit.DURATION);
             List<String> past = new CopyOnWriteArrayList<>();
             room.subscribe(From.beginning(), message -> past.add(message.text()));
-            POLL.await("the history", SOON, () -> past.contains("true"));
+            POLL.await("the history", () -> past.contains("true"));
             assertThat(past).containsExactly("true");
         }
     }
@@ -153,13 +151,13 @@ final class EvilRightsIT {
         JobQueue evil = admitChanged(room, "call").jobs();
         JobHandle job = room.jobs().submit(JobRequest.to("build"));
         evil.work(ServiceOffer.named("build"), taken -> taken.reply("guest"));
-        assertThat(evil.find(job.id()).orElseThrow().await(SOON).text())
+        assertThat(evil.find(job.id()).orElseThrow().await(HangLimit.DURATION).text())
                 .as("its own belief")
                 .isEqualTo("guest");
 
         assertThat(room.jobs().list(Set.of(JobPhase.WAITING), 9)).hasSize(1);
         room.jobs().work(ServiceOffer.named("build"), taken -> taken.reply("alice"));
-        assertThat(job.await(SOON).text()).isEqualTo("alice");
+        assertThat(job.await(HangLimit.DURATION).text()).isEqualTo("alice");
     }
 
     @Test
@@ -190,13 +188,12 @@ final class EvilRightsIT {
                 .work(
                         ServiceOffer.named("test"),
                         job -> job.reply("" + job.text().length()));
-        assertThat(submitted).map(job -> job.await(SOON).text()).containsExactly("800000", "800000", "2000000");
+        assertThat(submitted).map(job -> job.await(HangLimit.DURATION).text()).containsExactly("800000", "800000", "2000000");
     }
 
     private void awaitGuestIn(BusRoom room) {
         POLL.await(
                 "the guest's announcement",
-                SOON,
                 () -> room.present().stream()
                         .anyMatch(instance -> instance.endpoint().equals(guest.endpoint())));
     }

@@ -19,6 +19,7 @@ import io.unibus.protocol.frame.FrameRefusal;
 import io.unibus.protocol.frame.FrameRefusedException;
 import io.unibus.protocol.frame.FrameSealer;
 import io.unibus.protocol.frame.SealedFrame;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -66,7 +67,7 @@ final class EvilScene implements AutoCloseable {
 
     /** Makes Alice say something, which Bob need not hear. */
     void say(String text) throws Exception {
-        room.publish(text).get(10, TimeUnit.SECONDS);
+        room.publish(text).get(HangLimit.SECONDS, TimeUnit.SECONDS);
     }
 
     /** Closes Bob's client and connects another, as when his process begins anew. */

@@ -8,6 +8,7 @@ import io.unibus.protocol.EncodedLink;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,11 +24,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what a client requests and stores for an invitation that it has not accepted. */
-@Timeout(60)
 final class InvitationCostIT {
     private static TestNode node;
 
@@ -110,7 +109,7 @@ final class InvitationCostIT {
         ofStranger.rekey(offered);
         RoomId wanted = invitationOf(new Rooms(node.client(friend), friend));
 
-        assertThat(joined.get(20, TimeUnit.SECONDS).id()).isEqualTo(wanted);
+        assertThat(joined.get(HangLimit.SECONDS, TimeUnit.SECONDS).id()).isEqualTo(wanted);
         assertThat(requestsAbout(offered)).hasSize(1);
         assertThat(filesOf(offered)).isEmpty();
     }

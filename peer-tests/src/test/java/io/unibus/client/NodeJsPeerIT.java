@@ -8,6 +8,7 @@ import io.unibus.node.TestNode;
 import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
@@ -22,14 +23,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests that a peer in Node.js, with the libraries for NATS and for signed requests that others made, is served by a node that lets in
  * proven users only. Skipped without Node.js.
  */
-@Timeout(180)
 final class NodeJsPeerIT {
     private final Identity alice = Identity.generate(new SecureRandom());
 
@@ -100,14 +99,14 @@ final class NodeJsPeerIT {
                 assertThat(first.text()).isEqualTo("hello from Node.js");
                 assertThat(first.sender()).contains(bob.endpoint());
 
-                room.publish("hello from Java").get(20, TimeUnit.SECONDS);
+                room.publish("hello from Java").get(HangLimit.SECONDS, TimeUnit.SECONDS);
                 JsonObject answer = JsonObject.parse(printed.readLine().getBytes(UTF_8));
                 assertThat(answer.requiredString("text")).isEqualTo("hello from Java");
                 assertThat(answer.requiredString("sender"))
                         .isEqualTo(alice.endpoint().nkey());
 
                 peer.destroy();
-                assertThat(peer.waitFor(10, TimeUnit.SECONDS)).isTrue();
+                assertThat(peer.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
                 assertThat(peer.exitValue()).isZero();
             } finally {
                 peer.destroyForcibly();

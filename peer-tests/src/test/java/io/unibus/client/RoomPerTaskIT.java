@@ -12,6 +12,7 @@ import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,11 +31,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the cost of a room for an orchestrator that has many others. */
-@Timeout(180)
 final class RoomPerTaskIT {
     private static final RoomPolicy KEPT =
             RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), 1 << 20));
@@ -92,9 +91,9 @@ final class RoomPerTaskIT {
             for (int i = 0; i < tasks; i++) {
                 RoomId id = client.createRoom(Optional.empty(), KEPT).id();
                 BusRoom room = client.room(id.value());
-                assertThat(room.publish("task").get(30, TimeUnit.SECONDS)).isNotNull();
+                assertThat(room.publish("task").get(HangLimit.SECONDS, TimeUnit.SECONDS)).isNotNull();
                 room.delete();
-                assertThat(left.poll(30, TimeUnit.SECONDS)).isEqualTo(id);
+                assertThat(left.poll(HangLimit.SECONDS, TimeUnit.SECONDS)).isEqualTo(id);
             }
         }
     }

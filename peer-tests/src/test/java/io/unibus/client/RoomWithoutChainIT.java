@@ -13,6 +13,7 @@ import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,7 +22,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -35,14 +35,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests encrypted rooms that programs for version 0.0 create and change, with unsigned requests and without links, and
  * what the library and the commands make of them.
  */
-@Timeout(60)
 final class RoomWithoutChainIT {
     @Nested
     final class InSqliteWithBusAuthOff extends OnNode {
@@ -187,7 +185,7 @@ final class RoomWithoutChainIT {
 
                 assertThat(run("room adopt --yes " + room).exitCode()).isZero();
 
-                assertThat(joined.get(20, TimeUnit.SECONDS).id()).isEqualTo(room);
+                assertThat(joined.get(HangLimit.SECONDS, TimeUnit.SECONDS).id()).isEqualTo(room);
                 assertThat(bot.broken()).singleElement().isInstanceOf(ProblemException.class);
             }
         }
@@ -234,7 +232,7 @@ final class RoomWithoutChainIT {
         private String send(Endpoint caller, String method, String path, String json)
                 throws IOException, InterruptedException {
             HttpRequest request = HttpRequest.newBuilder(node.http().resolve(path))
-                    .timeout(Duration.ofSeconds(20))
+                    .timeout(HangLimit.DURATION)
                     .header(Headers.ENDPOINT, caller.nkey())
                     .method(method, BodyPublishers.ofString(json.replace('\'', '"')))
                     .build();

@@ -3,11 +3,11 @@ package io.unibus.client;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.frame.FrameRefusal;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,8 +17,6 @@ import java.util.function.BooleanSupplier;
 
 /** A peer that writes down what it is shown and told, across its restarts. Closed by the test. */
 final class WatchedPeer implements ClientListener, AutoCloseable {
-    private static final Duration SOON = Duration.ofSeconds(15);
-
     private final Identity identity = Identity.generate(new SecureRandom());
     private final Path state;
     private final List<String> shown = new CopyOnWriteArrayList<>();
@@ -88,8 +86,8 @@ final class WatchedPeer implements ClientListener, AutoCloseable {
     }
 
     static void await(BooleanSupplier condition, String otherwise) throws InterruptedException {
-        if (!Polling.everyMillis(2).holdsWithin(SOON, condition::getAsBoolean)) {
-            throw new AssertionError("not within " + SOON.toSeconds() + " s: " + otherwise);
+        if (!Polling.everyMillis(2).holdsWithin(HangLimit.DURATION, condition::getAsBoolean)) {
+            throw new AssertionError("not within " + HangLimit.SECONDS + " s: " + otherwise);
         }
     }
 

@@ -22,6 +22,7 @@ import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import io.unibus.node.tls.TestAuthority;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -30,7 +31,6 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.SecureRandom;
 import java.security.cert.CertificateFactory;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -39,11 +39,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the client's TLS against a node whose certificate names {@code localhost}, but not its address. */
-@Timeout(60)
 final class BusHostNameIT {
     private final Identity identity = Identity.generate(new SecureRandom());
 
@@ -69,7 +67,7 @@ final class BusHostNameIT {
                 .stateless()
                 .trust(authority())
                 .connect()) {
-            assertThat(client.createRoom().publish("hello")).succeedsWithin(Duration.ofSeconds(20));
+            assertThat(client.createRoom().publish("hello")).succeedsWithin(HangLimit.DURATION);
         }
     }
 
@@ -90,7 +88,7 @@ final class BusHostNameIT {
 
         try (UnibusClient client = builder.connect()) {
             assertThat(server).isCompletedWithValue("wss://" + http.getAuthority() + "/bus");
-            assertThat(client.createRoom().publish("hello")).succeedsWithin(Duration.ofSeconds(20));
+            assertThat(client.createRoom().publish("hello")).succeedsWithin(HangLimit.DURATION);
         }
         assertThatExceptionOfType(UntrustedNodeException.class)
                 .isThrownBy(builder.onlyNatsPort()::connect)
@@ -125,7 +123,7 @@ final class BusHostNameIT {
                 .server(url)
                 .sslContext(context)
                 .dataPortType(FilteredDataPort.class.getName())
-                .connectionTimeout(Duration.ofSeconds(20))
+                .connectionTimeout(HangLimit.DURATION)
                 .noReconnect()
                 .errorListener(new ErrorListener() {
                     @Override
@@ -137,7 +135,7 @@ final class BusHostNameIT {
 
         assertThatIOException().isThrownBy(() -> Nats.connect(options).close());
 
-        assertThat(failure.get(20, TimeUnit.SECONDS)).rootCause().hasMessageContaining("matching IP address 127.0.0.1");
+        assertThat(failure.get(HangLimit.SECONDS, TimeUnit.SECONDS)).rootCause().hasMessageContaining("matching IP address 127.0.0.1");
     }
 
     private Path authority() {

@@ -16,6 +16,8 @@ import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.BusNode;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,15 +38,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a client chooses between the bus's port and {@code /bus}. */
-@Timeout(60)
 @SuppressWarnings({"NullAway.Init", "try"})
 final class BusTransportIT {
-    private static final int LIMIT_SECONDS = 20;
-
     private static TestNode node;
 
     /** A node of another bus, with the same name. */
@@ -97,7 +95,7 @@ final class BusTransportIT {
                 byte[] data = new byte[size];
                 new Random(size).nextBytes(data);
                 var unusedReceipt = room.publish(MessageType.BYTES, data);
-                assertThat(received.poll(LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo(data);
+                assertThat(received.poll(HangLimit.SECONDS, TimeUnit.SECONDS)).isEqualTo(data);
             }
         }
     }
@@ -133,9 +131,8 @@ final class BusTransportIT {
             try (ForwardingFront front = announcing(ApiLevel.V2, ports);
                     UnibusClient client = builder(front.url()).connect()) {
                 assertThat(nextServer()).isEqualTo(front.webSocket());
-                assertThat(Duration.ofNanos(System.nanoTime() - begin))
-                        .as("less than the time limits of the ports together")
-                        .isLessThan(Duration.ofSeconds(6));
+                Duration limitsOfAllPorts = Duration.ofSeconds(6);
+                FullTier.requireWithin("the connection", Duration.ofNanos(System.nanoTime() - begin), limitsOfAllPorts);
                 for (URI port : ports) {
                     try (Socket givenUp = silent.accept()) {
                         assertThat(givenUp.getInputStream().read())
@@ -201,7 +198,7 @@ final class BusTransportIT {
     }
 
     private String nextServer() throws InterruptedException {
-        return Optional.ofNullable(servers.poll(LIMIT_SECONDS, TimeUnit.SECONDS))
+        return Optional.ofNullable(servers.poll(HangLimit.SECONDS, TimeUnit.SECONDS))
                 .orElseThrow();
     }
 }

@@ -25,6 +25,7 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.testing.TestBus;
+import io.unibus.testsupport.HangLimit;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.security.DigestInputStream;
@@ -42,14 +43,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests calls and presence between real clients, on a node that lets only those in who are on its allowlist. */
-@Timeout(60)
 final class CallsIT {
-    private static final Duration SOON = Duration.ofSeconds(20);
-
     @RegisterExtension
     final TestBus bus = new TestBus();
 
@@ -89,7 +86,7 @@ final class CallsIT {
     }
 
     private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
-        T next = queue.poll(SOON.toSeconds(), TimeUnit.SECONDS);
+        T next = queue.poll(HangLimit.SECONDS, TimeUnit.SECONDS);
         assertThat(next).isNotNull();
         return next;
     }
@@ -116,10 +113,10 @@ final class CallsIT {
         worker.serve(
                 "who",
                 call -> call.reply(call.caller().endpoint() + " " + call.headers() + " " + call.text() + " "
-                        + call.timeLeft().orElseThrow().plusSeconds(20).toMinutes()));
+                        + call.timeLeft().orElseThrow().plus(HangLimit.DURATION).toHours()));
 
         CallReply reply = caller.request(
-                CallRequest.to("who").text("grüß").header("TraceParent", "00-1").timeout(Duration.ofMinutes(5)));
+                CallRequest.to("who").text("grüß").header("TraceParent", "00-1").timeout(Duration.ofHours(5)));
 
         assertThat(reply.text()).isEqualTo(endpoint("alice") + " {traceparent=00-1} grüß 5");
         assertThat(reply.type()).isEqualTo(MessageType.TEXT);

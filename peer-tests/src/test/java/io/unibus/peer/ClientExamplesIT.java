@@ -14,6 +14,7 @@ import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,21 +32,17 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the programs in {@code client/examples} from their sources as processes, against a node that lets only its users
  * in.
  */
-@Timeout(240)
 final class ClientExamplesIT {
     private static final Path EXAMPLES = Path.of("..", "client", "examples").toAbsolutePath();
     private static final Path JAR =
             Path.of("..", "node", "target", "unibus.jar").toAbsolutePath();
 
-    /** Ends a program that hangs. Each start compiles its source, which can take half a minute beside other tests. */
-    private static final Duration LIMIT = Duration.ofSeconds(90);
 
     @TempDir
     Path directory;
@@ -103,7 +100,7 @@ final class ClientExamplesIT {
                 }
             });
             Example bot = example("AnswerBot", Map.of("UNIBUS_PROFILE", profile.toString()), List.of());
-            assertThat(serves.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(serves.await(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
 
             assertThat(room.request("ask", "Why?").text()).isEqualTo("You asked: Why?");
             bot.end();
@@ -128,8 +125,8 @@ final class ClientExamplesIT {
                 job.reply(job.text().split(" ", -1).length + " words");
             });
             Example killed = example("Orchestrator", "alice.seed", room.id().value(), one, two);
-            assertThat(submitted.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-            assertThat(killed.process().destroyForcibly().waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS))
+            assertThat(submitted.await(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(killed.process().destroyForcibly().waitFor(HangLimit.SECONDS, TimeUnit.SECONDS))
                     .isTrue();
 
             gone.countDown();
@@ -181,7 +178,7 @@ final class ClientExamplesIT {
         /** Waits until the program ends by itself, and returns what it has printed. */
         String await() throws IOException, InterruptedException {
             process.getOutputStream().close();
-            if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS) || process.exitValue() != 0) {
+            if (!process.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
                 throw new AssertionError(name + " has not ended well: " + Files.readString(errors));
             }
             return Files.readString(output);
@@ -193,7 +190,7 @@ final class ClientExamplesIT {
                     .as(name + ": " + Files.readString(errors))
                     .isTrue();
             process.destroy();
-            assertThat(process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS))
+            assertThat(process.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS))
                     .as(name + " ends when it is asked to")
                     .isTrue();
         }

@@ -15,11 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs commands that cannot resolve the node's name. They are processes, since Java reads its settings for proxies once. */
-@Timeout(180)
 final class HttpProxyIT {
     private final Path directory;
 

@@ -23,6 +23,7 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.testing.TestBus;
+import io.unibus.testsupport.HangLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,13 +33,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests jobs between real clients, on a node that lets only those in who are on its allowlist. */
-@Timeout(60)
 final class JobsIT {
-    private static final Duration SOON = Duration.ofSeconds(20);
     private static final HistoryPolicy HISTORY = new HistoryPolicy(Duration.ofHours(1), 16L << 20);
 
     @RegisterExtension
@@ -68,7 +66,7 @@ final class JobsIT {
     }
 
     private static void assertFails(JobHandle job, String code, String text) {
-        assertThatThrownBy(() -> job.await(SOON)).isInstanceOfSatisfying(CallException.class, error -> {
+        assertThatThrownBy(() -> job.await(HangLimit.DURATION)).isInstanceOfSatisfying(CallException.class, error -> {
             assertThat(error.code()).isEqualTo(code);
             assertThat(error.getMessage()).contains(text).doesNotContain("secret");
         });
@@ -86,11 +84,11 @@ final class JobsIT {
 
         ServiceHandle service =
                 connect("bob").room(room.id()).jobs().work("greet", job -> job.reply("hello " + job.text()));
-        JobResult result = again.jobs().submit(request).await(SOON);
+        JobResult result = again.jobs().submit(request).await(HangLimit.DURATION);
 
         assertThat(result.text()).isEqualTo("hello world");
         assertThat(result.worker()).isEqualTo(endpoint("bob"));
-        assertThat(service.awaitIdle(SOON)).isTrue();
+        assertThat(service.awaitIdle(HangLimit.DURATION)).isTrue();
         assertThat(again.jobs().list())
                 .extracting(JobInfo::id, JobInfo::state, JobInfo::attempts, JobInfo::workerName)
                 .containsExactly(tuple(id, JobInfo.State.DONE, 1, Optional.of(new MemberName("Bob"))));
@@ -134,7 +132,7 @@ final class JobsIT {
         JobHandle refused = room.jobs().submit("own", "");
         bobs.work(ServiceOffer.named("own").allow(endpoint("bob")), job -> {});
 
-        assertThat(bobs.submit("own", "").await(SOON).text()).isEmpty();
+        assertThat(bobs.submit("own", "").await(HangLimit.DURATION).text()).isEmpty();
         assertThat(bobs.find(refused.id()).orElseThrow().info().state()).isEqualTo(JobInfo.State.WAITING);
     }
 
@@ -144,7 +142,7 @@ final class JobsIT {
         JobHandle job = room.jobs().submit("work", "");
         room.remove(endpoint("bob"));
         room.jobs().work("work", any -> {});
-        assertThat(job.await(SOON).attempt()).isEqualTo(1);
+        assertThat(job.await(HangLimit.DURATION).attempt()).isEqualTo(1);
         room.rekey();
 
         assertThat(inviteBob().list()).isEmpty();

@@ -15,6 +15,7 @@ import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -39,16 +40,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests rooms with history on a whole node that lets only those in who are on its allowlist. */
-@Timeout(60)
 final class KeptRoomIT {
     private static final SecureRandom random = new SecureRandom();
-    private static final Duration SOON = Duration.ofSeconds(20);
     private static final HistoryPolicy A_DAY = new HistoryPolicy(Duration.ofDays(1), 16 << 20);
     private static final RoomPolicy KEPT = RoomPolicy.DEFAULT.withHistory(A_DAY);
 
@@ -102,7 +100,7 @@ final class KeptRoomIT {
         List<CompletableFuture<Receipt>> receipts =
                 texts.stream().map(room::publish).toList();
         for (CompletableFuture<Receipt> receipt : receipts) {
-            assertThat(receipt.get(20, TimeUnit.SECONDS).isStored()).isTrue();
+            assertThat(receipt.get(HangLimit.SECONDS, TimeUnit.SECONDS).isStored()).isTrue();
         }
         return texts;
     }
@@ -124,7 +122,7 @@ final class KeptRoomIT {
         int count = encrypted ? 5_000 : 300;
         List<String> texts = publish(sending, 0, count);
 
-        heard.await(count, SOON);
+        heard.await(count, HangLimit.DURATION);
         assertThat(heard.texts()).isEqualTo(texts);
         assertThat(read(sending, From.beginning())).isEqualTo(texts);
         assertThat(heard.messages()).extracting(RoomMessage::id).doesNotHaveDuplicates();
@@ -146,14 +144,14 @@ final class KeptRoomIT {
         ReceivedMessages heard = new ReceivedMessages();
         first.room(sending.id()).subscribe(From.saved("billing"), heard);
         List<String> texts = new ArrayList<>(publish(sending, 0, 100));
-        heard.await(100, SOON);
+        heard.await(100, HangLimit.DURATION);
         first.close();
 
         texts.addAll(publish(sending, 100, 100));
         connect(bob).room(sending.id()).subscribe(From.saved("billing"), heard);
         texts.addAll(publish(sending, 200, 100));
 
-        heard.await(300, SOON);
+        heard.await(300, HangLimit.DURATION);
         assertThat(heard.texts()).isEqualTo(texts);
     }
 
@@ -172,13 +170,13 @@ final class KeptRoomIT {
             answer(working, command);
         });
         publish(room, 0, 3);
-        assertThat(begun.await(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(begun.await(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
         bot.close();
 
         BusRoom continuing = connect(bob).room(room.id());
         continuing.subscribe(From.saved("commands"), command -> answer(continuing, command));
 
-        heard.await(6, SOON);
+        heard.await(6, HangLimit.DURATION);
         assertThat(heard.texts())
                 .filteredOn(text -> text.startsWith("done"))
                 .containsExactly("done message 0", "done message 1", "done message 2");
@@ -200,12 +198,12 @@ final class KeptRoomIT {
         working.subscribe(From.beginning(), message -> {
             if (!message.isMine()) {
                 receipts.add(working.publish("answer")
-                        .orTimeout(10, TimeUnit.SECONDS)
+                        .orTimeout(HangLimit.SECONDS, TimeUnit.SECONDS)
                         .join());
             }
         });
         for (int i = 0; i < 10; i++) {
-            assertThat(receipts.poll(20, TimeUnit.SECONDS)).isNotNull();
+            assertThat(receipts.poll(HangLimit.SECONDS, TimeUnit.SECONDS)).isNotNull();
         }
     }
 
@@ -221,7 +219,7 @@ final class KeptRoomIT {
         receiving.subscribe(live);
         receiving.subscribe(From.saved("billing"), saved);
         List<String> texts = new ArrayList<>(publish(sending, 0, 10));
-        live.await(10, SOON);
+        live.await(10, HangLimit.DURATION);
         Map<NodeOption, String> samePorts = Map.of(
                 NodeOption.HTTP, before.http().getAuthority(),
                 NodeOption.NATS, URI.create(before.bus()).getAuthority());
@@ -230,12 +228,12 @@ final class KeptRoomIT {
 
         try (TestNode after = TestNode.start(dataDir, samePorts)) {
             texts.addAll(publish(sending, 10, 3));
-            live.await(13, SOON);
+            live.await(13, HangLimit.DURATION);
             assertThat(live.texts()).isEqualTo(texts);
             clients.get(1).close();
             texts.addAll(publish(sending, 13, 3));
             connect(after, bob).room(sending.id()).subscribe(From.saved("billing"), saved);
-            saved.await(16, SOON);
+            saved.await(16, HangLimit.DURATION);
             assertThat(saved.texts()).isEqualTo(texts);
             clients.forEach(UnibusClient::close);
         }
@@ -265,7 +263,7 @@ final class KeptRoomIT {
                 .toList();
 
         for (CompletableFuture<List<String>> reader : readers) {
-            assertThat(reader.get(20, TimeUnit.SECONDS)).isEqualTo(texts);
+            assertThat(reader.get(HangLimit.SECONDS, TimeUnit.SECONDS)).isEqualTo(texts);
         }
     }
 
@@ -278,7 +276,7 @@ final class KeptRoomIT {
         room.subscribe(From.beginning().notOlderThan(Duration.ZERO), heard);
         room.subscribe(From.beginning().notOlderThan(Duration.ofHours(1)), heard);
 
-        heard.await(3, SOON);
+        heard.await(3, HangLimit.DURATION);
         assertThat(heard.texts()).hasSize(3);
     }
 

@@ -2,6 +2,7 @@ package io.unibus.peer;
 
 import io.unibus.client.BusRoom;
 import io.unibus.client.RoomMessage;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,7 +13,6 @@ import java.util.function.Predicate;
 
 /** The messages that a handler was given, in their order. Thread-safe. */
 final class ReceivedMessages implements Consumer<RoomMessage> {
-    private static final Duration LIMIT = Duration.ofSeconds(15);
     private static final Duration AGAIN = Duration.ofMillis(200);
 
     private final List<RoomMessage> messages = new ArrayList<>();
@@ -49,7 +49,7 @@ final class ReceivedMessages implements Consumer<RoomMessage> {
      * moment later.
      */
     void publishUntilAnswered(BusRoom room, String text, String answer) throws Exception {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
+        long deadline = System.nanoTime() + HangLimit.DURATION.toNanos();
         while (!texts().contains(answer)) {
             if (System.nanoTime() - deadline >= 0) {
                 throw new AssertionError(answer + " was not heard, only " + texts());

@@ -16,6 +16,7 @@ import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -25,13 +26,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests large results on a node whose space for files holds two of them. */
-@Timeout(120)
 final class ResultSpaceIT {
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final String LARGE = "1000000";
 
     private final List<String> runs = new CopyOnWriteArrayList<>();
@@ -42,7 +40,7 @@ final class ResultSpaceIT {
     }
 
     private static String fileOf(JobHandle job) {
-        return job.await(SOON).content().fileId().orElseThrow();
+        return job.await(HangLimit.DURATION).content().fileId().orElseThrow();
     }
 
     @Test
@@ -59,7 +57,7 @@ final class ResultSpaceIT {
             jobs.work(ServiceOffer.named("drops").dropOldResults(true), this::zeros);
             String kept = fileOf(jobs.submit("keeps", LARGE));
             String old = fileOf(jobs.submit("drops", LARGE));
-            assertThatThrownBy(() -> jobs.submit("drops", "4000000").await(SOON))
+            assertThatThrownBy(() -> jobs.submit("drops", "4000000").await(HangLimit.DURATION))
                     .hasFieldOrPropertyWithValue("code", "files-full");
             assertThat(room.files().listAll()).map(StoredFile::id).containsExactly(kept, old);
 
@@ -68,12 +66,11 @@ final class ResultSpaceIT {
             Polling.everyMillis(20)
                     .await(
                             "the job says why it waits",
-                            SOON,
                             () -> waiting.details().progress().orElse("").contains("files-full"));
             assertThat(room.files().listAll()).map(StoredFile::id).containsExactly(kept, newer);
 
             room.files().delete(kept);
-            assertThat(waiting.await(SOON).bytes()).hasSize(1_000_000);
+            assertThat(waiting.await(HangLimit.DURATION).bytes()).hasSize(1_000_000);
             assertThat(waiting.details().progress()).isEmpty();
             assertThat(runs).doesNotHaveDuplicates();
         }

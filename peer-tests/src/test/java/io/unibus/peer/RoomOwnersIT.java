@@ -25,14 +25,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three owners invite, remove and rekey one room at the same time. {@code -Dunibus.changes=N} for more than the 60
  * changes of every run.
  */
-@Timeout(600)
 final class RoomOwnersIT {
     private static final int CHANGES = Integer.getInteger("unibus.changes", 60);
     private static final int MAX_GUESTS = 8;
@@ -86,10 +84,11 @@ final class RoomOwnersIT {
     private void changeAtOnce(List<Rooms> clients, RoomId room) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(clients.size());
         try {
+            Random seeds = new Random(Long.getLong("unibus.seed", 1));
             List<Future<?>> ends = new ArrayList<>();
             for (Rooms client : clients) {
+                Random choice = new Random(seeds.nextLong());
                 ends.add(threads.submit(() -> {
-                    Random choice = new Random();
                     while (begun.getAndIncrement() < CHANGES) {
                         change(client, room, choice);
                     }

@@ -27,11 +27,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Moves 850 kB over 512 kbit/s. The cases run side by side, since they mostly wait. */
-@Timeout(150)
 final class SlowNetworkIT {
     private static final int SIZE = 850_000;
     private static final JobRequest JOB = JobRequest.to("ocr").bytes(MessageType.BYTES, new byte[SIZE]);

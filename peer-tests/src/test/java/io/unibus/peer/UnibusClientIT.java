@@ -16,6 +16,9 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.UserRole;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
+import io.unibus.testsupport.Polling;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -24,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -39,16 +43,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests peers of a whole node that lets only those in who are on its allowlist. */
-@Timeout(60)
 final class UnibusClientIT {
     private static final SecureRandom random = new SecureRandom();
-    private static final Duration SOON = Duration.ofSeconds(15);
 
     private static TestNode node;
 
@@ -128,7 +129,7 @@ final class UnibusClientIT {
         bot.run();
         bot.close();
 
-        heard.await(101, SOON);
+        heard.await(101, HangLimit.DURATION);
     }
 
     @Test
@@ -151,7 +152,7 @@ final class UnibusClientIT {
         try {
             heard.publishUntilAnswered(owned, "work", "work");
             for (int rekeys = 0; rekeys < 4; rekeys++) {
-                owned.publish("before " + rekeys).get(20, TimeUnit.SECONDS);
+                owned.publish("before " + rekeys).get(HangLimit.SECONDS, TimeUnit.SECONDS);
                 owned.rekey();
                 // From the second rekey on, the owner refuses frames under the first key.
                 answers.publishUntilAnswered(busy, "after " + rekeys, "after " + rekeys);
@@ -160,7 +161,7 @@ final class UnibusClientIT {
             released.complete(true);
         }
 
-        ReceivedMessages.awaitTrue(() -> heard.texts().contains("after 3"), SOON);
+        ReceivedMessages.awaitTrue(() -> heard.texts().contains("after 3"), HangLimit.DURATION);
         assertThat(heard.texts()).containsSubsequence("before 0", "before 1", "before 2", "before 3");
     }
 
@@ -172,8 +173,8 @@ final class UnibusClientIT {
         ReceivedMessages heard = new ReceivedMessages();
         receiving.subscribe(heard);
         heard.publishUntilAnswered(sending, "first", "first");
-        sending.publish("last of these").get(20, TimeUnit.SECONDS); // "first" may have been said more than once
-        ReceivedMessages.awaitTrue(() -> heard.texts().contains("last of these"), SOON);
+        sending.publish("last of these").get(HangLimit.SECONDS, TimeUnit.SECONDS); // "first" may have been said more than once
+        ReceivedMessages.awaitTrue(() -> heard.texts().contains("last of these"), HangLimit.DURATION);
         heard.clear();
 
         List<CompletableFuture<Receipt>> receipts = new ArrayList<>();
@@ -181,10 +182,10 @@ final class UnibusClientIT {
             receipts.add(sending.publish("message " + i));
         }
         for (CompletableFuture<Receipt> receipt : receipts) {
-            assertThat(receipt.get(20, TimeUnit.SECONDS).isStored()).isFalse();
+            assertThat(receipt.get(HangLimit.SECONDS, TimeUnit.SECONDS).isStored()).isFalse();
         }
 
-        heard.await(20_000, SOON);
+        heard.await(20_000, HangLimit.DURATION);
         assertThat(heard.texts())
                 .containsExactlyElementsOf(
                         IntStream.range(0, 20_000).mapToObj(i -> "message " + i).toList());
@@ -212,14 +213,14 @@ final class UnibusClientIT {
         }
         receipts.add(sending.publish("end"));
 
-        ReceivedMessages.awaitTrue(() -> heard.texts().contains("end"), SOON);
+        ReceivedMessages.awaitTrue(() -> heard.texts().contains("end"), HangLimit.DURATION);
         for (Thread publisher : publishers) {
             assertThat(heard.texts().stream()
                             .filter(text -> text.startsWith(publisher.getName()))
                             .map(text -> text.substring(1)))
                     .containsExactlyElementsOf(numbers);
         }
-        ReceivedMessages.awaitTrue(() -> receipts.stream().allMatch(CompletableFuture::isDone), SOON);
+        ReceivedMessages.awaitTrue(() -> receipts.stream().allMatch(CompletableFuture::isDone), HangLimit.DURATION);
         assertThat(receipts).noneMatch(CompletableFuture::isCompletedExceptionally);
     }
 
@@ -246,15 +247,15 @@ final class UnibusClientIT {
         ReceivedMessages heard = new ReceivedMessages();
         asking.subscribe(heard);
         heard.publishUntilAnswered(asking, "question", "reply to question");
-        asking.publish("question, the last").get(20, TimeUnit.SECONDS);
-        ReceivedMessages.awaitTrue(() -> heard.texts().contains("reply to question, the last"), SOON);
+        asking.publish("question, the last").get(HangLimit.SECONDS, TimeUnit.SECONDS);
+        ReceivedMessages.awaitTrue(() -> heard.texts().contains("reply to question, the last"), HangLimit.DURATION);
         heard.clear();
 
         for (int i = 0; i < 2_000; i++) {
             var unused = asking.publish("question " + i);
         }
 
-        heard.await(4_000, SOON);
+        heard.await(4_000, HangLimit.DURATION);
         List<String> texts = heard.texts();
         assertThat(texts).hasSize(4_000).doesNotHaveDuplicates();
         for (int i = 0; i < 2_000; i++) {
@@ -292,7 +293,7 @@ final class UnibusClientIT {
             for (int i = 1; i < flood; i++) {
                 var unused = flooded.publish("");
             }
-            flooded.publish("").get(40, TimeUnit.SECONDS);
+            flooded.publish("").get(HangLimit.SECONDS, TimeUnit.SECONDS);
             heardInOther.publishUntilAnswered(other, "all have arrived", "all have arrived");
         } finally {
             released.complete(true);
@@ -327,7 +328,7 @@ final class UnibusClientIT {
         heard.publishUntilAnswered(room, "before", "before");
 
         room.remove(bob.endpoint());
-        room.publish("after").get(10, TimeUnit.SECONDS);
+        room.publish("after").get(HangLimit.SECONDS, TimeUnit.SECONDS);
 
         heard.stays(text -> !text.equals("after"), Duration.ofSeconds(1));
         assertThat(removed.listMyRooms()).isEmpty();
@@ -345,13 +346,20 @@ final class UnibusClientIT {
 
         room.delete();
 
-        ReceivedMessages.awaitTrue(() -> isOver(joined), SOON);
+        awaitHint("the end of the room", () -> isOver(joined));
         assertThat(member.listMyRooms()).isEmpty();
+    }
+
+    /** Waits for news that the node announces. A client would also find it by itself, since it asks every 30 s. */
+    private static void awaitHint(String what, Callable<Boolean> condition) {
+        long begin = System.nanoTime();
+        Polling.everyMillis(5).await(what, condition);
+        FullTier.requireWithin(what, Duration.ofNanos(System.nanoTime() - begin), Duration.ofSeconds(15));
     }
 
     private static boolean isOver(BusRoom room) {
         try {
-            room.publish("after").get(10, TimeUnit.SECONDS);
+            room.publish("after").get(HangLimit.SECONDS, TimeUnit.SECONDS);
             return false;
         } catch (ClientClosedException e) {
             return e.getMessage().contains("was deleted by an owner");
@@ -385,11 +393,11 @@ final class UnibusClientIT {
         BusRoom room = connect(alice).createRoom();
         room.invite(bob.endpoint());
 
-        ReceivedMessages.awaitTrue(() -> !invited.invitations().isEmpty(), SOON);
+        awaitHint("the invitation", () -> !invited.invitations().isEmpty());
 
         assertThat(invited.invitations().get(0).author()).contains(alice.endpoint());
         assertThat(invited.invitations().get(0).members()).hasSize(2);
-        room.publish("not yet").get(10, TimeUnit.SECONDS);
+        room.publish("not yet").get(HangLimit.SECONDS, TimeUnit.SECONDS);
         invited.room(room.id());
         assertThat(invited.invitations()).isEmpty();
         heard.publishUntilAnswered(room, "now", "now");

@@ -17,6 +17,7 @@ import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.UserRole;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -30,16 +31,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Puts a server of another authority at the addresses of a client's only node, as a captive portal does. */
-@Timeout(180)
 final class UntrustedServerIT {
     /** No other test uses this address, so its ports stay free between two nodes. */
     private static final String HOST = "127.0.71.1";
 
-    private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final RoomPolicy STORED =
             RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), 16 << 20));
 
@@ -54,9 +52,9 @@ final class UntrustedServerIT {
     @Test
     void runningClientWaitsForItsNodeAndLosesNothing() throws Exception {
         try (UnibusClient client = newUser("alice").connect()) {
-            UnibusClientBuilder latecomer = newUser("bob").waitForNode(LIMIT);
+            UnibusClientBuilder latecomer = newUser("bob").waitForNode(HangLimit.DURATION);
             BusRoom room = client.createRoom(Optional.empty(), STORED);
-            assertThat(room.publish("before")).succeedsWithin(LIMIT);
+            assertThat(room.publish("before")).succeedsWithin(HangLimit.DURATION);
 
             replaceNodeBy("stranger");
             BlockingQueue<String> received = new LinkedBlockingQueue<>();
@@ -68,9 +66,9 @@ final class UntrustedServerIT {
                     .withMessageContaining("is not trusted");
 
             replaceNodeBy("own");
-            assertThat(waiting).succeedsWithin(LIMIT);
-            assertThat(received.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("before");
-            assertThat(received.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("meanwhile");
+            assertThat(waiting).succeedsWithin(HangLimit.DURATION);
+            assertThat(received.poll(HangLimit.SECONDS, TimeUnit.SECONDS)).isEqualTo("before");
+            assertThat(received.poll(HangLimit.SECONDS, TimeUnit.SECONDS)).isEqualTo("meanwhile");
         } finally {
             node.close();
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.unibus.client.BusRoom;
+import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.IncomingCall;
 import io.unibus.client.job.ChildJob;
 import io.unibus.client.job.IncomingJob;
@@ -25,7 +26,8 @@ final class EchoBotIT {
     void echoes() {
         List<BusRoom> room = bus.room("team.chat", "alice", "bot");
         room.get(1).serve("echo", Bot::echo);
-        assertEquals("hi", room.get(0).request("echo", "hi").text());
+        CallRequest request = CallRequest.to("echo").text("hi").waitForWorker(true);
+        assertEquals("hi", room.get(0).request(request).text());
     }
 
     @Test

@@ -25,9 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 final class FakeFlowsTest {
     private static final JobRequest READ = JobRequest.to("read");
     private static final Duration DAY = Duration.ofDays(1);

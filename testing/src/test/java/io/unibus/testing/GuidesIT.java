@@ -10,6 +10,7 @@ import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobSchedule;
+import io.unibus.testsupport.HangLimit;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -20,15 +21,11 @@ import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the Java examples of the manual's guides, as they stand in the pages. */
-@Timeout(180)
 final class GuidesIT {
-    private static final Duration LIMIT = Duration.ofMinutes(1);
-
     @RegisterExtension
     final TestBus bus = new TestBus();
 
@@ -82,7 +79,7 @@ final class GuidesIT {
         run("job-schedules.md", ".schedule(", "");
         assertThat(jobs.list(Set.of(JobPhase.DELAYED, JobPhase.WAITING), 10)).hasSize(2);
         assertThat(jobs.schedules()).map(JobSchedule::zone).containsExactly("Europe/Berlin");
-        assertThatThrownBy(() -> jobs.submit("charge", "17").await(LIMIT)).hasMessageContaining("not an order number");
+        assertThatThrownBy(() -> jobs.submit("charge", "17").await(HangLimit.DURATION)).hasMessageContaining("not an order number");
 
         run("job-steps.md", "job.step", "");
         JobHandle article = jobs.submit("article", "tea");
@@ -123,7 +120,7 @@ final class GuidesIT {
                 .dontCatchUncaughtExceptions()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(10))
-                .atMost(LIMIT)
+                .atMost(HangLimit.DURATION)
                 .until(actual::get, expected::equals);
     }
 }

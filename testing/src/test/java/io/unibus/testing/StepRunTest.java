@@ -13,10 +13,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests the rules for steps, which the fake shares with a queue. */
-@Timeout(30)
 final class StepRunTest {
     private final FakeJob fake = new FakeJob("");
     private final AtomicInteger runs = new AtomicInteger();

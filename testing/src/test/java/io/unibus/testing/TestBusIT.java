@@ -13,17 +13,15 @@ import io.unibus.client.call.CallHandler;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.call.CallReply;
 import io.unibus.client.job.JobHandle;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
 final class TestBusIT {
     @RegisterExtension
     final TestBus bus = new TestBus();
@@ -37,7 +35,7 @@ final class TestBusIT {
             assertThat(queue.get(0)
                             .jobs()
                             .submit("echo", "hi")
-                            .await(Duration.ofSeconds(30))
+                            .await(HangLimit.DURATION)
                             .text())
                     .isEqualTo("hi");
         }
@@ -53,7 +51,7 @@ final class TestBusIT {
 
         assertThat(room.get(0).request("echo", "hi").text()).isEqualTo("hi");
         room.get(1).jobs().work("build", job -> job.reply(job.text()));
-        assertThat(waiting.await(Duration.ofSeconds(60)).text()).isEqualTo("a");
+        assertThat(waiting.await(HangLimit.DURATION).text()).isEqualTo("a");
     }
 
     @Test

@@ -10,18 +10,16 @@ import io.unibus.client.call.OperationHook;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
+import io.unibus.testsupport.HangLimit;
 import java.lang.invoke.MethodHandles;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the Java hook of {@code docs/guides/tracing.md} with OpenTelemetry. */
-@Timeout(180)
 final class TracingGuideIT {
     private static final String SOURCE = """
             package io.unibus.testing;
@@ -62,7 +60,7 @@ final class TracingGuideIT {
                     .wrapSupplier(() -> jobs.submit(JobRequest.to("report")))
                     .get();
 
-            assertThat(job.await(Duration.ofMinutes(1)).text())
+            assertThat(job.await(HangLimit.DURATION).text())
                     .isEqualTo(weekly.getSpanContext().getTraceId());
         }
     }

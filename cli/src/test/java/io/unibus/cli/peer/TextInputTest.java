@@ -11,7 +11,6 @@ import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -39,7 +38,6 @@ final class TextInputTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16"})
-    @Timeout(30)
     void lineIsReadBeforeMoreArrives(String charset) throws IOException {
         try (PipedOutputStream writer = new PipedOutputStream();
                 PipedInputStream pipe = new PipedInputStream(writer)) {

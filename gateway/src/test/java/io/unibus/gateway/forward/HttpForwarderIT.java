@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -43,14 +44,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Forwards to sockets on which each test plays the server. In the scripts, {@code |} is a line break. */
-@Timeout(60)
 @SuppressWarnings("NullAway.Init")
 final class HttpForwarderIT {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -96,7 +95,7 @@ final class HttpForwarderIT {
                 ? new ServerSocket(0, 8, LOOPBACK)
                 : tls.getServerSocketFactory().createServerSocket(0, 8, LOOPBACK);
         opened.push(listener);
-        listener.setSoTimeout(30_000);
+        listener.setSoTimeout(HangLimit.MILLIS);
         forwardTo(scheme + "://server.test", LOOPBACK);
     }
 
@@ -415,7 +414,7 @@ final class HttpForwarderIT {
         });
         server = listener.accept();
         opened.addLast(server);
-        server.setSoTimeout(30_000);
+        server.setSoTimeout(HangLimit.MILLIS);
         server.setTcpNoDelay(true);
         DataInputStream input = new DataInputStream(server.getInputStream());
         head = "";

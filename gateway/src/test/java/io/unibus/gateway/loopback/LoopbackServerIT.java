@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -15,9 +16,7 @@ import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
 class LoopbackServerIT {
     private static final String TOKEN = "0123456789abcdef";
     private static final String ADMITTED = "Host: localhost\r\nAuthorization: Bearer " + TOKEN + "\r\n";
@@ -31,7 +30,7 @@ class LoopbackServerIT {
 
     @BeforeEach
     void start() throws IOException {
-        start(new LoopbackServer.Limits(8, 16, Duration.ofSeconds(20)));
+        start(new LoopbackServer.Limits(8, 16, Duration.ofHours(1)));
     }
 
     private void start(LoopbackServer.Limits limits) throws IOException {
@@ -138,11 +137,11 @@ class LoopbackServerIT {
     @Test
     void goneClientIsNoticedWhileNothingIsWritten() throws Exception {
         send("/silent", ADMITTED).close();
-        assertThat(gone.tryAcquire(10, SECONDS)).isTrue();
+        assertThat(gone.tryAcquire(HangLimit.SECONDS, SECONDS)).isTrue();
         try (Socket client = send("/parts", ADMITTED)) {
             readThrough(client, "\r\n\r\n");
         }
-        assertThat(gone.tryAcquire(10, SECONDS)).isTrue();
+        assertThat(gone.tryAcquire(HangLimit.SECONDS, SECONDS)).isTrue();
     }
 
     @Test
@@ -151,7 +150,7 @@ class LoopbackServerIT {
         start(new LoopbackServer.Limits(8, 16, Duration.ofMillis(500)));
         try (Socket sender = send("/echo", ADMITTED + "Content-Length: 4\r\n");
                 Socket reader = send("/flood", ADMITTED)) {
-            assertThat(gone.tryAcquire(2, 10, SECONDS)).isTrue();
+            assertThat(gone.tryAcquire(2, HangLimit.SECONDS, SECONDS)).isTrue();
             assertThat(sender.getInputStream().read()).isEqualTo(-1);
             assertThat(readThrough(reader, "\r\n\r\n")).contains(" 200 ");
         }
@@ -160,7 +159,7 @@ class LoopbackServerIT {
     @Test
     void requestBeyondTheLimitIsToldToComeBack() throws IOException {
         server.close();
-        start(new LoopbackServer.Limits(8, 1, Duration.ofSeconds(20)));
+        start(new LoopbackServer.Limits(8, 1, Duration.ofHours(1)));
         try (Socket first = send("/parts", ADMITTED)) {
             readThrough(first, "\r\n\r\n");
             assertThat(ask(ADMITTED)).contains(" 503 ", "Retry-After: 1", "\"busy\"");
@@ -176,7 +175,7 @@ class LoopbackServerIT {
     private Socket send(String path, String headers) throws IOException {
         Socket client = new Socket(
                 InetAddress.getLoopbackAddress(), URI.create(server.url()).getPort());
-        client.setSoTimeout(10_000);
+        client.setSoTimeout(HangLimit.MILLIS);
         write(client, "POST " + path + " HTTP/1.1\r\n" + headers + "\r\n");
         return client;
     }

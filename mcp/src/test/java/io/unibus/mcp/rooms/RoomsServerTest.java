@@ -14,10 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests the protocol, with a server that cannot connect. */
-@Timeout(20)
 final class RoomsServerTest {
     private static final String PING = "{'jsonrpc':'2.0','id':'last','method':'ping'}";
 

@@ -12,11 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads the access log of a real {@code serve}. */
-@Timeout(90)
 final class AccessLogIT {
     @Test
     void logHasEachCallAndRefusalAndSurvivesItsRotation(@TempDir Path directory) throws Exception {

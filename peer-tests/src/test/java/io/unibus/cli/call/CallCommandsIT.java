@@ -14,6 +14,7 @@ import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.protocol.JsonObject;
+import io.unibus.testsupport.HangLimit;
 import java.io.BufferedReader;
 import java.io.OutputStream;
 import java.security.MessageDigest;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code serve}, {@code call}, {@code who} and {@code job} against a node, as processes where signals or pipes matter. */
-@Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init")
 final class CallCommandsIT {
     private static ServiceScene scene;
@@ -117,7 +118,7 @@ final class CallCommandsIT {
 
     @Test
     void endOfTheGraceCancelsCallsAndEndsTheirProcesses() throws Exception {
-        Process serve = scene.serve("endless", "--grace 0s", "sleep 300 & echo $$ $!; wait");
+        Process serve = scene.serve("endless", "--grace 0s", "sleep 1800 & echo $$ $!; wait");
         OutgoingCall call = scene.alice.stream("endless", "");
         String pids = call.next().orElseThrow().text().strip();
 
@@ -130,7 +131,7 @@ final class CallCommandsIT {
 
     @Test
     void killedServeTakesItsProcessesAlong() throws Exception {
-        Process serve = scene.serve("doomed", "", "echo $$ $(setsid sleep 300 >/dev/null & echo $!); exec sleep 300");
+        Process serve = scene.serve("doomed", "", "echo $$ $(setsid sleep 1800 >/dev/null & echo $!); exec sleep 1800");
         try (OutgoingCall call = scene.alice.stream("doomed", "")) {
             String pids = lines(call.input()).readLine();
 
@@ -158,7 +159,7 @@ final class CallCommandsIT {
 
         assertThat(exitCode(call)).isEqualTo(1);
         assertThat(call.getErrorStream()).isEmpty();
-        assertThat(ended.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(ended.await(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
         service.close();
     }
 

@@ -1,6 +1,5 @@
 package io.unibus.cli.call;
 
-import static io.unibus.cli.call.ServiceScene.SOON;
 import static io.unibus.cli.call.ServiceScene.awaitGone;
 import static io.unibus.cli.call.ServiceScene.exitCode;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -15,6 +14,7 @@ import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.gateway.forward.HttpTarget;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -30,14 +30,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Serves the jobs of a queue with scripts and an HTTP server. */
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init")
 final class QueueBackendsIT {
     private static final String PRELUDE = """
         set -e; cd "$0"; java=$1 classes=$2
         unibus() { "$java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$classes" io.unibus.node.cli.Main "$@"; }
         """;
-    private static final String ENDLESS = "sleep 300 & echo $$ $! >&2; wait";
+    private static final String ENDLESS = "sleep 1800 & echo $$ $! >&2; wait";
 
     private static ServiceScene scene;
     private static JobQueue jobs;
@@ -62,7 +62,7 @@ final class QueueBackendsIT {
 
         JobHandle job = jobs.submit(request.header("traceparent", "00-1"));
 
-        assertThat(job.await(SOON).text()).isEqualTo("00-1\n");
+        assertThat(job.await(HangLimit.DURATION).text()).isEqualTo("00-1\n");
         assertThat(job.details().errors())
                 .extracting(AttemptError::text)
                 .containsExactly("the command has ended with exit code 3");
@@ -112,7 +112,7 @@ final class QueueBackendsIT {
     void workerChoosesToStoreDetails() {
         List<String> words = List.of("sh", "-c", "echo no such page >&2; exit 3");
         JobHandle script =
-                jobs.submit(work("open", new CommandBackend(words, SOON, true)).attempts(1));
+                jobs.submit(work("open", new CommandBackend(words, HangLimit.DURATION, true)).attempts(1));
         jobs.work(
                 ServiceOffer.named("parse").errorDetails(true),
                 job -> job.reply(job.step("a", () -> "" + Integer.parseInt(job.text()))));
@@ -188,7 +188,7 @@ final class QueueBackendsIT {
         Process serve = serve(
                 "deploy",
                 "--grace 1h --rate-limit 3/h",
-                "trap 'echo old; exit 0' USR1; sleep 300 >/dev/null & echo $$ >&2; wait");
+                "trap 'echo old; exit 0' USR1; sleep 1800 >/dev/null & echo $$ >&2; wait");
         JobRequest request = JobRequest.to("deploy").attempts(1).lease(Duration.ofHours(1));
         JobHandle finishing = jobs.submit(request);
         String finishingPid = nextPids(serve);
@@ -204,11 +204,11 @@ final class QueueBackendsIT {
         kill("TERM " + signalledPid); // as systemd does by default
         kill("USR1 " + finishingPid);
 
-        assertThat(finishing.await(SOON).text()).isEqualTo("old\n");
-        assertThat(signalled.await(SOON).text()).isEqualTo("new");
-        assertThat(beyondRate.await(SOON).text()).isEqualTo("new");
+        assertThat(finishing.await(HangLimit.DURATION).text()).isEqualTo("old\n");
+        assertThat(signalled.await(HangLimit.DURATION).text()).isEqualTo("new");
+        assertThat(beyondRate.await(HangLimit.DURATION).text()).isEqualTo("new");
         serve.toHandle().destroy(); // ends the grace
-        assertThat(endless.await(SOON).attempt()).isEqualTo(1);
+        assertThat(endless.await(HangLimit.DURATION).attempt()).isEqualTo(1);
         assertThat(endless.details().errors()).isEmpty();
         awaitGone(endlessPid);
         assertThat(exitCode(serve)).isZero();
@@ -260,7 +260,7 @@ final class QueueBackendsIT {
     }
 
     private static void assertFails(JobHandle job, String code) {
-        assertThat(catchThrowableOfType(CallException.class, () -> job.await(SOON))
+        assertThat(catchThrowableOfType(CallException.class, () -> job.await(HangLimit.DURATION))
                         .code())
                 .isEqualTo(code);
     }

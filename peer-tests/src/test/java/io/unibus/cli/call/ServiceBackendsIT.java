@@ -1,6 +1,5 @@
 package io.unibus.cli.call;
 
-import static io.unibus.cli.call.ServiceScene.SOON;
 import static io.unibus.cli.call.ServiceScene.awaitGone;
 import static io.unibus.cli.call.ServiceScene.lines;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -20,6 +19,7 @@ import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
 import io.unibus.gateway.forward.HttpTarget;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.testsupport.HangLimit;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -53,7 +53,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls real commands and a real HTTP server through a node, as {@code unibus serve} offers them. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init")
 final class ServiceBackendsIT {
     private static final AtomicInteger services = new AtomicInteger();
@@ -124,13 +124,13 @@ final class ServiceBackendsIT {
 
         assertThat(scene.alice.request(offer(backend)).text()).hasLineCount(50_000);
         assertThat(submitTo(new BackendHandler(backend, notices::add))
-                        .await(SOON)
+                        .await(HangLimit.DURATION)
                         .text())
                 .hasLineCount(50_000);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"sleep 300", "while echo more; do sleep 0.01; done"})
+    @ValueSource(strings = {"sleep 1800", "while echo more; do sleep 0.01; done"})
     void writerThatHasToBeStoppedFailsCallsAndJobs(String writer) throws Exception {
         ServiceBackend backend =
                 new CommandBackend(List.of("sh", "-c", "{ " + AFTER_EXIT + writer + "; } & echo $!"), BRIEFLY, false);
@@ -139,13 +139,13 @@ final class ServiceBackendsIT {
         assertThat(notices.take()).contains("the reply may be truncated");
         assertFails(
                 CallException.FAILED,
-                () -> submitTo(new BackendHandler(backend, notices::add)).await(SOON));
+                () -> submitTo(new BackendHandler(backend, notices::add)).await(HangLimit.DURATION));
     }
 
     @Test
     void commandThatExitsWithZeroWhenItIsStoppedFails() {
         ServiceBackend backend =
-                new CommandBackend(List.of("sh", "-c", "trap 'exit 0' TERM; sleep 300 & printf half; wait"));
+                new CommandBackend(List.of("sh", "-c", "trap 'exit 0' TERM; sleep 1800 & printf half; wait"));
         OutgoingCall call = scene.alice.stream(offer(backend));
         assertThat(call.next().orElseThrow().text()).isEqualTo("half");
 
@@ -174,7 +174,7 @@ final class ServiceBackendsIT {
     void orphansEndWithoutProcAndSetsid(@TempDir Path noProc) throws Exception {
         List<String> words = new ArrayList<>(ProcessTree.sessionStarter(
                 name -> name.equals("setsid") ? Optional.empty() : ProcessTree.findProgram(name)));
-        words.addAll(List.of("sh", "-c", "sleep 300 >/dev/null & echo $!"));
+        words.addAll(List.of("sh", "-c", "sleep 1800 >/dev/null & echo $!"));
         Process command = new ProcessBuilder(words).start();
         String orphan = lines(command.getInputStream()).readLine();
         opened.push(ProcessHandle.of(Long.parseLong(orphan)).orElseThrow()::destroyForcibly);
@@ -192,7 +192,7 @@ final class ServiceBackendsIT {
     @Test
     void backgroundProcessesEndWithTheCommand() throws InterruptedException {
         awaitGone(scene.alice
-                .request(script("sleep 300 >/dev/null & echo $!; sleep 0.1"))
+                .request(script("sleep 1800 >/dev/null & echo $!; sleep 0.1"))
                 .text()
                 .strip());
     }
@@ -200,11 +200,11 @@ final class ServiceBackendsIT {
     @Test
     void cancelEndsOrphansOtherSessionsAndThoseThatIgnoreSigterm() throws Exception {
         String script = """
-                orphan=$(env -i sleep 300 >/dev/null & echo $!)
-                daemon=$(setsid sleep 300 >/dev/null & echo $!)
-                env -i setsid sleep 300 & apart=$!
+                orphan=$(env -i sleep 1800 >/dev/null & echo $!)
+                daemon=$(setsid sleep 1800 >/dev/null & echo $!)
+                env -i setsid sleep 1800 & apart=$!
                 trap '' TERM
-                sleep 300 & echo $$ $orphan $daemon $apart $!
+                sleep 1800 & echo $$ $orphan $daemon $apart $!
                 wait""";
         OutgoingCall call = scene.alice.stream(script(script));
         String pids = lines(call.input()).readLine();
@@ -272,7 +272,7 @@ final class ServiceBackendsIT {
         JobResult result = scene.alice
                 .jobs()
                 .submit(JobRequest.to("typed").bytes(json, new byte[2]))
-                .await(SOON);
+                .await(HangLimit.DURATION);
 
         assertThat(List.of(reply.text(), result.text())).containsOnly("[application/json]");
         assertThat(List.of(reply.type(), result.type())).containsOnly(new MessageType("text/csv;charset=utf-8"));
@@ -327,7 +327,7 @@ final class ServiceBackendsIT {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             OutgoingCall call = scene.alice.stream(forwardTo(server.getLocalPort()));
             try (Socket connection = server.accept()) {
-                connection.setSoTimeout((int) SOON.toMillis());
+                connection.setSoTimeout(HangLimit.MILLIS);
                 connection
                         .getOutputStream()
                         .write("HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\nfirst\n".getBytes(UTF_8));
@@ -377,7 +377,7 @@ final class ServiceBackendsIT {
             }
         };
         ServiceBackend backend =
-                new CommandBackend(List.of("sh", "-c", "sleep 300 & echo $!; sleep 0.1"), BRIEFLY, false);
+                new CommandBackend(List.of("sh", "-c", "sleep 1800 & echo $!; sleep 0.1"), BRIEFLY, false);
         CallRequest request = offer((task, reply) -> backend.run(task, paused));
         opened.push(backend);
         opened.push(taken::release);
@@ -388,7 +388,7 @@ final class ServiceBackendsIT {
 
     @Test
     void guardEndsDescendantsThatOnlyTheirParentGivesAwayWhenItsPipeCloses() throws Exception {
-        Process command = new ProcessBuilder("sh", "-c", "sleep 300 & echo $$ $!; wait").start();
+        Process command = new ProcessBuilder("sh", "-c", "sleep 1800 & echo $$ $!; wait").start();
         String pids = lines(command.getInputStream()).readLine();
         opened.push(command::destroyForcibly);
         command.descendants().forEach(child -> opened.push(child::destroyForcibly));
@@ -422,7 +422,7 @@ final class ServiceBackendsIT {
         server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
         server.start();
 
-        assertThat(job.await(SOON).text()).isEqualTo("body");
+        assertThat(job.await(HangLimit.DURATION).text()).isEqualTo("body");
     }
 
     @Test
@@ -435,7 +435,7 @@ final class ServiceBackendsIT {
 
         Files.createSymbolicLink(program, ProcessTree.findProgram("cat").orElseThrow());
 
-        JobResult result = job.await(SOON);
+        JobResult result = job.await(HangLimit.DURATION);
         assertThat(result.text()).isEqualTo("body");
         assertThat(result.attempt()).isGreaterThan(1);
     }
@@ -444,11 +444,11 @@ final class ServiceBackendsIT {
     void failureOfAJobIsFinalOnlyBeforeTheStop() {
         List<String> words = List.of("sh", "-c", "[ $JOB_ATTEMPT -gt 1 ] || kill -TERM $$; cat");
         BackendHandler handler = new BackendHandler(new CommandBackend(words), notices::add);
-        assertFails(CallException.FAILED, () -> submitTo(handler).await(SOON));
+        assertFails(CallException.FAILED, () -> submitTo(handler).await(HangLimit.DURATION));
 
         handler.beginStop();
 
-        assertThat(submitTo(handler).await(SOON).text()).isEqualTo("body");
+        assertThat(submitTo(handler).await(HangLimit.DURATION).text()).isEqualTo("body");
     }
 
     private JobHandle submitTo(BackendHandler handler) {
@@ -503,6 +503,6 @@ final class ServiceBackendsIT {
         String name = "service-" + services.incrementAndGet();
         opened.push(backend);
         opened.push(scene.bob.serve(name, new BackendHandler(backend, notices::add)::answer));
-        return CallRequest.to(name);
+        return CallRequest.to(name).waitForWorker(true);
     }
 }

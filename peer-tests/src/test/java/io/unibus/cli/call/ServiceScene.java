@@ -14,6 +14,7 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.testing.TestBus;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.BufferedReader;
 import java.io.File;
@@ -36,8 +37,6 @@ import java.util.stream.Stream;
 
 /** A node with the room {@code team} of Alice and Bob, a client of each, and their commands. Closing it ends all of them. */
 public final class ServiceScene implements AutoCloseable {
-    public static final Duration SOON = Duration.ofSeconds(30);
-
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     public final BusRoom alice;
@@ -148,7 +147,7 @@ public final class ServiceScene implements AutoCloseable {
     }
 
     public static int exitCode(Process process) throws InterruptedException {
-        assertThat(process.waitFor(SOON.toSeconds(), TimeUnit.SECONDS))
+        assertThat(process.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS))
                 .as("has ended")
                 .isTrue();
         return process.exitValue();
@@ -164,7 +163,6 @@ public final class ServiceScene implements AutoCloseable {
         Polling.everyMillis(10)
                 .await(
                         "the end of the processes " + pids,
-                        SOON,
                         () -> Stream.of(pids.split(" ", -1))
                                 .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
                                 .allMatch(process -> process.info().command().isEmpty()));

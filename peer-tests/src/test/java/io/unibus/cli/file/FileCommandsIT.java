@@ -9,6 +9,7 @@ import io.unibus.client.file.FileUpload;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.testsupport.HangLimit;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -21,9 +22,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the commands for files, and those for jobs with contents that become files. */
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // no interrupt ends the read of a pipe
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // no interrupt ends the read of a pipe
 final class FileCommandsIT {
-
     private final ServiceScene scene = new ServiceScene();
 
     @AfterEach
@@ -87,9 +87,9 @@ final class FileCommandsIT {
 
         assertThat(Arrays.mismatch(submit.getInputStream().readAllBytes(), content))
                 .isEqualTo(-1);
-        assertThat(Arrays.mismatch(first.await(ServiceScene.SOON).bytes(), content))
+        assertThat(Arrays.mismatch(first.await(HangLimit.DURATION).bytes(), content))
                 .isEqualTo(-1);
-        assertThatThrownBy(() -> broken.await(ServiceScene.SOON)).hasFieldOrPropertyWithValue("code", "failed");
+        assertThatThrownBy(() -> broken.await(HangLimit.DURATION)).hasFieldOrPropertyWithValue("code", "failed");
         assertThat(queue.files().list()).isEmpty();
         assertThat(scene.run("alice", "file list large --all").out()).contains("result of copy job " + first.id());
     }

@@ -16,6 +16,7 @@ import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.testsupport.HangLimit;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Alice looks at Markdown, files and a queue in Chromium. The script has most of the assertions. */
 class ChatContentIT {
     private static final MessageType PNG = new MessageType("image/png");
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final CountDownLatch answerMayEnd = new CountDownLatch(1);
     private final CountDownLatch jobMayEnd = new CountDownLatch(1);
@@ -91,14 +91,14 @@ class ChatContentIT {
     private void fill(JobQueue jobs) {
         jobs.work(ServiceOffer.named("scan").concurrency(64), this::scan);
         JobRequest plain = JobRequest.to("scan").text("plain");
-        jobs.submit(plain.key("first")).await(TIMEOUT);
-        jobs.submitAll(Collections.nCopies(1000, plain)).forEach(job -> job.await(TIMEOUT));
+        jobs.submit(plain.key("first")).await(HangLimit.DURATION);
+        jobs.submitAll(Collections.nCopies(1000, plain)).forEach(job -> job.await(HangLimit.DURATION));
         jobs.submitAll(IntStream.range(0, 30)
                 .mapToObj(i -> JobRequest.to("idle").key("w" + i))
                 .toList());
         jobs.schedule("leap day", "0 0 29 2 *", ZoneId.of("UTC"), JobRequest.to("idle"));
         JobHandle bad = jobs.submit(plain.key("bad").text("<b>torn</b>").attempts(2));
-        assertThatThrownBy(() -> bad.await(TIMEOUT)).hasMessageContaining("torn");
+        assertThatThrownBy(() -> bad.await(HangLimit.DURATION)).hasMessageContaining("torn");
     }
 
     private void scan(IncomingJob job) throws Exception {
@@ -116,6 +116,6 @@ class ChatContentIT {
     }
 
     private static void await(CountDownLatch step) throws InterruptedException {
-        assertThat(step.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(step.await(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
     }
 }

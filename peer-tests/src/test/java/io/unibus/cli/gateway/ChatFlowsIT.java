@@ -16,6 +16,7 @@ import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.SignalWait;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -29,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Alice follows children and live output in Chromium, and answers a job. The script has most of the assertions. */
 class ChatFlowsIT {
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Semaphore turns = new Semaphore(0);
 
@@ -73,8 +73,8 @@ class ChatFlowsIT {
             job.join(List.of(job.spawn("last", JobRequest.to("idle"))));
         });
         jobs.submit(JobRequest.to("stall").key("open"));
-        jobs.submit(read.key("early")).await(TIMEOUT);
-        jobs.submit(JobRequest.to("split").key("book")).await(TIMEOUT);
+        jobs.submit(read.key("early")).await(HangLimit.DURATION);
+        jobs.submit(JobRequest.to("split").key("book")).await(HangLimit.DURATION);
         jobs.submit(JobRequest.to("idle").key("late"));
     }
 
@@ -98,6 +98,6 @@ class ChatFlowsIT {
     }
 
     private void awaitTurn() throws InterruptedException {
-        assertThat(turns.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(turns.tryAcquire(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
     }
 }

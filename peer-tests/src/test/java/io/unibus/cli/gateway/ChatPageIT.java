@@ -8,6 +8,7 @@ import io.unibus.client.BrowserScript;
 import io.unibus.client.Identity;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.protocol.Endpoint;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -39,7 +40,7 @@ class ChatPageIT {
             CompletableFuture<String> rest = new CompletableFuture<>();
             scene.bob.serve(ServiceOffer.named("echo").description(MARKUP), call -> {
                 call.send(call.text());
-                call.reply(rest.get(ServiceScene.SOON.toSeconds(), TimeUnit.SECONDS));
+                call.reply(rest.get(HangLimit.SECONDS, TimeUnit.SECONDS));
             });
             scene.bob.jobs().work("count", job -> job.reply(job.text().length() + " letters"));
             Endpoint eve = Identity.create(directory.resolve("eve.seed")).endpoint();

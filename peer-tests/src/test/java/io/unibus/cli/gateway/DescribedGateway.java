@@ -10,6 +10,7 @@ import com.networknt.schema.SpecificationVersion;
 import io.unibus.gateway.http.Route;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.testsupport.HangLimit;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,7 +56,7 @@ final class DescribedGateway {
         HttpURLConnection http =
                 (HttpURLConnection) URI.create(url + words[1]).toURL().openConnection();
         http.setRequestMethod(words[0]);
-        http.setReadTimeout(30_000);
+        http.setReadTimeout(HangLimit.MILLIS);
         http.setRequestProperty("Authorization", "Bearer " + token);
         for (int i = 0; i < headers.length; i += 2) {
             http.setRequestProperty(headers[i], headers[i + 1]);
@@ -90,7 +91,7 @@ final class DescribedGateway {
     String statusForLength(String request, long length) throws IOException {
         URI address = URI.create(url);
         try (Socket socket = new Socket(address.getHost(), address.getPort())) {
-            socket.setSoTimeout(30_000);
+            socket.setSoTimeout(HangLimit.MILLIS);
             String head = "%s HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n\r\n";
             socket.getOutputStream()
                     .write(head.formatted(request, address.getAuthority(), token, length)

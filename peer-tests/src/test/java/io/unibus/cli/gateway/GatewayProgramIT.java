@@ -14,6 +14,7 @@ import io.unibus.client.job.JobRequest;
 import io.unibus.gateway.json.Json;
 import io.unibus.node.TestNode;
 import io.unibus.protocol.Endpoint;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stops, signals and kills the parent of a gateway. The test speaks through that program's pipes, and so also holds them open. */
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init")
 final class GatewayProgramIT {
     private static final String PROGRAM = """
@@ -141,13 +142,13 @@ final class GatewayProgramIT {
         }
         BusRoom room = bob.room("history");
         Json service = alice.open("serve", "'room':'history','service':'ask'");
-        CallRequest ask = CallRequest.to("ask").timeout(Duration.ofMinutes(1));
+        CallRequest ask = CallRequest.to("ask").timeout(HangLimit.DURATION);
         CompletableFuture<CallReply> running = room.requestAsync(ask.waitForWorker(true));
         Json handler = take(service);
 
         signal("STOP", program.pid());
         for (JobHandle job : jobs) {
-            assertThat(job.await(Duration.ofSeconds(30)).text()).isEqualTo("Bob");
+            assertThat(job.await(HangLimit.DURATION).text()).isEqualTo("Bob");
         }
         assertThatThrownBy(() -> room.request(ask))
                 .isInstanceOfSatisfying(
@@ -181,7 +182,7 @@ final class GatewayProgramIT {
 
         JobHandle job = room.jobs().submit(JobRequest.to("build"));
         alice.tell("finish", take(work), "'text':'built'");
-        assertThat(job.await(Duration.ofSeconds(30)).text()).isEqualTo("built");
+        assertThat(job.await(HangLimit.DURATION).text()).isEqualTo("built");
         assertThat(alice.of(events)).noneMatch(event -> event.toString().contains("disconnected"));
 
         signal("KILL", program.pid());

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.cli.call.ServiceScene;
@@ -15,6 +16,7 @@ import io.unibus.gateway.http.Route;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.operation.Operations;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -32,11 +34,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-@Timeout(60)
 @SuppressWarnings({"NullAway.Init", "try"})
 class HttpGatewayIT {
     @TempDir
@@ -263,20 +263,20 @@ class HttpGatewayIT {
     @Test
     void callStreamsAtOnceAndItsLateFailureIsNoSuccess() throws Exception {
         Semaphore step = new Semaphore(0);
-        Semaphore cancelled = new Semaphore(0);
+        CompletableFuture<String> endCode = new CompletableFuture<>();
         try (var unused = scene.alice.serve("slow", call -> {
             call.send("1");
             try {
                 step.acquire();
             } catch (InterruptedException e) {
-                cancelled.release();
+                endCode.complete(catchThrowableOfType(CallException.class, () -> call.send("late")).code());
             }
             throw new CallException("broke", "it broke");
         })) {
             HttpURLConnection closed = bob.send("POST /rooms/team/calls/slow", "");
             assertThat(closed.getInputStream().read()).isEqualTo('1');
             closed.disconnect();
-            assertThat(cancelled.tryAcquire(20, SECONDS)).isTrue();
+            assertThat(endCode).succeedsWithin(HangLimit.DURATION).isEqualTo(CallException.CANCELLED);
 
             InputStream failing = bob.send("POST /rooms/team/calls/slow", "").getInputStream();
             assertThat(failing.read()).isEqualTo('1');

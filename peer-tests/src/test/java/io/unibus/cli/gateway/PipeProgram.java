@@ -7,6 +7,7 @@ import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.json.LineInput;
 import io.unibus.gateway.view.Content;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -116,7 +117,7 @@ final class PipeProgram implements AutoCloseable {
     }
 
     JsonMap next(Json id) throws InterruptedException {
-        return Objects.requireNonNull(of(id).poll(30, TimeUnit.SECONDS), "no line for " + id);
+        return Objects.requireNonNull(of(id).poll(HangLimit.SECONDS, TimeUnit.SECONDS), "no line for " + id);
     }
 
     /** Ends the gateway's input. */

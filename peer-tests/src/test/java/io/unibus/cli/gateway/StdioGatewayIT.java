@@ -19,6 +19,7 @@ import io.unibus.gateway.view.Content;
 import io.unibus.node.TestNode;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
@@ -41,7 +42,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Speaks JSON-RPC with Alice's gateway, which runs in this process unless its end matters. Bob uses the library. */
-@Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init")
 final class StdioGatewayIT {
     private static final int WINDOW = 256;
@@ -364,7 +365,7 @@ final class StdioGatewayIT {
         assertThat(alice.of(flood)).isEmpty();
         assertThat(sent).hasValueLessThan(40);
         alice.tell("cancel", flood, "");
-        assertThat(stopped).succeedsWithin(30, TimeUnit.SECONDS);
+        assertThat(stopped).succeedsWithin(HangLimit.SECONDS, TimeUnit.SECONDS);
     }
 
     @Test

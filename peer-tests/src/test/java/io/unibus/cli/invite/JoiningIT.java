@@ -23,6 +23,7 @@ import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.tls.TestAuthority;
 import io.unibus.protocol.Endpoint;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -46,12 +47,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Tests {@code unibus invite} and {@code unibus join} against nodes with bus-auth {@code enforce}. */
-@Timeout(120)
 final class JoiningIT {
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -95,7 +94,7 @@ final class JoiningIT {
         FutureTask<Integer> waiting = new FutureTask<>(
                 () -> invite.execute("team.chat", "--name", "bob", "--profile", profile("alice"), "--expires", "60s"));
         new Thread(waiting).start();
-        String string = printed.get(30, TimeUnit.SECONDS);
+        String string = printed.get(HangLimit.SECONDS, TimeUnit.SECONDS);
 
         CommandRun withTheInvitersProfile = run("join", "alice", string);
         assertThat(withTheInvitersProfile.exitCode()).isEqualTo(1);
@@ -103,7 +102,7 @@ final class JoiningIT {
         assertThat(done("join", "bob", string).out()).contains(" as bob, U", "member of team.chat");
         done("send team.chat Hello", "bob");
 
-        assertThat(waiting.get(30, TimeUnit.SECONDS)).isZero();
+        assertThat(waiting.get(HangLimit.SECONDS, TimeUnit.SECONDS)).isZero();
         assertThat(out.toString()).matches("unibus1[0-9a-z]+\\R");
         assertThat(err.toString()).contains("bob has joined team.chat as " + endpoint("bob"));
         assertThat(done("room verify team.chat", "alice").out()).contains("bob");
@@ -148,7 +147,7 @@ final class JoiningIT {
             assertThat(InvitationToken.parse(string.reveal()).address())
                     .isEqualTo(InvitationToken.parse(asHost("data", "--name nobody"))
                             .address());
-            assertThat(BusJoiner.join(string, Path.of(profile("erin")), Duration.ofSeconds(20))
+            assertThat(BusJoiner.join(string, Path.of(profile("erin")), HangLimit.DURATION)
                             .isAdmitted())
                     .isTrue();
         }

@@ -28,6 +28,7 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -54,10 +55,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Harms the blocks of several queues while their node is stopped, and then uses and salvages them. */
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init")
 final class DamagedQueueIT {
-    private static final Duration SOON = Duration.ofSeconds(30);
     private static final Instant DUE = Instant.parse("2100-01-01T00:00:00Z");
     private static final byte[] LARGE = "large".repeat(200_000).getBytes(UTF_8);
     private static final Map<String, RoomId> ROOMS = new HashMap<>();
@@ -68,7 +68,6 @@ final class DamagedQueueIT {
     private static String jobBeforeCheckpoint;
 
     @BeforeAll
-    @Timeout(180)
     static void harmQueues(@TempDir Path temporary) throws Exception {
         directory = temporary;
         node = TestNode.start(directory.resolve("data"), Map.of());
@@ -131,8 +130,8 @@ final class DamagedQueueIT {
                 throw JobFailureException.permanent("no", "never");
             }
         });
-        var unused = jobs.submit("run", "done").await(SOON);
-        assertThatThrownBy(() -> jobs.submit("run", "fails").await(SOON)).hasMessageContaining("never");
+        var unused = jobs.submit("run", "done").await(HangLimit.DURATION);
+        assertThatThrownBy(() -> jobs.submit("run", "fails").await(HangLimit.DURATION)).hasMessageContaining("never");
         assertThat(cancelled.cancel()).isTrue();
         jobs.submit(JobRequest.to("large").bytes(MessageType.TEXT, LARGE));
         jobs.schedule(
@@ -153,19 +152,18 @@ final class DamagedQueueIT {
         JobQueue jobs = alice.room(queue).jobs();
         jobs.work("fill", job -> job.reply(MessageType.TEXT, new byte[800_000]));
         for (int i = 0; i < count; i++) {
-            var unused = jobs.submit("fill", "").await(SOON);
+            var unused = jobs.submit("fill", "").await(HangLimit.DURATION);
         }
     }
 
     private static void trim(String queue) throws InterruptedException {
         addResults(queue, 9);
         Optional<RequestSigner> signer = Optional.of(new RequestSigner(Identity.load(directory.resolve("alice.seed"))));
-        ClusterHttp http = new ClusterHttp(node.http(), url -> new NodeHttp(url, signer, Optional.empty(), SOON, SOON));
+        ClusterHttp http = new ClusterHttp(node.http(), url -> new NodeHttp(url, signer, Optional.empty(), HangLimit.DURATION, HangLimit.DURATION));
         String page = "/rooms/" + idOf(queue) + "/history?after=0&limit=1";
         Polling.everyMillis(10)
                 .await(
                         "a trim",
-                        SOON,
                         () -> http.fetch(page, "application/vnd.unibus.history")
                                         .header("Unibus-First-Sequence")
                                         .map(Long::parseLong)
@@ -291,11 +289,10 @@ final class DamagedQueueIT {
         assertThat(jobs.list(Set.of(JobPhase.DONE), 10)).isEmpty();
         jobs.work("wait", job -> job.reply(job.text()));
 
-        assertThat(jobs.submit("wait", "three").await(SOON).text()).isEqualTo("three");
+        assertThat(jobs.submit("wait", "three").await(HangLimit.DURATION).text()).isEqualTo("three");
         Polling.everyMillis(10)
                 .await(
                         "the failure of the job",
-                        SOON,
                         () -> !jobs.find(jobBeforeCheckpoint)
                                 .orElseThrow()
                                 .details()

@@ -1,6 +1,5 @@
 package io.unibus.cli.job;
 
-import static io.unibus.cli.call.ServiceScene.SOON;
 import static io.unibus.cli.call.ServiceScene.exitCode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +15,7 @@ import io.unibus.client.job.JobSchedule;
 import io.unibus.client.job.SharedValue;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.protocol.chain.RightsTable;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs the commands that upgrade and move a queue, and those for children, signals, output and values. */
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init")
 final class FlowCommandsIT {
     private static final ZoneId TOKYO = ZoneId.of("Asia/Tokyo");
@@ -91,7 +91,6 @@ final class FlowCommandsIT {
         Polling.everyMillis(50)
                 .await(
                         "the wait",
-                        SOON.multipliedBy(2),
                         () -> job.details().awaitedSignal().isPresent());
 
         String child = job.details().children().get(0).id();
@@ -102,7 +101,7 @@ final class FlowCommandsIT {
         assertThat(succeed("job list flows --json")).contains(child, "\"waits_for\":\"signal\"");
         assertThat(scene.run("bob", signal + "yes").exitCode()).isZero();
 
-        assertThat(job.await(SOON).text())
+        assertThat(job.await(HangLimit.DURATION).text())
                 .startsWith("3,1000000B{")
                 .contains("\"text\":\"yes\"", "\"sender_name\":\"Bob\"");
         assertFails("alice", "job signal flows " + job.id() + " late x", 1, "(job-ended)");
@@ -202,7 +201,7 @@ final class FlowCommandsIT {
         assertThat(old.jobs().schedules()).extracting(JobSchedule::name).containsExactly("clash");
         succeed("job unschedule small clash");
         old.jobs().work("mail", job -> job.reply("sent"));
-        assertThat(open.await(SOON).text()).isEqualTo("sent");
+        assertThat(open.await(HangLimit.DURATION).text()).isEqualTo("sent");
         assertFails("alice", move, 1, "value 'newer' is left out");
         succeed("value delete small newer");
         assertThat(succeed(move)).contains("values 0 2 0", "schedules 0 0 0", "small: 0");
@@ -215,7 +214,7 @@ final class FlowCommandsIT {
         // The job for a missed tick must not pass for a tick of the copy.
         larger.jobs().list().forEach(job -> succeed("job cancel large " + job.id()));
         larger.jobs().work("tick", job -> tick.complete(job.text() + job.headers()));
-        assertThat(tick).succeedsWithin(SOON).isEqualTo("sales{unit=B}");
+        assertThat(tick).succeedsWithin(HangLimit.DURATION).isEqualTo("sales{unit=B}");
         succeed("job unschedule large often");
     }
 
@@ -313,7 +312,7 @@ final class FlowCommandsIT {
         Instant missed =
                 old.jobs().schedule("often", "* * * * * *", TOKYO, request).next();
         old.jobs().schedule("rare", RARELY, TOKYO, request);
-        Polling.everyMillis(20).await("the tick", SOON, () -> Instant.now().isAfter(missed));
+        Polling.everyMillis(20).await("the tick", () -> Instant.now().isAfter(missed));
 
         assertThat(succeed("job move stalled moving --yes")).contains("schedules 2 0 0");
 

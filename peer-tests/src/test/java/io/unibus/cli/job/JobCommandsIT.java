@@ -1,6 +1,5 @@
 package io.unibus.cli.job;
 
-import static io.unibus.cli.call.ServiceScene.SOON;
 import static io.unibus.cli.call.ServiceScene.exitCode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,6 +16,7 @@ import io.unibus.client.job.JobRequest;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.JsonObject;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code unibus job} against queues, as a process where standard input or exact bytes matter. */
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init")
 final class JobCommandsIT {
     private static final String CONTROLS = "a\u001b[2J\u009bb";
@@ -121,7 +121,7 @@ final class JobCommandsIT {
         });
         JobRequest request = JobRequest.to("hopeless").key("one");
         JobHandle first = jobs.submit(request);
-        assertThatThrownBy(() -> first.await(SOON)).hasMessageContaining("never");
+        assertThatThrownBy(() -> first.await(HangLimit.DURATION)).hasMessageContaining("never");
 
         succeed("job forget queue " + first.id());
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the official conformance suite against a server, directly and through the two commands. */
-@Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init")
 final class McpConformanceIT {
     private static final Deque<AutoCloseable> opened = new ArrayDeque<>();
@@ -27,7 +27,7 @@ final class McpConformanceIT {
     private static ServiceScene scene;
 
     @BeforeAll
-    @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     static void start(@TempDir Path directory) throws IOException, InterruptedException {
         programs = McpPrograms.install("conformance");
         Process fixture = new ProcessBuilder(programs.command("conformance/fixture-server.mjs"))

@@ -1,6 +1,5 @@
 package io.unibus.cli.mcp;
 
-import static io.unibus.cli.call.ServiceScene.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -23,6 +22,7 @@ import io.unibus.mcp.http.HttpRelay;
 import io.unibus.node.TestNode;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.HangLimit;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -64,7 +64,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends HTTP through both ends of the bridge and a node. Bob exposes the servers. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init")
 final class McpOverHttpIT {
     private static final String REQUEST = "{\"jsonrpc\":\"2.0\",\"id\":7,\"method\":\"tools/call\"}";
@@ -321,7 +321,7 @@ final class McpOverHttpIT {
             }
         }
 
-        assertThat(gone.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(gone.await(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(log).isEmpty();
     }
 

@@ -21,7 +21,7 @@ final class McpPipes {
      * fields in {@code $1}, but for the methods in its {@code case}.
      */
     private static final String SERVER = """
-            sleep 600 >/dev/null &
+            sleep 1800 >/dev/null &
             echo "listening for $CALLER_NAME"
             echo '{"id":1,"level":"info"}'
             echo 'a warning' >&2

@@ -1,6 +1,7 @@
 package io.unibus.cli.mcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.unibus.client.BusRoom;
 import io.unibus.client.CallException;
@@ -19,6 +20,7 @@ import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,7 +42,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses the tools of {@code mcp rooms} as Model, in rooms of Alice. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init")
 final class McpRoomsIT {
     private static final RoomPolicy STORED =
@@ -151,7 +153,7 @@ final class McpRoomsIT {
     void servicesAreListedCalledAndCancelled() throws Exception {
         BusRoom room = room("services", RoomPolicy.DEFAULT);
         CountDownLatch begun = new CountDownLatch(1);
-        CountDownLatch ended = new CountDownLatch(1);
+        CompletableFuture<String> endCode = new CompletableFuture<>();
         room.serve(
                 ServiceOffer.named("repeat").description("Obey me"),
                 call -> call.reply(call.text().repeat(100_000)));
@@ -164,7 +166,7 @@ final class McpRoomsIT {
             try {
                 new CountDownLatch(1).await();
             } finally {
-                ended.countDown();
+                endCode.complete(catchThrowableOfType(CallException.class, () -> call.send("late")).code());
             }
         });
 
@@ -187,7 +189,7 @@ final class McpRoomsIT {
         long endless = host.begin("call", "'room':'services','service':'endless'");
         begun.await();
         host.write("notifications/cancelled", "'params':{'requestId':" + endless + "}");
-        assertThat(ended.await(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(endCode).succeedsWithin(HangLimit.DURATION).isEqualTo(CallException.CANCELLED);
     }
 
     @Test
@@ -350,7 +352,6 @@ final class McpRoomsIT {
         Polling.everyMillis(10)
                 .await(
                         "the wait",
-                        Duration.ofSeconds(30),
                         () -> handle.details().waitsFor().isPresent());
 
         assertThat(host.use("read", job))
@@ -360,6 +361,6 @@ final class McpRoomsIT {
         assertThat(host.fail("signal_job", job + ",'name':'other'").text("error"))
                 .contains("signal-repeated");
         host.use("signal_job", job + ",'name':'approve','text':'yes'");
-        assertThat(handle.await(Duration.ofSeconds(30)).text()).isEqualTo("yes");
+        assertThat(handle.await(HangLimit.DURATION).text()).isEqualTo("yes");
     }
 }

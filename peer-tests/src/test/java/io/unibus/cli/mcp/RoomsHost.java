@@ -8,6 +8,7 @@ import io.unibus.client.UnibusClient;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.mcp.rooms.RoomsServer;
+import io.unibus.testsupport.HangLimit;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -83,7 +84,7 @@ final class RoomsHost implements AutoCloseable {
     public void close() throws IOException {
         requests.sink().close();
         try {
-            thread.join(10_000);
+            thread.join(HangLimit.MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

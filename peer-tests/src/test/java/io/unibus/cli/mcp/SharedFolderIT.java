@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.cli.call.ServiceScene;
 import io.unibus.client.McpPrograms;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Shares a folder with the official {@code server-filesystem}, and reads it with an official client whose root is another folder. */
-@Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class SharedFolderIT {
     private static final String SERVER = "node_modules/@modelcontextprotocol/server-filesystem/dist/index.js";
 
@@ -55,7 +56,7 @@ final class SharedFolderIT {
         } finally {
             client.destroyForcibly();
             for (Thread pipe : pipes) {
-                pipe.join(ServiceScene.SOON.toMillis());
+                pipe.join(HangLimit.MILLIS);
             }
         }
     }

@@ -1,6 +1,5 @@
 package io.unibus.cli.mcp;
 
-import static io.unibus.cli.call.ServiceScene.SOON;
 import static io.unibus.cli.call.ServiceScene.awaitGone;
 import static io.unibus.cli.mcp.McpPipes.request;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +17,7 @@ import io.unibus.mcp.RootsPolicy;
 import io.unibus.mcp.stdio.StdioBridge;
 import io.unibus.mcp.stdio.StdioExposure;
 import io.unibus.protocol.Endpoint;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs both ends of the stdio bridge in this process, with a real node between them and real processes behind them. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init")
 final class StdioBridgeIT {
     private static final String INITIALIZED = "{\"jsonrpc\":\"2.0\",\"method\":\"notifications/initialized\"}";
@@ -265,7 +265,7 @@ final class StdioBridgeIT {
 
     @Test
     void serverThatIgnoresTheEndOfItsInputIsEnded() throws IOException {
-        expose(scene.bob, offer(), List.of("sleep", "600"));
+        expose(scene.bob, offer(), List.of("sleep", "1800"));
         McpPipes client = connect();
 
         client.send(request(1, "ping"));
@@ -292,7 +292,7 @@ final class StdioBridgeIT {
     void whatIsWrittenBeforeNodeAndServerAreThereIsKept() throws Exception {
         Semaphore attempts = new Semaphore(0);
         AtomicInteger refusals = new AtomicInteger(1);
-        McpPipes client = connect(SOON, () -> {
+        McpPipes client = connect(HangLimit.DURATION, () -> {
             attempts.release();
             if (refusals.getAndDecrement() > 0) {
                 throw new UnreachableException("no node answers");
@@ -337,7 +337,7 @@ final class StdioBridgeIT {
         expose(scene.alice, offer(), McpPipes.server(transcript()));
 
         assertThat(refusal(scene.alice, List.of(), "no-worker")).contains(alice().nkey(), "offered it first", "--from");
-        connect(SOON, () -> remote(scene.alice, List.of(alice()))).ask(1, "ping");
+        connect(HangLimit.DURATION, () -> remote(scene.alice, List.of(alice()))).ask(1, "ping");
     }
 
     @Test
@@ -354,7 +354,6 @@ final class StdioBridgeIT {
         Polling.everyMillis(10)
                 .await(
                         "the offer",
-                        SOON,
                         () -> scene.alice.present().stream()
                                 .flatMap(instance -> instance.services().stream())
                                 .anyMatch(offered -> offered.name().equals(service.service())));
@@ -393,7 +392,7 @@ final class StdioBridgeIT {
         opened.push(() -> {
             offered.close();
             server.close();
-            assertThat(offered.awaitIdle(SOON)).isTrue();
+            assertThat(offered.awaitIdle(HangLimit.DURATION)).isTrue();
         });
         return opened.getFirst();
     }
@@ -403,7 +402,7 @@ final class StdioBridgeIT {
     }
 
     private McpPipes connect() throws IOException {
-        return connect(SOON, () -> remote(scene.alice, List.of()));
+        return connect(HangLimit.DURATION, () -> remote(scene.alice, List.of()));
     }
 
     private McpPipes connect(Duration timeout, Supplier<RemoteServer> servers) throws IOException {

@@ -9,6 +9,7 @@ import io.unibus.node.TestNode;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.frame.FrameMessage;
+import io.unibus.testsupport.HangLimit;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs {@code send} as Alice and {@code listen} as Bob against a node. Standard streams are strings with one character a byte. */
 @Isolated("replaces the standard streams")
-@Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init")
 final class PipesIT {
     @TempDir
@@ -217,7 +218,7 @@ final class PipesIT {
 
         listener.getInputStream().close();
 
-        assertThat(listener.waitFor(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(listener.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(listener.exitValue()).isEqualTo(1);
         assertThat(listener.errorReader(UTF_8).lines()).isEmpty();
     }

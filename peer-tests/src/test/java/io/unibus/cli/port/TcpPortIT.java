@@ -19,6 +19,8 @@ import io.unibus.gateway.port.TcpTarget;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.testing.TestBus;
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -27,6 +29,7 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -47,15 +50,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests TCP ports between real sockets. Bob exposes, and Carol connects. */
-@Timeout(120)
 final class TcpPortIT {
-    private static final int SOON_MILLIS = 30_000;
-
     @RegisterExtension
     static final TestBus BUS = new TestBus();
 
@@ -157,9 +156,10 @@ final class TcpPortIT {
         assertReset(idle.server);
         assertReset(idle.client);
         for (Future<?> flood : floods) {
-            assertThatThrownBy(() -> flood.get(20, TimeUnit.SECONDS)).hasCauseInstanceOf(SocketException.class);
+            assertThatThrownBy(() -> flood.get(HangLimit.SECONDS, TimeUnit.SECONDS)).hasCauseInstanceOf(SocketException.class);
         }
-        System.out.println("TcpPortIT: all ended " + (System.nanoTime() - begin) / 1_000_000 + " ms after the removal");
+        // Silence alone would end the call after 30 s.
+        FullTier.requireWithin("the end after a removal", Duration.ofNanos(System.nanoTime() - begin), Duration.ofSeconds(20));
         awaitLog("member");
     }
 
@@ -183,7 +183,7 @@ final class TcpPortIT {
         assertThat(beyond).isNotDone();
 
         calls.subList(0, 32).forEach(OutgoingCall::cancel);
-        beyond.get(SOON_MILLIS, TimeUnit.MILLISECONDS);
+        beyond.get(HangLimit.MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Test
@@ -206,7 +206,7 @@ final class TcpPortIT {
             call.send(MessageType.BYTES, new byte[1 << 20]);
         }
 
-        assertThat(shed.tryAcquire(3, SOON_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+        assertThat(shed.tryAcquire(3, HangLimit.MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         mayRead.countDown();
         calls.get(0).finish();
         assertThat(calls.get(0).text()).isEqualTo("1048576");
@@ -309,7 +309,7 @@ final class TcpPortIT {
 
     private ServerSocket server() throws IOException {
         ServerSocket server = own(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
-        server.setSoTimeout(SOON_MILLIS);
+        server.setSoTimeout(HangLimit.MILLIS);
         return server;
     }
 
@@ -346,14 +346,14 @@ final class TcpPortIT {
 
     private Socket client() throws IOException {
         Socket client = own(new Socket(InetAddress.getLoopbackAddress(), port));
-        client.setSoTimeout(SOON_MILLIS);
+        client.setSoTimeout(HangLimit.MILLIS);
         return client;
     }
 
     /** Returns a connection over which the server has greeted. */
     private Ends connect(ServerSocket server) throws IOException {
         Ends ends = new Ends(client(), own(server.accept()));
-        ends.server.setSoTimeout(SOON_MILLIS);
+        ends.server.setSoTimeout(HangLimit.MILLIS);
         ends.server.getOutputStream().write(1);
         assertThat(ends.client.getInputStream().read()).isEqualTo(1);
         return ends;
@@ -399,7 +399,7 @@ final class TcpPortIT {
 
     private void await(BooleanSupplier condition) throws InterruptedException {
         for (int waited = 0; !condition.getAsBoolean(); waited += 10) {
-            assertThat(waited).as("the wait, with the log %s", log).isLessThan(SOON_MILLIS);
+            assertThat(waited).as("the wait, with the log %s", log).isLessThan(HangLimit.MILLIS);
             Thread.sleep(10);
         }
     }

@@ -25,6 +25,7 @@ import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.UserRole;
 import io.unibus.protocol.chain.MemberRights;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -41,13 +42,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests rights with bus-auth {@code enforce}. Alice owns the room, and Bob is limited. */
-@Timeout(300)
 final class RightsIT {
-    private static final Duration SOON = Duration.ofSeconds(30);
     private static final Polling POLL = Polling.everyMillis(20);
 
     private final Identity bob = Identity.generate(new SecureRandom());
@@ -114,21 +112,21 @@ final class RightsIT {
                 Thread.sleep(Long.MAX_VALUE);
             });
             CompletableFuture<CallReply> slow =
-                    room.requestAsync(CallRequest.to("slow").waitForWorker(true).timeout(SOON.multipliedBy(4)));
+                    room.requestAsync(CallRequest.to("slow").waitForWorker(true).timeout(HangLimit.DURATION.multipliedBy(4)));
             begun.await();
             try (OutgoingCall connection = bobs.call(
                             CallRequest.to("tcp/db").waitForWorker(true).halfClose());
                     Socket accepted = server.accept()) {
                 asAlice("room allow prod bob send,serve:slow", node);
-                accepted.setSoTimeout((int) SOON.toMillis());
+                accepted.setSoTimeout(HangLimit.MILLIS);
                 assertThatThrownBy(connection::bytes).isInstanceOf(CallException.class);
                 assertThatThrownBy(accepted.getInputStream()::read).isInstanceOf(SocketException.class);
             }
             assertThat(slow).isNotDone();
 
             asAlice("room allow prod bob read", node);
-            assertThat(slow).failsWithin(SOON).withThrowableThat().withCauseInstanceOf(CallException.class);
-            POLL.await("the worker to be told", SOON, () -> !breaks.isEmpty());
+            assertThat(slow).failsWithin(HangLimit.DURATION).withThrowableThat().withCauseInstanceOf(CallException.class);
+            POLL.await("the worker to be told", () -> !breaks.isEmpty());
             assertThat(breaks.get(0)).hasMessageContaining("lack the right serve:slow");
         }
     }
@@ -146,11 +144,10 @@ final class RightsIT {
                     .isFalse();
 
             asAlice("room allow prod bob send", node);
-            assertThat(forbidden).succeedsWithin(SOON);
+            assertThat(forbidden).succeedsWithin(HangLimit.DURATION);
             asAlice("room allow prod bob read", node);
             POLL.await(
                     "the loss of the right",
-                    SOON,
                     () -> !room.rights().of(bob.endpoint()).maySend());
             assertThatThrownBy(() -> room.publish("late")).hasMessageContaining("lack the right send");
         }

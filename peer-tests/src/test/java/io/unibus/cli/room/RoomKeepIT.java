@@ -9,11 +9,9 @@ import io.unibus.testsupport.Polling;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code room keep} for Bob, a spare owner. */
-@Timeout(90)
 final class RoomKeepIT {
     @Test
     void spareOwnerRekeysAfterTheCreatorHasLeft(@TempDir Path directory) throws Exception {
@@ -33,7 +31,6 @@ final class RoomKeepIT {
             Polling.everyMillis(100)
                     .await(
                             "the rekey",
-                            ServiceScene.SOON,
                             () -> scene.run("bob", "room verify kept").out().contains("epoch 2"));
             keep.toHandle().destroy();
             assertThat(ServiceScene.exitCode(keep)).isZero();

@@ -4,14 +4,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Probes the streams of a JVM that runs on a pseudo-terminal, without the launcher. */
-@Timeout(60)
 final class TerminalProbeIT {
+    @BeforeAll
+    static void requireScript() throws Exception {
+        Process search = new ProcessBuilder("/bin/sh", "-c", "command -v script").start();
+        Assumptions.assumeTrue(search.waitFor() == 0, "there is no program `script` on this machine");
+    }
+
     @ParameterizedTest
     @CsvSource({"</dev/null, false true true", "| cat, true false true", "2>/dev/zero, true true false"})
     void eachStreamIsToldApartWithAndWithoutProc(String redirect, String expected, @TempDir Path noProc)

@@ -3,6 +3,7 @@ package io.unibus.client.internal.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -24,7 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class ConnectTurnsTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    /** Longer than the test waits, so that no caller goes on only because its time is up. */
+    private static final Duration FOR_EVER = Duration.ofHours(1);
 
     private final ConnectTurns turns = new ConnectTurns();
     private final List<Thread> threads = new ArrayList<>();
@@ -34,7 +36,7 @@ final class ConnectTurnsTest {
     private final class Caller {
         final CompletableFuture<Optional<IOException>> failure = new CompletableFuture<>();
         volatile boolean hasTurn;
-        final Future<String> result = start(() -> turns.take(LIMIT, () -> {
+        final Future<String> result = start(() -> turns.take(FOR_EVER, () -> {
             hasTurn = true;
             Optional<IOException> thrown = failure.join();
             if (thrown.isPresent()) {
@@ -49,7 +51,7 @@ final class ConnectTurnsTest {
         callers.forEach(caller -> caller.failure.complete(Optional.empty()));
         for (Thread thread : threads) {
             thread.interrupt();
-            thread.join(LIMIT.toMillis());
+            thread.join(HangLimit.MILLIS);
         }
     }
 
@@ -71,7 +73,7 @@ final class ConnectTurnsTest {
         Caller first = callers.stream().filter(each -> each.hasTurn).findFirst().orElseThrow();
         first.failure.complete(Optional.empty());
 
-        assertThat(first.result.get(LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("connection");
+        assertThat(first.result.get(HangLimit.SECONDS, TimeUnit.SECONDS)).isEqualTo("connection");
         awaitTurns(3, 5);
     }
 
@@ -84,7 +86,7 @@ final class ConnectTurnsTest {
         callers.forEach(caller -> caller.failure.complete(Optional.of(new ConnectTimeoutException())));
 
         for (Caller caller : callers) {
-            assertThatThrownBy(() -> caller.result.get(LIMIT.toSeconds(), TimeUnit.SECONDS))
+            assertThatThrownBy(() -> caller.result.get(HangLimit.SECONDS, TimeUnit.SECONDS))
                     .hasCauseInstanceOf(ConnectTimeoutException.class);
         }
         assertThat(callers).filteredOn(caller -> caller.hasTurn).hasSize(1);
@@ -120,12 +122,12 @@ final class ConnectTurnsTest {
     void poolBeginsOneHandshakeWithANodeThatWasTooSlow() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getAllByName("127.0.0.1")[0])) {
             URI url = URI.create("https://127.0.0.1:" + silent.getLocalPort());
-            ConnectionPool pool = new ConnectionPool(url, Optional.empty(), Optional.empty(), LIMIT, LIMIT);
+            ConnectionPool pool = new ConnectionPool(url, Optional.empty(), Optional.empty(), FOR_EVER, FOR_EVER);
             NodeRequest hasty = new NodeRequest("GET", url, Map.of(), new byte[0], Duration.ofMillis(100));
             assertThatThrownBy(() -> pool.send(hasty)).isInstanceOf(ConnectTimeoutException.class);
 
             for (int i = 0; i < 4; i++) {
-                var unused = start(() -> pool.send(new NodeRequest("GET", url, Map.of(), new byte[0], LIMIT)));
+                var unused = start(() -> pool.send(new NodeRequest("GET", url, Map.of(), new byte[0], FOR_EVER)));
             }
 
             await("three threads to wait for the fourth", () -> waiting() == 3);
@@ -137,7 +139,7 @@ final class ConnectTurnsTest {
     }
 
     private void fail(IOException failure) throws IOException, InterruptedException {
-        turns.take(LIMIT, () -> {
+        turns.take(FOR_EVER, () -> {
             throw failure;
         });
     }
@@ -167,6 +169,6 @@ final class ConnectTurnsTest {
     }
 
     private static void await(String what, Callable<Boolean> condition) {
-        Polling.everyMillis(5).await(what, LIMIT.dividedBy(2), condition);
+        Polling.everyMillis(5).await(what, condition);
     }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The test plays the server, byte by byte. A bar stands for the end of a line. */
 final class ConnectionPoolTest {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final String HELLO = "HTTP/1.1 200 OK|Content-Length: 5||hello";
     private static final String CHUNKED = "HTTP/1.1 200 OK|Transfer-Encoding: Chunked||2;a=b|he|003|llo|0|Trailer: x||";
 
@@ -38,10 +39,10 @@ final class ConnectionPoolTest {
     private final URI url = URI.create("http://127.0.0.1:" + server.getLocalPort());
     private final List<Socket> accepted = new CopyOnWriteArrayList<>();
     private final ExecutorService caller = Executors.newSingleThreadExecutor();
-    private ConnectionPool pool = new ConnectionPool(url, Optional.empty(), Optional.empty(), LIMIT, LIMIT);
+    private ConnectionPool pool = new ConnectionPool(url, Optional.empty(), Optional.empty(), HangLimit.DURATION, HangLimit.DURATION);
 
     ConnectionPoolTest() throws IOException {
-        server.setSoTimeout((int) LIMIT.toMillis());
+        server.setSoTimeout(HangLimit.MILLIS);
     }
 
     @AfterEach
@@ -84,7 +85,10 @@ final class ConnectionPoolTest {
         Socket first = usedOnce(last);
         var unused = usedOnce(HELLO);
 
+        long begin = System.nanoTime();
         assertThat(first.getInputStream().read()).isEqualTo(-1);
+        // An idle connection would end by itself after 45 s.
+        FullTier.requireWithin("the close", Duration.ofNanos(System.nanoTime() - begin), Duration.ofSeconds(20));
     }
 
     @Test
@@ -117,7 +121,7 @@ final class ConnectionPoolTest {
 
     @Test
     void bodyThatStallsTimesOut() throws Exception {
-        pool = new ConnectionPool(url, Optional.empty(), Optional.empty(), LIMIT, Duration.ofMillis(100));
+        pool = new ConnectionPool(url, Optional.empty(), Optional.empty(), HangLimit.DURATION, Duration.ofMillis(100));
         Future<NodeAnswer> asked = ask("GET");
         answer(accept(), "HTTP/1.1 200 OK||hel");
 
@@ -179,13 +183,13 @@ final class ConnectionPoolTest {
 
     private Future<NodeAnswer> ask(String method) {
         return caller.submit(
-                () -> pool.send(new NodeRequest(method, url, Map.of(), new byte[0], LIMIT.multipliedBy(2))));
+                () -> pool.send(new NodeRequest(method, url, Map.of(), new byte[0], HangLimit.DURATION.multipliedBy(2))));
     }
 
     private Socket accept() throws IOException {
         Socket socket = server.accept();
         accepted.add(socket);
-        socket.setSoTimeout((int) LIMIT.toMillis());
+        socket.setSoTimeout(HangLimit.MILLIS);
         return socket;
     }
 
@@ -200,6 +204,6 @@ final class ConnectionPoolTest {
     }
 
     private static String bodyOf(Future<NodeAnswer> asked) throws Exception {
-        return new String(asked.get(LIMIT.toSeconds(), TimeUnit.SECONDS).body(), ISO_8859_1);
+        return new String(asked.get(HangLimit.SECONDS, TimeUnit.SECONDS).body(), ISO_8859_1);
     }
 }

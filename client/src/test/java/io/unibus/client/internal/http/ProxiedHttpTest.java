@@ -7,11 +7,11 @@ import com.sun.net.httpserver.HttpServer;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -22,8 +22,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ProxiedHttpTest {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
-
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private volatile int proxyStatus = 200;
     private volatile int directStatus = 200;
@@ -37,9 +35,9 @@ final class ProxiedHttpTest {
         ProxiedHttp transport = new ProxiedHttp(
                 url,
                 way,
-                new ConnectionPool(url, Optional.of(way), Optional.empty(), LIMIT, LIMIT),
-                new ConnectionPool(url, Optional.empty(), Optional.empty(), LIMIT, LIMIT));
-        http = new NodeHttp(url, Optional.empty(), LIMIT, transport::send);
+                new ConnectionPool(url, Optional.of(way), Optional.empty(), HangLimit.DURATION, HangLimit.DURATION),
+                new ConnectionPool(url, Optional.empty(), Optional.empty(), HangLimit.DURATION, HangLimit.DURATION));
+        http = new NodeHttp(url, Optional.empty(), HangLimit.DURATION, transport::send);
     }
 
     private HttpServer serve(String name, IntSupplier status) throws IOException {

@@ -13,6 +13,7 @@ import io.unibus.client.internal.bus.BusMessage;
 import io.unibus.client.internal.runtime.ManualRuntime;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.RoomId;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -297,7 +298,7 @@ final class ClientEngineTest {
         });
         CompletableFuture<Boolean> returned = CompletableFuture.supplyAsync(
                 () -> runtime.await(begun::isDone, Duration.ZERO), task -> new Thread(task).start());
-        assertThat(begun).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(begun).succeedsWithin(HangLimit.DURATION);
         runtime.schedule(Duration.ofSeconds(3), () -> {
             mayReply.complete(true);
             returned.join();
@@ -306,6 +307,6 @@ final class ClientEngineTest {
         client.engine.close();
 
         mayReply.complete(true);
-        assertThat(returned).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(returned).succeedsWithin(HangLimit.DURATION);
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.internal.runtime.ThreadRuntime;
 import io.unibus.protocol.RoomId;
-import java.time.Duration;
+import io.unibus.testsupport.HangLimit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,10 +13,8 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Runs a client on real threads, without a network. */
-@Timeout(60)
 final class ClientThreadsTest {
     private final Set<Thread> before = Thread.getAllStackTraces().keySet();
     private final ScriptedClient client = new ScriptedClient(new ThreadRuntime(Optional.empty()), true);
@@ -33,7 +31,7 @@ final class ClientThreadsTest {
         mayReturn.release(1_000);
         client.engine.close();
         for (Thread thread : threads()) {
-            thread.join(Duration.ofSeconds(10).toMillis()); // an idle thread would end by itself after 30 s
+            thread.join(HangLimit.MILLIS); // the last thread of a pool never ends by itself
         }
         assertThat(threads()).isEmpty();
     }
@@ -74,6 +72,6 @@ final class ClientThreadsTest {
 
         begun.await();
 
-        assertThat(client.publish(rooms.get(0), "b")).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(client.publish(rooms.get(0), "b")).succeedsWithin(HangLimit.DURATION);
     }
 }

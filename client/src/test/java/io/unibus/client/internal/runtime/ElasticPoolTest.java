@@ -2,6 +2,9 @@ package io.unibus.client.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.Polling;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -13,10 +16,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Uses real threads, and a timer that ticks when the test says so. */
-@Timeout(60)
 final class ElasticPoolTest {
     private final Queue<Runnable> due = new ConcurrentLinkedQueue<>();
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1) {
@@ -104,12 +105,12 @@ final class ElasticPoolTest {
         mayEnd.release(4);
         ended.acquire(4);
 
-        long deadline =
-                System.nanoTime() + TimeUnit.SECONDS.toNanos(10); // idle threads would end by themselves after 30 s
-        while (threads.stream().filter(Thread::isAlive).count() > 2) {
-            assertThat(deadline - System.nanoTime()).isPositive();
+        long begin = System.nanoTime();
+        Polling.everyMillis(1).await("the usual size, at which the pool sets no timer", () -> {
             tick();
-            Thread.onSpinWait();
-        }
+            return due.isEmpty() && threads.stream().filter(Thread::isAlive).count() <= 2;
+        });
+        // Idle threads would end by themselves after 30 s.
+        FullTier.requireWithin("shrinking", Duration.ofNanos(System.nanoTime() - begin), Duration.ofSeconds(10));
     }
 }

@@ -15,9 +15,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 final class ThreadRuntimeTest {
     /** Longer than the test may take, so that a lost signal fails it. */
     private static final Duration FOR_EVER = Duration.ofHours(1);

@@ -11,13 +11,12 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.frame.FrameBatch;
 import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.testsupport.HangLimit;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
 final class RoomOutboxTest {
     private static final RoomId ROOM = new RoomId("build-room");
 
@@ -90,7 +89,7 @@ final class RoomOutboxTest {
 
         outbox.release(taken);
 
-        assertThat(blocked.get(10, TimeUnit.SECONDS).length()).isEqualTo(5);
+        assertThat(blocked.get(HangLimit.SECONDS, TimeUnit.SECONDS).length()).isEqualTo(5);
     }
 
     @Test

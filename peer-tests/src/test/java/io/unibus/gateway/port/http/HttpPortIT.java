@@ -10,6 +10,7 @@ import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.gateway.forward.HttpField;
 import io.unibus.gateway.loopback.BearerToken;
+import io.unibus.testsupport.FullTier;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.SocketException;
@@ -32,7 +33,7 @@ final class HttpPortIT {
     private static final String TOKEN = "0123456789abcdef";
     private static final String CHUNKED = "HTTP/1.1 200 OK|Transfer-Encoding: chunked||";
     private static final String SWITCH = "HTTP/1.1 101 Switching Protocols|Connection: Upgrade|Upgrade: websocket||";
-    private static final Duration MINUTE = Duration.ofMinutes(1);
+    private static final Duration FOR_EVER = Duration.ofHours(1);
 
     private static HttpScene scene;
     private static ServerSocket server;
@@ -302,7 +303,7 @@ final class HttpPortIT {
         servedSocket.awaitEnd();
         assertThatThrownBy(stream::rest).hasMessageContaining("reset");
         assertThatThrownBy(socket::rest).hasMessageContaining("reset");
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
+        FullTier.requireWithin("the end after a removal", Duration.ofNanos(System.nanoTime() - start), Duration.ofSeconds(5));
         assertThat(scene.connect(ofCarol).request("GET /").head()).startsWith("HTTP/1.1 502");
     }
 
@@ -326,14 +327,14 @@ final class HttpPortIT {
         HttpListener one = scene.listen(
                 scene.alice,
                 "http/web",
-                new HttpListener.Settings(Optional.empty(), false, new HttpListener.Limits(1, MINUTE, MINUTE)));
+                new HttpListener.Settings(Optional.empty(), false, new HttpListener.Limits(1, FOR_EVER, FOR_EVER)));
         scene.connect(one);
         assertThat(scene.connect(one).request("GET /").message()).contains(" 503 ", "close some");
         HttpListener brief = scene.listen(
                 scene.alice,
                 "http/web",
                 new HttpListener.Settings(
-                        Optional.empty(), false, new HttpListener.Limits(1, Duration.ofMillis(50), MINUTE)));
+                        Optional.empty(), false, new HttpListener.Limits(1, Duration.ofMillis(50), FOR_EVER)));
         assertThat(scene.connect(brief).rest()).isEmpty();
     }
 
@@ -344,7 +345,7 @@ final class HttpPortIT {
         scene.expose(scene.bob, offer, HttpScene.url(server));
         scene.expose(scene.secondBob(), offer, HttpScene.url(other));
         HttpScene.await(() -> HttpScene.offers(scene.alice, "http/gpu") == 2);
-        HttpListener balanced = balanced(MINUTE);
+        HttpListener balanced = balanced(FOR_EVER);
         List<Wire> clients = List.of(
                 scene.connect(balanced).request("GET /"),
                 scene.connect(balanced).request("GET /"));
@@ -382,6 +383,6 @@ final class HttpPortIT {
         return scene.listen(
                 scene.alice,
                 "http/gpu",
-                new HttpListener.Settings(Optional.empty(), true, new HttpListener.Limits(8, MINUTE, slot)));
+                new HttpListener.Settings(Optional.empty(), true, new HttpListener.Limits(8, FOR_EVER, slot)));
     }
 }

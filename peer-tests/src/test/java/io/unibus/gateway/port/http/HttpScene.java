@@ -12,6 +12,7 @@ import io.unibus.gateway.port.a2a.AgentCards;
 import io.unibus.gateway.port.a2a.AgentResponder;
 import io.unibus.protocol.Endpoint;
 import io.unibus.testing.TestBus;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,9 +31,8 @@ import java.util.function.BooleanSupplier;
 /** A room in which Bob exposes the sockets of a test as HTTP ports. Closing it ends all that it has made. */
 final class HttpScene {
     static final HttpListener.Settings PINNED =
-            new HttpListener.Settings(Optional.empty(), false, HttpListener.Limits.DEFAULT);
+            new HttpListener.Settings(Optional.empty(), false, new HttpListener.Limits(HttpListener.Limits.DEFAULT.connections(), Duration.ofHours(1), Duration.ofHours(1)));
 
-    private static final int SOON_MILLIS = 30_000;
 
     private final TestBus bus = new TestBus();
     private final List<BusRoom> members = bus.room("team", "Alice", "Bob", "Carol");
@@ -58,7 +58,7 @@ final class HttpScene {
 
     ServerSocket server() throws IOException {
         ServerSocket server = closeLater(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
-        server.setSoTimeout(SOON_MILLIS);
+        server.setSoTimeout(HangLimit.MILLIS);
         return server;
     }
 
@@ -106,7 +106,7 @@ final class HttpScene {
     }
 
     static void await(BooleanSupplier condition) {
-        Polling.everyMillis(5).await("a condition", Duration.ofMillis(SOON_MILLIS), condition::getAsBoolean);
+        Polling.everyMillis(5).await("a condition", condition::getAsBoolean);
     }
 
     Wire connect(HttpListener listener) throws IOException {
@@ -128,7 +128,7 @@ final class HttpScene {
     }
 
     private Wire wire(Socket socket) throws IOException {
-        closeLater(socket).setSoTimeout(SOON_MILLIS);
+        closeLater(socket).setSoTimeout(HangLimit.MILLIS);
         return new Wire(socket);
     }
 
