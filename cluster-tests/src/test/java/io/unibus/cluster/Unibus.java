@@ -68,6 +68,9 @@ final class Unibus {
      * environment of this process, so its arguments must name all paths.
      */
     static String runInProcess(String... arguments) {
+        // A test may have loaded SQLite through its driver, and the command's second copy would crash this process.
+        // With a path that has no library, both use the copy of the driver.
+        System.getProperties().putIfAbsent("org.sqlite.lib.path", ROOT.toString());
         CommandRun run = CommandRun.of(List.of(arguments));
         assertThat(run.exitCode()).as("%s: %s", List.of(arguments), run.err()).isZero();
         return run.out();
