@@ -17,8 +17,11 @@ import io.unibus.client.RoomSecret;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.invitation.InvitationInfo;
 import io.unibus.client.invitation.InvitationString;
+import io.unibus.client.job.ChildJob;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobSignal;
+import io.unibus.client.job.SharedValue;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.bus.keys.KeyLogin;
@@ -29,6 +32,8 @@ import io.unibus.protocol.Handle;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomKey;
+import io.unibus.protocol.chain.MemberRights;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -38,7 +43,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,12 +60,10 @@ import org.junit.jupiter.params.provider.CsvSource;
  *
  * <p>{@code node/src/test/resources/releases} has what a release really stored, with its snapshots and responses.
  * {@code dev/make-release-fixtures VERSION COMMIT} makes these archives, and this test opens them: add each release
- * here and in {@code ReleasedStateDirectoryTest}. The messages and files of 0.1 to 0.3 expire in December 2036.
+ * here and in {@code ReleasedStateDirectoryTest}. The messages and files of 0.1 to 0.4 expire in December 2036.
  * {@code ReleasedExamplesIT} runs the examples of 0.0.
  */
 final class ReleasedDataIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -69,7 +71,18 @@ final class ReleasedDataIT {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"0.0, sqlite", "0.0, kv", "0.1, sqlite", "0.1, kv", "0.2, sqlite", "0.2, kv", "0.3, sqlite", "0.3, kv"})
+    @CsvSource({
+        "0.0, sqlite",
+        "0.0, kv",
+        "0.1, sqlite",
+        "0.1, kv",
+        "0.2, sqlite",
+        "0.2, kv",
+        "0.3, sqlite",
+        "0.3, kv",
+        "0.4, sqlite",
+        "0.4, kv"
+    })
     void nodeHasTheRecordsOfTheRelease(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
 
@@ -80,7 +93,18 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.0, sqlite", "0.0, kv", "0.1, sqlite", "0.1, kv", "0.2, sqlite", "0.2, kv", "0.3, sqlite", "0.3, kv"})
+    @CsvSource({
+        "0.0, sqlite",
+        "0.0, kv",
+        "0.1, sqlite",
+        "0.1, kv",
+        "0.2, sqlite",
+        "0.2, kv",
+        "0.3, sqlite",
+        "0.3, kv",
+        "0.4, sqlite",
+        "0.4, kv"
+    })
     void snapshotsAreImportedWhole(String version, String store) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
         Path restored = directory.resolve("restored");
@@ -92,7 +116,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.0", "0.1", "0.2", "0.3"})
+    @CsvSource({"0.0", "0.1", "0.2", "0.3", "0.4"})
     void commandsReadADatabaseBeforeTheFirstStartAndLeaveItAsItIs(String version) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "sqlite", directory);
         Path database = fixture.dataDir().resolve("unibus.db");
@@ -109,7 +133,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.0", "0.1", "0.2", "0.3"})
+    @CsvSource({"0.0", "0.1", "0.2", "0.3", "0.4"})
     void bucketsAreRescuedBeforeTheFirstStart(String version) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "kv", directory);
 
@@ -150,7 +174,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1, sqlite", "0.1, kv", "0.2, sqlite", "0.2, kv", "0.3, sqlite", "0.3, kv"})
+    @CsvSource({"0.1, sqlite", "0.1, kv", "0.2, sqlite", "0.2, kv", "0.3, sqlite", "0.3, kv", "0.4, sqlite", "0.4, kv"})
     void peerReadsTheHistoryAndGoesOnAtItsSavedPosition(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
         List<String> stored = storedMessages("history.jsonl");
@@ -166,7 +190,7 @@ final class ReleasedDataIT {
             log.subscribe(From.saved("listen"), message -> unread.add(describe(message)));
 
             assertThat(read).hasSize(5).isEqualTo(stored);
-            assertThat(unread.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(stored.get(3));
+            assertThat(unread.poll(HangLimit.SECONDS, TimeUnit.SECONDS)).isEqualTo(stored.get(3));
         }
     }
 
@@ -183,13 +207,12 @@ final class ReleasedDataIT {
             Polling.everyMillis(10)
                     .await(
                             "the conversion",
-                            TIMEOUT,
                             () -> account.jetStreamManagement()
                                     .getStreamNames(BusSubjects.ALL_WRITTEN)
                                     .isEmpty());
             BusRoom log = bob.room("team.log");
 
-            log.publish("after the upgrade").get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            log.publish("after the upgrade").get(HangLimit.SECONDS, TimeUnit.SECONDS);
 
             try (MessageHistory history = log.history(From.beginning())) {
                 assertThat(history).extracting(RoomMessage::text).hasSize(6).endsWith("after the upgrade");
@@ -198,7 +221,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1", "0.2", "0.3"})
+    @CsvSource({"0.1", "0.2", "0.3", "0.4"})
     void clusterKeyGivesTheSameAuthority(String version) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "kv", directory);
 
@@ -207,7 +230,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.2, sqlite", "0.2, kv", "0.3, sqlite", "0.3, kv"})
+    @CsvSource({"0.2, sqlite", "0.2, kv", "0.3, sqlite", "0.3, kv", "0.4, sqlite", "0.4, kv"})
     void profileJobsAndInvitationRemainUsable(String version, String store) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
 
@@ -218,7 +241,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.2, kv", "0.3, kv"})
+    @CsvSource({"0.2, kv", "0.3, kv", "0.4, kv"})
     void snapshotRestoresMessagesJobsAndInvitation(String version, String store) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
         Path restored = directory.resolve("restored");
@@ -235,7 +258,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.3, sqlite", "0.3, kv"})
+    @CsvSource({"0.3, sqlite", "0.3, kv", "0.4, sqlite", "0.4, kv"})
     void queueSharedHistoryAndFileRemainUsable(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
 
@@ -246,7 +269,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.3, kv"})
+    @CsvSource({"0.3, kv", "0.4, kv"})
     void snapshotRestoresQueueSharedHistoryAndFile(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
         Path restored = directory.resolve("restored");
@@ -259,10 +282,76 @@ final class ReleasedDataIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"0.4, sqlite", "0.4, kv"})
+    void limitsHoldAndWaitingParentContinues(String version, String store) {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
+
+        try (TestNode node = fixture.startNode()) {
+            assertLimitsHold(fixture, node);
+            assertFlowContinues(fixture, node);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.4, kv"})
+    void snapshotRestoresLimitsAndWaitingParent(String version, String store) {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
+        Path restored = directory.resolve("restored");
+
+        run("snapshot import " + fixture.snapshot() + " --data-dir " + restored);
+
+        try (TestNode node = TestNode.start(restored, Map.of())) {
+            assertLimitsHold(fixture, node);
+            assertFlowContinues(fixture, node);
+        }
+    }
+
+    private static void assertLimitsHold(ReleaseFixture fixture, TestNode node) {
+        try (UnibusClient bob = UnibusClient.connect(node.http(), fixture.seed("bob"))) {
+            BusRoom limited = bob.room("team.limited");
+
+            assertThat(limited.rights().of(bob.endpoint())).isEqualTo(MemberRights.parse("call"));
+            assertThat(limited.rights().of(fixture.identity("carol").endpoint()))
+                    .isEqualTo(MemberRights.parse("send,serve:search"));
+            assertThatThrownBy(() -> limited.publish("not allowed"))
+                    .isInstanceOfSatisfying(
+                            ProblemException.class, e -> assertThat(e.code()).isEqualTo("right-missing"));
+        }
+    }
+
+    /** Asserts that the parent finds its step, its child and its signal. This handler would store other texts. */
+    private static void assertFlowContinues(ReleaseFixture fixture, TestNode node) {
+        try (UnibusClient bob = UnibusClient.connect(node.http(), fixture.seed("bob"))) {
+            BusRoom queue = bob.room("team.flows");
+            JobQueue jobs = queue.jobs();
+            jobs.work("report", job -> {
+                String draft = job.step("draft", () -> "a new draft");
+                ChildJob child = job.spawn("page", JobRequest.to("shout").text("a new page"));
+                String page = job.join(List.of(child)).get(0).text();
+                JobSignal approval = job.waitForSignal("approve");
+                String sender = approval.senderName().orElseThrow().value();
+                job.reply(String.join(", ", draft, page, approval.text(), sender));
+            });
+            jobs.work("shout", job -> job.reply(job.text() + "!"));
+
+            assertThat(jobs.submit(JobRequest.to("report").key("parent"))
+                            .await(HangLimit.DURATION)
+                            .text())
+                    .isEqualTo("stored draft, stored page!, yes, Alice");
+            assertThat(resultOf(jobs, "early")).isEqualTo("early!");
+            SharedValue model = queue.values().get("settings/model").orElseThrow();
+            assertThat(model.text()).isEqualTo("small");
+            assertThat(model.writer()).isEqualTo(bob.endpoint());
+            assertThat(queue.values().put(model.name(), "large", model.version()))
+                    .isGreaterThan(model.version());
+        }
+    }
+
     private void assertSharedRoomContinues(ReleaseFixture fixture, TestNode node) throws Exception {
         try (UnibusClient bob = UnibusClient.connect(node.http(), fixture.seed("bob"))) {
             BusRoom shared = bob.room("team.shared");
-            shared.publish("after the upgrade").get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            shared.publish("after the upgrade").get(HangLimit.SECONDS, TimeUnit.SECONDS);
 
             List<RoomMessage> read = new ArrayList<>();
             try (MessageHistory history = shared.history(From.beginning())) {
@@ -291,7 +380,7 @@ final class ReleasedDataIT {
             assertThat(resultOf(jobs, "waiting")).isEqualTo("waiting!");
             assertThat(resultOf(jobs, "late")).isEqualTo("late!");
             assertThat(jobs.submit(JobRequest.to("write").key("stepped"))
-                            .await(TIMEOUT)
+                            .await(HangLimit.DURATION)
                             .text())
                     .isEqualTo("stored draft");
             assertThat(jobs.schedules())
@@ -300,7 +389,7 @@ final class ReleasedDataIT {
             if (fixture.store().equals("kv")) {
                 assertThat(directory.resolve("large.txt"))
                         .hasBinaryContent(jobs.submit(JobRequest.to("copy").key("large"))
-                                .await(TIMEOUT)
+                                .await(HangLimit.DURATION)
                                 .bytes());
             }
         }
@@ -334,7 +423,9 @@ final class ReleasedDataIT {
     }
 
     private static String resultOf(JobQueue jobs, String key) {
-        return jobs.submit(JobRequest.to("shout").key(key)).await(TIMEOUT).text();
+        return jobs.submit(JobRequest.to("shout").key(key))
+                .await(HangLimit.DURATION)
+                .text();
     }
 
     /** Asserts that the invitation admits its joiner. No invitation lasts more than a year: after that it must be refused. */
@@ -351,7 +442,7 @@ final class ReleasedDataIT {
                     .contains(invitation.id());
             if (invitation.expiresAt().isAfter(Instant.now())) {
                 assertThat(frank.invitationStrings().redeem(invitation)).contains(new Handle("frank"));
-                assertThat(frank.invitationStrings().awaitAdmission(invitation, TIMEOUT))
+                assertThat(frank.invitationStrings().awaitAdmission(invitation, HangLimit.DURATION))
                         .isTrue();
             } else {
                 assertThatThrownBy(() -> frank.invitationStrings().redeem(invitation))
@@ -369,7 +460,7 @@ final class ReleasedDataIT {
                     .header(
                             "Unibus-Endpoint",
                             fixture.identity(then.caller()).endpoint().nkey())
-                    .timeout(TIMEOUT)
+                    .timeout(HangLimit.DURATION)
                     .build();
             HttpResponse<String> now = http.send(request, HttpResponse.BodyHandlers.ofString());
 
