@@ -25,13 +25,13 @@ import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.frame.FrameRefusal;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Makes each operation, field and event of {@code api/gateway.txt} occur at a real gateway. Extend it with that file. */
-@Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 5 * HangLimit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class GatewayApiIT {
     private static final String ROOM = "'room':'team'";
     private static final String QUEUE = "'room':'queue'";
@@ -159,6 +159,7 @@ final class GatewayApiIT {
 
     private static void makeCalls(DescribedProgram alice, BusRoom ofBob) throws Exception {
         ofBob.serve("greet", call -> call.reply("hi"));
+        alice.ask("request", ROOM + ",'service':'greet','wait':true");
         alice.ask("request", ROOM + ",'service':'greet'");
         Json call = alice.open("call", ROOM + ",'service':'greet'");
         alice.item(call);
@@ -169,7 +170,8 @@ final class GatewayApiIT {
 
     private static void serveCalls(DescribedProgram alice, BusRoom ofBob) throws Exception {
         Json service = alice.open("serve", ROOM + ",'service':'ask'");
-        try (OutgoingCall call = ofBob.stream(CallRequest.to("ask").text("hi").timeout(Duration.ofMinutes(1)))) {
+        try (OutgoingCall call = ofBob.stream(
+                CallRequest.to("ask").text("hi").waitForWorker(true).timeout(HangLimit.DURATION))) {
             Json incoming = alice.item(service).get("stream").orElseThrow();
             alice.item(incoming);
             alice.notification(incoming, "end");
@@ -201,7 +203,7 @@ final class GatewayApiIT {
         String job = QUEUE + ","
                 + idOf(alice.ask(
                         "jobs.submit",
-                        service + ",'key':'k','group':'g','time_limit_ms':60000,'backoff_ms':5,'inline_limit':65536"));
+                        service + ",'key':'k','group':'g','time_limit_ms':600000,'backoff_ms':5,'inline_limit':65536"));
         alice.ask("jobs.submit_all", QUEUE + ",'jobs':[{'service':'sum','key':'k'}]");
         alice.error(
                 alice.begin("jobs.submit_all", QUEUE + ",'jobs':[{'service':'sum','delay_ms':600000},{'service':''}]"));
@@ -292,7 +294,6 @@ final class GatewayApiIT {
         Polling.everyMillis(10)
                 .await(
                         "the wait",
-                        Duration.ofSeconds(30),
                         () -> alice.ask("jobs.get", job).text("awaited_signal").isPresent());
         alice.ask("jobs.signal", job + ",'name':'go','text':'yes'");
         stream = nextJob(alice, parents);
