@@ -219,8 +219,6 @@ final class FlowPromisesTest {
 
     @Test
     void resultThatNeverFitsFailsItsChild() {
-        // The worker writes a frame in each round trip for as long as the result is refused.
-        world.bob.network.latency = Duration.ofMillis(125);
         upgradeAndWork(job -> {
             if (job.text().isEmpty()) {
                 job.reply("x".repeat(80_000)); // small, since the worker sends it 30 times
@@ -233,6 +231,9 @@ final class FlowPromisesTest {
 
         assertFails("queue-full", parent);
         assertThatThrownBy(() -> parent.await(MOMENT)).hasMessageContaining("no space for the result of this child");
+        assertThat(scene.room.history().last())
+                .as("frames, of which a refused result takes one a second")
+                .isLessThan(100);
     }
 
     @Test

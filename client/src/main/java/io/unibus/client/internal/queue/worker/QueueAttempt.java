@@ -248,6 +248,13 @@ final class QueueAttempt {
         }
     }
 
+    /** Returns whether its result waits for space. It then takes no slot, and has no outcome that a take could follow. */
+    boolean isResultRefused() {
+        synchronized (live) {
+            return !isRunning && written.filter(PendingWrite::wasTooMuch).isPresent();
+        }
+    }
+
     /** Returns when its handler was started; {@link LeaseClock#NEVER} unless that runs. */
     long runningSince() {
         synchronized (live) {

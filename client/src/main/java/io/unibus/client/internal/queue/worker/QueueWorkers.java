@@ -219,7 +219,9 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
         int own = 0;
         int busy = 0;
         for (QueueAttempt attempt : attempts.values()) {
-            if (attempt.job.terms().service().equals(offer.name()) && !steps.lendsSlot(attempt)) {
+            if (attempt.job.terms().service().equals(offer.name())
+                    && !steps.lendsSlot(attempt)
+                    && !attempt.isResultRefused()) {
                 own++;
                 busy += attempt.takesSlot() ? 1 : 0;
             }
