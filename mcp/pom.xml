@@ -29,11 +29,6 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.unibus</groupId>
       <artifactId>unibus-test-support</artifactId>
       <scope>test</scope>

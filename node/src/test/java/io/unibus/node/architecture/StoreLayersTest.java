@@ -1,12 +1,10 @@
-package io.unibus.store;
+package io.unibus.node.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.nats.client.Connection;
 import java.io.IOException;
@@ -23,21 +21,12 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.StandardLocation;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.NullMarked;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 
-class LayersTest {
-    @SuppressWarnings("NullAway.Init")
-    private static JavaClasses store;
-
-    @BeforeAll
-    static void importClasses() {
-        store = new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests())
-                .importPackages("io.unibus.store");
-    }
+class StoreLayersTest {
+    private final JavaClasses store = MainClasses.of("io.unibus.store");
 
     @Test
     void bucketsAreFollowedWithoutKnowingWhatIsInThem() {
@@ -67,7 +56,7 @@ class LayersTest {
             manager.setLocationFromPaths(
                     StandardLocation.CLASS_PATH,
                     Stream.of(Connection.class, Logger.class, NullMarked.class)
-                            .map(LayersTest::jarOf)
+                            .map(StoreLayersTest::jarOf)
                             .toList());
             manager.setLocationFromPaths(StandardLocation.CLASS_OUTPUT, List.of(directory));
             boolean compiled = compiler.getTask(
@@ -91,7 +80,7 @@ class LayersTest {
         List<Path> sources = new ArrayList<>();
         for (String each : packages) {
             try (DirectoryStream<Path> files =
-                    Files.newDirectoryStream(Path.of("src/main/java/io/unibus/store", each), "*.java")) {
+                    Files.newDirectoryStream(Path.of("../store/src/main/java/io/unibus/store", each), "*.java")) {
                 files.forEach(sources::add);
             }
         }

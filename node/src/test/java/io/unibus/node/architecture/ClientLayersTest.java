@@ -1,4 +1,4 @@
-package io.unibus.client;
+package io.unibus.node.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -6,15 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.unibus.client.BusRoom;
+import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.FilteredDataPort;
+import io.unibus.client.RoomSecret;
+import io.unibus.client.Rooms;
+import io.unibus.client.StateDirectory;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.UnibusClientBuilder;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-final class LayersTest {
+final class ClientLayersTest {
     private static final String INTERNAL = "io.unibus.client.internal.";
 
     /** The packages below {@code internal}. Each may use only those before it. */
@@ -48,9 +54,7 @@ final class LayersTest {
 
     private static final int MAX_FILES = 55;
 
-    private static final JavaClasses MODULE = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("io.unibus.client");
+    private static final JavaClasses MODULE = MainClasses.of("io.unibus.client");
 
     @Test
     void onlyTheTransportKnowsNats() {
@@ -150,7 +154,8 @@ final class LayersTest {
     void noPackageIsTooLargeToSurvey() {
         assertThat(MODULE.stream()
                         .collect(Collectors.groupingBy(
-                                JavaClass::getPackageName, Collectors.mapping(LayersTest::fileOf, Collectors.toSet()))))
+                                JavaClass::getPackageName,
+                                Collectors.mapping(ClientLayersTest::fileOf, Collectors.toSet()))))
                 .allSatisfy((name, files) -> assertThat(files).as(name).hasSizeLessThanOrEqualTo(MAX_FILES));
     }
 

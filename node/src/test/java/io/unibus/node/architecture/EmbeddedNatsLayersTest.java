@@ -1,16 +1,12 @@
-package io.unibus.embeddednats;
+package io.unibus.node.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-final class LayersTest {
-    private final JavaClasses module = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("io.unibus.embeddednats");
+final class EmbeddedNatsLayersTest {
+    private final JavaClasses module = MainClasses.of("io.unibus.embeddednats");
 
     @Test
     void supervisorNeedsNoNatsClient() {

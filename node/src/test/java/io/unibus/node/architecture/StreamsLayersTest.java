@@ -1,17 +1,13 @@
-package io.unibus.streams;
+package io.unibus.node.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import org.junit.jupiter.api.Test;
 
-class LayersTest {
-    private static final JavaClasses STREAMS = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("io.unibus.streams");
+class StreamsLayersTest {
+    private static final JavaClasses STREAMS = MainClasses.of("io.unibus.streams");
 
     @Test
     void onlyTheClientKnowsTheApiOfJetStream() {

@@ -1,4 +1,4 @@
-package io.unibus.node;
+package io.unibus.node.architecture;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -12,8 +12,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
@@ -25,7 +23,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -34,18 +31,9 @@ class ArchitectureTest {
     private static final List<Path> SOURCES =
             List.of(Path.of("src/main/java"), Path.of("../cli/src/main/java"), Path.of("../streams/src/main/java"));
 
-    @SuppressWarnings("NullAway.Init")
-    private static JavaClasses unibus;
+    private final JavaClasses unibus = MainClasses.of("io.unibus");
 
-    @BeforeAll
-    static void importClasses() {
-        unibus = new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests())
-                .withImportOption(location -> !location.contains("-tests.jar")) // which that option does not know
-                .importPackages("io.unibus");
-    }
-
-    /** The client's public types and its internal packages use each other; {@code LayersTest} checks its classes. */
+    /** The client's public types and its internal packages use each other; {@code ClientLayersTest} checks its classes. */
     @Test
     void packagesAreFreeOfCycles() {
         slices().matching("io.unibus.(**)")

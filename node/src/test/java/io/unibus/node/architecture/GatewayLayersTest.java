@@ -1,23 +1,16 @@
-package io.unibus.gateway;
+package io.unibus.node.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class LayersTest {
-    private static final String ROOT = "io.unibus.gateway";
-    private static final JavaClasses MODULE = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages(ROOT);
-
+final class GatewayLayersTest {
     /** The packages below the root, which is the empty name. Each may use only those in the layers before its own. */
-    private static final List<List<String>> LAYERS = List.of(
+    private static final List<List<String>> GATEWAY = List.of(
             List.of(".json", ".thread"),
             List.of(".view", ".loopback", ".forward"),
             List.of(".session", ".port"),
@@ -25,25 +18,33 @@ final class LayersTest {
             List.of("", ".port.a2a"),
             List.of(".stdio", ".http", ".chat"));
 
+    private static final List<List<String>> MCP = List.of(List.of(""), List.of(".stdio", ".http", ".rooms"));
+
     @Test
     void packagesUseOnlyLowerLayers() {
+        requireLayers("io.unibus.gateway", GATEWAY);
+        requireLayers("io.unibus.mcp", MCP);
+    }
+
+    private static void requireLayers(String root, List<List<String>> layers) {
+        JavaClasses module = MainClasses.of(root);
         List<String> rest = new ArrayList<>(
-                LAYERS.stream().flatMap(List::stream).map(ROOT::concat).toList());
-        assertThat(MODULE.stream().map(type -> type.getPackageName())).isSubsetOf(rest);
-        for (List<String> layer : LAYERS) {
+                layers.stream().flatMap(List::stream).map(root::concat).toList());
+        assertThat(module.stream().map(type -> type.getPackageName())).isSubsetOf(rest);
+        for (List<String> layer : layers) {
             for (String name : layer) {
                 String[] others = rest.stream()
-                        .filter(other -> !other.equals(ROOT + name))
+                        .filter(other -> !other.equals(root + name))
                         .toArray(String[]::new);
                 noClasses()
                         .that()
-                        .resideInAPackage(ROOT + name)
+                        .resideInAPackage(root + name)
                         .should()
                         .dependOnClassesThat()
                         .resideInAnyPackage(others)
-                        .check(MODULE);
+                        .check(module);
             }
-            layer.forEach(name -> rest.remove(ROOT + name));
+            layer.forEach(name -> rest.remove(root + name));
         }
     }
 
@@ -54,6 +55,6 @@ final class LayersTest {
                 .doNotHaveSimpleName("DaemonThreads")
                 .should()
                 .callMethod(Thread.class, "setDaemon", boolean.class)
-                .check(MODULE);
+                .check(MainClasses.of("io.unibus.(gateway|mcp)"));
     }
 }

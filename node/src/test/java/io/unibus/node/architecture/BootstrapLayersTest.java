@@ -1,16 +1,12 @@
-package io.unibus.bootstrap;
+package io.unibus.node.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-class LayersTest {
-    private final JavaClasses bootstrap = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("io.unibus.bootstrap");
+class BootstrapLayersTest {
+    private final JavaClasses bootstrap = MainClasses.of("io.unibus.bootstrap");
 
     @Test
     void bringingUpNeedsNothingOfWatchingOver() {
