@@ -13,19 +13,16 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>{@link SimulationSeeds} says how to choose other seeds.
  *
- * <p>It runs three real clients on one thread, with a simulated node, network and clock. Each of its 200 seeds (1,000
- * with {@code -Plong}) chooses a room, messages and faults: pauses, cuts, lost and repeated frames and hints, failed
+ * <p>It runs three real clients on one thread, with a simulated node, network and clock. Each seed
+ * chooses a room, messages and faults: pauses, cuts, lost and repeated frames and hints, failed
  * requests, rekeys, removals, expiry, restores, restarts and wrong clocks. {@code PromiseJudge} then compares what the
  * clients sent, got and were told with what was stored. {@code -Dunibus.seed=N} repeats one seed exactly, and prints
  * its events if it fails. Keep each fault that it finds as a scenario in {@code ClientPromisesTest}.
  */
 final class ClientSimulationTest {
-    /** Raised by the profiles {@code long} and {@code exhaustive}. */
-    private static final int FIXED_SEEDS = Integer.getInteger("unibus.simulation.seeds", 200);
-
     @Test
     void clientsKeepTheirPromises() {
-        SimulationSeeds.of(FIXED_SEEDS).playEach(seed -> new RandomScenario(seed).assertPromises());
+        SimulationSeeds.of(1000).playEach(seed -> new RandomScenario(seed).assertPromises());
     }
 
     @ParameterizedTest

@@ -18,7 +18,7 @@ final class FlowSimulationTest {
             scenario.assertPromises();
             covered.addAll(scenario.covered);
         });
-        if (seeds.areFixed()) {
+        if (seeds.areComplete()) {
             assertThat(covered)
                     .contains("Spawn APPLIED", "Signal APPLIED", "Wait APPLIED", "Value APPLIED", "Value IGNORED")
                     .contains(

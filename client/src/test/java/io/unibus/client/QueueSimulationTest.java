@@ -24,7 +24,7 @@ final class QueueSimulationTest {
             scenario.assertPromises();
             covered.addAll(scenario.covered());
         });
-        if (seeds.areFixed()) {
+        if (seeds.areComplete()) {
             assertThat(covered)
                     .containsAll(recordsOf(QueueRecord.class).toList())
                     .contains("trim", "wrong clock");

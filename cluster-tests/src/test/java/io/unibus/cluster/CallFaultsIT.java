@@ -38,7 +38,7 @@ final class CallFaultsIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
-    private final Random random = Settings.fixedRandom();
+    private final Random random = Settings.random();
     private final Identity owner = Identity.generate(Randoms.secure(random));
     private final List<LossyClient> clients = new ArrayList<>();
     private final List<Process> workers = new ArrayList<>();

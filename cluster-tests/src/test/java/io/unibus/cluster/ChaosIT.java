@@ -40,7 +40,7 @@ final class ChaosIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
-    private final Random random = Settings.fixedRandom();
+    private final Random random = Settings.random();
     private final Map<String, Integer> faults = new TreeMap<>();
 
     @Test

@@ -150,7 +150,7 @@ final class Cluster {
                 scenario.closeAfterwards(network);
                 return network;
             }
-            LoopbackNetwork loopback = LoopbackNetwork.unused(new Random());
+            LoopbackNetwork loopback = LoopbackNetwork.unused();
             return partitions ? namespaces(loopback) : loopback;
         }
 
@@ -337,7 +337,8 @@ final class Cluster {
                 nodes.stream().filter(ClusterNode::isRunning).findFirst().orElseThrow();
         String handle = "--handle=admin-" + endpoint.nkey().substring(50);
         if (node.here().isEmpty() && node.jar().equals(Unibus.jar())) {
-            Unibus.runInProcess("user", "add", endpoint.nkey(), handle, "--admin", "--data-dir=" + node.dataDirectory());
+            Unibus.runInProcess(
+                    "user", "add", endpoint.nkey(), handle, "--admin", "--data-dir=" + node.dataDirectory());
         } else {
             operate(node, "user", "add", endpoint.nkey(), handle, "--admin");
         }

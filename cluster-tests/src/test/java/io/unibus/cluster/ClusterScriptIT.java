@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,7 +37,7 @@ final class ClusterScriptIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
-    private final LoopbackNetwork network = LoopbackNetwork.unused(new Random());
+    private final LoopbackNetwork network = LoopbackNetwork.unused();
 
     @Test
     void nodesAreStartedKilledStoppedAndStartedAgain() {

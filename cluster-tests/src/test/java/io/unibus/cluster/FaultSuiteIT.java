@@ -10,13 +10,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Causes each {@link FaultKind} once on a cluster with {@code --bus-auth enforce} and {@code --tls auto}, under writes to the control
+ * Causes each of {@link Settings#chaosKinds} once on a cluster with {@code --bus-auth enforce} and {@code --tls auto}, under writes to the control
  * plane and a {@link PeerWorkload}. A fault lasts until all of that work has gone on in spite of it. Nothing acknowledged may be lost.
  * Then one {@link DiskHarm} must be found and repaired.
  *
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * so many harms of all kinds, and no other fault.
  */
 @Tag("alone")
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class FaultSuiteIT {
     private static final int QUEUE_LOGS = 4;
     private static final int LATEST_STRIKE_MILLIS = 500;
@@ -38,7 +41,7 @@ final class FaultSuiteIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
-    private final Random random = Settings.fixedRandom();
+    private final Random random = Settings.random();
 
     @Test
     void workGoesOnDuringEachFaultAndNothingIsLost() throws IOException {

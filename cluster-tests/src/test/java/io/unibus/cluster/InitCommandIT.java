@@ -20,7 +20,7 @@ final class InitCommandIT {
 
     @Test
     void hostsFormAClusterThatLetsInProvenUsersOnly() throws IOException {
-        LoopbackNetwork network = LoopbackNetwork.unused(Settings.random());
+        LoopbackNetwork network = LoopbackNetwork.unused();
         String hosts = network.host(1) + "," + network.host(2) + "," + network.host(3);
         Path secret = scenario.directory("etc-1").resolve("cluster.key");
         List<NodeProcess> nodes = new ArrayList<>();

@@ -36,7 +36,7 @@ final class JvmKillIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
-    private final Random random = Settings.fixedRandom();
+    private final Random random = Settings.random();
     private final List<Identity> identities = new ArrayList<>();
     private final List<LoneWriter> writers = new ArrayList<>();
     private final Map<Phase, Integer> rounds = new EnumMap<>(Phase.class);

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -28,7 +27,7 @@ final class LibraryGuidesIT {
 
     private static final GuideShell SHELL = new GuideShell(SCENARIO);
 
-    private final String host = LoopbackNetwork.unused(new Random()).host(1);
+    private final String host = LoopbackNetwork.unused().host(1);
 
     @BeforeAll
     static void createProject() throws IOException, InterruptedException {

@@ -16,7 +16,8 @@ final class LoopbackNetwork extends DirectNetwork {
         this.network = network;
     }
 
-    static LoopbackNetwork unused(Random random) {
+    static LoopbackNetwork unused() {
+        Random random = new Random(); // without a seed, or classes that run at once would choose the same
         for (int i = 0; i < TRIES; i++) {
             String network = "127." + (1 + random.nextInt(250)) + "." + (1 + random.nextInt(250)) + ".";
             if (List.of(HTTP_PORT, NATS_PORT, CLUSTER_PORT).stream().allMatch(port -> isFree(network + 1, port))) {

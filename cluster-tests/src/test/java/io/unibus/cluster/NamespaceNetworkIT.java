@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Tests the network whose paths other tests cut. */
 final class NamespaceNetworkIT {
     @Test
     void packetsVanishBetweenTwoNodesWhenTheirPathIsCutAndReturnWhenItHeals() {
-        try (NamespaceNetwork network = NamespaceNetwork.of(3, LoopbackNetwork.unused(new Random()))) {
+        try (NamespaceNetwork network = NamespaceNetwork.of(3, LoopbackNetwork.unused())) {
             assertThat(canConnect(network, 1, 2)).isTrue();
             assertThat(canConnect(network, 2, 1)).isTrue();
 

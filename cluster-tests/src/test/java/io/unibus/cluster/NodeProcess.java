@@ -17,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -90,7 +89,7 @@ final class NodeProcess {
 
         /** Puts the bus on an address of its own, where no other socket takes its port between two children. */
         Builder withStableBusPort() {
-            return nats(LoopbackNetwork.unused(new Random()).host(1) + ":0");
+            return nats(LoopbackNetwork.unused().host(1) + ":0");
         }
 
         Builder with(String... more) {

@@ -129,7 +129,7 @@ final class ProxyIT {
     private static NodeProcess process;
     private static URI node;
 
-    private final LoopbackNetwork network = LoopbackNetwork.unused(Settings.random());
+    private final LoopbackNetwork network = LoopbackNetwork.unused();
     private final List<Process> proxies = new ArrayList<>();
 
     @BeforeAll

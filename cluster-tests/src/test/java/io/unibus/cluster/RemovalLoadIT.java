@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,7 +49,8 @@ final class RemovalLoadIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
-    private final Identity admin = Identity.generate(Randoms.secure(Settings.random()));
+    private final Random random = Settings.random();
+    private final Identity admin = Identity.generate(Randoms.secure(random));
 
     /** Records the frames that the bus delivers to a member of a room, whether or not the member can open them. */
     private static final class Wire implements AutoCloseable {
@@ -152,7 +154,7 @@ final class RemovalLoadIT {
     }
 
     private Member connect(URI url, @Nullable Member owner) {
-        Identity identity = Identity.generate(Randoms.secure(Settings.random()));
+        Identity identity = Identity.generate(Randoms.secure(random));
         ControlPlaneClient.of(url, admin)
                 .addUser(new AddUserRequest(identity.endpoint(), new Handle("peer-" + names++), UserRole.MEMBER));
         UnibusClient client =
@@ -210,7 +212,9 @@ final class RemovalLoadIT {
 
     private void awaitHeardByAll(String text) {
         Await.until(
-                "all to hear " + text, HangLimit.DURATION, () -> members.stream().allMatch(member -> member.heard.contains(text)));
+                "all to hear " + text,
+                HangLimit.DURATION,
+                () -> members.stream().allMatch(member -> member.heard.contains(text)));
     }
 
     private void judge(Member owner, Member leaving, long epoch, int round) throws Exception {

@@ -2,10 +2,10 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the check by which CI refuses skipped and failed tests, on reports as Failsafe writes them. */
 final class ReportCheckIT {
+    private static final String PASSED = "a.PageIT PASSED 2 9 9";
     private static final String REPORT = """
             <testsuite name="a.PageIT" time="1.5">
               <testcase name="loads" classname="a.PageIT"/>
@@ -27,11 +28,26 @@ final class ReportCheckIT {
     final Scenario scenario = new Scenario();
 
     @ParameterizedTest
-    @CsvSource({"a.PageIT#shows, 0", "a.PageIT#loads, 1", "'# a.PageIT#shows', 1"})
-    void onlyAListedTestMayBeSkipped(String list, int exitCode) throws IOException {
-        Unibus.Result checked = check(list);
+    @CsvSource({
+        "a.PageIT PASSED 2 9 9, 0, 2 tests ran",
+        "a.PageIT FAILED 2 9 9;a.PageIT PASSED 2 9 9, 0, 2 tests ran",
+        "a.PageIT FAILED 2 9 9, 1, FAILED: PageIT",
+        "a.OtherIT PASSED 2 9 9, 1, NOT RUN: PageIT"
+    })
+    void eachClassOfThePartMustHavePassed(String results, int exitCode, String finding) throws IOException {
+        Unibus.Result checked = check(results.replace(";", System.lineSeparator()));
 
         assertThat(checked.exitCode()).as(checked.errors()).isEqualTo(exitCode);
+        assertThat(checked.output()).contains(finding);
+    }
+
+    @Test
+    void skippedTestFailsTheRunWithItsReason() throws IOException {
+        write("node/target/failsafe-reports/TEST-a.PageIT.xml", REPORT);
+
+        Unibus.Result checked = check(PASSED);
+
+        assertThat(checked.exitCode()).isOne();
         assertThat(checked.output()).contains("a.PageIT#shows: there is no chromium");
     }
 
@@ -45,10 +61,10 @@ final class ReportCheckIT {
     void failureInAnyReportFailsTheRun(String file, String report) throws IOException {
         write("store/target/" + file, report);
 
-        Unibus.Result checked = check("a.PageIT#shows");
+        Unibus.Result checked = check(PASSED);
 
         assertThat(checked.exitCode()).isOne();
-        assertThat(checked.output()).contains("ci: FAILED");
+        assertThat(checked.output()).contains("FAILED");
     }
 
     @Test
@@ -58,19 +74,21 @@ final class ReportCheckIT {
                 "<testsuite><testcase><failure/><system-out>early" + "\n".repeat(100)
                         + "WARN no quorum</system-out></testcase></testsuite>");
 
-        assertThat(check("a.PageIT#shows").output()).contains("WARN no quorum").doesNotContain("early");
+        assertThat(check(PASSED).output()).contains("WARN no quorum").doesNotContain("early");
     }
 
-    private Unibus.Result check(String allowedSkips) throws IOException {
+    private Unibus.Result check(String results) throws IOException {
         SdkTools tools = new SdkTools(scenario);
         tools.assumePython();
-        write(".ci/allowed-skips.txt", allowedSkips);
-        write("node/target/failsafe-reports/TEST-a.PageIT.xml", REPORT);
+        write("results", results);
+        write("dev/test-parts.txt", "[ci]\nPageIT#shows\n[disks]\nDiskIT\n");
         List<String> command = List.of(
                 "python3",
-                Unibus.root().resolve(".ci/check_reports.py").toString(),
-                scenario.root().toString());
-        return scenario.unibus().run(tools.builder(command), Duration.ofSeconds(30));
+                Unibus.root().resolve("dev/check_reports.py").toString(),
+                scenario.root().toString(),
+                scenario.directory("results").toString(),
+                "ci");
+        return scenario.unibus().run(tools.builder(command), HangLimit.DURATION);
     }
 
     private void write(String name, String content) throws IOException {

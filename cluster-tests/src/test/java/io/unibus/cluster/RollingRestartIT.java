@@ -23,7 +23,7 @@ final class RollingRestartIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
-    private final Random random = Settings.fixedRandom();
+    private final Random random = Settings.random();
 
     @Test
     void whileNodesAreRestartedOneByOneARetryCuresEveryError() {

@@ -20,7 +20,7 @@ final class RollingUpgradeIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
-    private final Random random = Settings.fixedRandom();
+    private final Random random = Settings.random();
 
     @Test
     void workGoesOnInEachMixedStateAndNothingIsLost() throws Exception {

@@ -1,5 +1,6 @@
 package io.unibus.cluster;
 
+import io.unibus.testsupport.FullTier;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -11,12 +12,12 @@ final class Settings {
 
     /** Returns how often the Java process is killed. */
     static int killRounds() {
-        return Integer.getInteger("unibus.kill.rounds", 3);
+        return Integer.getInteger("unibus.kill.rounds", FullTier.size(3, 6));
     }
 
     /** Returns how long many clients work at once. */
     static Duration load() {
-        return Duration.ofSeconds(Long.getLong("unibus.load.seconds", 4));
+        return Duration.ofSeconds(Long.getLong("unibus.load.seconds", FullTier.size(4, 8)));
     }
 
     /** Returns how long random faults go on. */
@@ -25,9 +26,10 @@ final class Settings {
                 Math.round(60 * Double.parseDouble(System.getProperty("unibus.chaos.minutes", "0.5"))));
     }
 
-    /** Returns the kinds of random faults: all, or those of a list with commas. */
+    /** Returns the kinds of faults: those of a list with commas, or else all in {@code dev/full}, and five in CI. */
     static List<FaultKind> chaosKinds() {
-        String names = System.getProperty("unibus.chaos.kinds", "");
+        String usual = FullTier.isRunning() ? "" : "KILL_HOST,PAUSE_LEADER,ISOLATE,WIPE,STOP";
+        String names = System.getProperty("unibus.chaos.kinds", usual);
         return names.isEmpty()
                 ? List.of(FaultKind.values())
                 : Stream.of(names.split(",", -1)).map(FaultKind::valueOf).toList();
@@ -55,7 +57,7 @@ final class Settings {
 
     /** Returns how often somebody is revoked, or let into a room, while connected. */
     static int revocations() {
-        return Integer.getInteger("unibus.revocations", 3);
+        return Integer.getInteger("unibus.revocations", FullTier.size(3, 5));
     }
 
     /** Returns how often a stranger tries to log in, and fails. */
@@ -73,12 +75,12 @@ final class Settings {
      * ones, to find new damage.
      */
     static Random fuzzRandom() {
-        return System.getProperty("unibus.fuzz.requests") == null ? fixedRandom() : random();
+        return System.getProperty("unibus.fuzz.requests") == null ? random() : random(System.nanoTime());
     }
 
     /** Returns how often the certificate of the nodes is renewed. */
     static int renewals() {
-        return Integer.getInteger("unibus.renewals", 1);
+        return Integer.getInteger("unibus.renewals", FullTier.size(1, 2));
     }
 
     /** Returns how many connections of other users each node has meanwhile. */
@@ -93,12 +95,12 @@ final class Settings {
 
     /** Returns how often a member is removed while all others speak. */
     static int removals() {
-        return Integer.getInteger("unibus.removals", 1);
+        return Integer.getInteger("unibus.removals", FullTier.size(1, 2));
     }
 
     /** Returns how often a bot is killed that goes on where it was. */
     static int botKills() {
-        return Integer.getInteger("unibus.bot.kills", 2);
+        return Integer.getInteger("unibus.bot.kills", FullTier.size(2, 5));
     }
 
     /** Returns how many jobs are done while their workers, their submitter and a node are killed. */
@@ -108,7 +110,7 @@ final class Settings {
 
     /** Returns how often two nodes race to change the key of one room. */
     static int races() {
-        return Integer.getInteger("unibus.races", 20);
+        return Integer.getInteger("unibus.races", FullTier.size(20, 50));
     }
 
     /** Returns how many records the buckets have when they get more replicas. */
@@ -121,16 +123,8 @@ final class Settings {
         return Duration.ofSeconds(Long.getLong("unibus.quorum.seconds", 6));
     }
 
-    /**
-     * Returns a generator with the seed {@code -Dunibus.seed}, or with a new one. Prints the seed, so that the same
-     * choices can be made again.
-     */
-    static Random random() {
-        return random(System.nanoTime());
-    }
-
     /** Returns a generator with the seed {@code -Dunibus.seed}, or else with the same one in every run. */
-    static Random fixedRandom() {
+    static Random random() {
         return random(1);
     }
 

@@ -1,5 +1,6 @@
 package io.unibus.protocol;
 
+import io.unibus.testsupport.FullTier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -35,16 +36,18 @@ public final class SimulationSeeds {
     /**
      * Returns the seeds of this run.
      *
-     * @param usual the number of fixed seeds from 1 on
+     * @param full the number of fixed seeds from 1 on in {@code dev/full}. The quicker tiers play a twentieth of them,
+     *     and at least two
      * @param regressions further fixed seeds, each of which has found a fault
      */
-    public static SimulationSeeds of(int usual, long... regressions) {
+    public static SimulationSeeds of(int full, long... regressions) {
+        int usual = FullTier.size(Math.max(2, full / 20), full);
         return new SimulationSeeds(System.getProperties(), usual, regressions);
     }
 
-    /** Returns whether no property chose the seeds. Only then can a test demand that they cover certain cases. */
-    public boolean areFixed() {
-        return areFixed;
+    /** Returns whether all fixed seeds are played. Only then can a test demand that they cover certain cases. */
+    public boolean areComplete() {
+        return areFixed && FullTier.isRunning();
     }
 
     /** Plays all seeds, and then fails with the names of those that failed. {@code dev/soak} reads the printed lines. */

@@ -3,7 +3,7 @@ package io.unibus.testsupport;
 import java.time.Duration;
 
 /**
- * What a test does only with {@code -Dunibus.full}, which {@code dev/full} sets. A test that uses this class must stand
+ * The sizes and times that apply only with {@code -Dunibus.full}, which {@code dev/full} sets. A test that uses this class must stand
  * in a part of {@code dev/full}, and may also stand in a quicker tier.
  */
 public final class FullTier {

@@ -38,7 +38,9 @@ public final class PartTable {
                 part = line.substring(1, line.length() - 1);
                 table.parts.add(part);
             } else if (line.matches("\\w+(#\\w+)?") && !part.isEmpty()) {
-                table.partsByEntry.computeIfAbsent(line, entry -> new TreeSet<>()).add(part);
+                table.partsByEntry
+                        .computeIfAbsent(line, entry -> new TreeSet<>())
+                        .add(part);
             } else if (!line.isEmpty() && !line.startsWith("#")) {
                 throw new IllegalArgumentException(
                         FILE + " has the line \"" + line + "\": write [part], and below it Class or Class#method");

@@ -60,12 +60,11 @@ public final class ResultRecorder implements TestExecutionListener {
 
     @Override
     public void executionFinished(TestIdentifier test, TestExecutionResult result) {
-        Verdict outcome =
-                switch (result.getStatus()) {
-                    case SUCCESSFUL -> Verdict.PASSED;
-                    case ABORTED -> Verdict.SKIPPED;
-                    case FAILED -> Verdict.FAILED;
-                };
+        Verdict outcome = switch (result.getStatus()) {
+            case SUCCESSFUL -> Verdict.PASSED;
+            case ABORTED -> Verdict.SKIPPED;
+            case FAILED -> Verdict.FAILED;
+        };
         end(test, outcome);
     }
 
@@ -96,7 +95,8 @@ public final class ResultRecorder implements TestExecutionListener {
             String stat = Files.readString(Path.of("/proc/self/stat"));
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
             // utime, stime, cutime and cstime of proc_pid_stat(5)
-            long ticks = Arrays.stream(fields, 11, 15).mapToLong(Long::parseLong).sum();
+            long ticks =
+                    Arrays.stream(fields, 11, 15).mapToLong(Long::parseLong).sum();
             return Duration.ofMillis(ticks * MILLIS_PER_TICK);
         } catch (IOException notLinux) {
             return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
