@@ -159,7 +159,8 @@ class BootstrapIT {
         assertThat(state.degraded()).isEmpty();
         assertThat(state.replicas()).isEqualTo(1);
         assertThat(state.tolerance()).isZero();
-        assertThat(bootstrap.open(1, NEW, HangLimit.DURATION, NO_CONVERSION).replicas()).isEqualTo(1);
+        assertThat(bootstrap.open(1, NEW, HangLimit.DURATION, NO_CONVERSION).replicas())
+                .isEqualTo(1);
     }
 
     @Test
@@ -179,7 +180,8 @@ class BootstrapIT {
     void bucketsWithBatchesThatNameNoLayoutNeedNoConversion() throws Exception {
         Bootstrap bootstrap = aloneWith(rooms -> rooms.metadata(Map.of()));
 
-        assertThat(bootstrap.open(1, NEW, HangLimit.DURATION, NO_CONVERSION).replicas()).isOne();
+        assertThat(bootstrap.open(1, NEW, HangLimit.DURATION, NO_CONVERSION).replicas())
+                .isOne();
     }
 
     @Test

@@ -95,7 +95,9 @@ class PeriodicTaskIT {
         JetStreamBucketAdmin buckets = new JetStreamBucketAdmin(cluster.control(0), "n1");
         for (Bucket bucket : Bucket.values()) {
             TestCluster.await(
-                    "bucket " + bucket, HangLimit.DURATION, () -> buckets.create(bucket, replicas) instanceof BucketResponse.Found);
+                    "bucket " + bucket,
+                    HangLimit.DURATION,
+                    () -> buckets.create(bucket, replicas) instanceof BucketResponse.Found);
         }
     }
 
@@ -123,7 +125,8 @@ class PeriodicTaskIT {
         }
 
         cluster.signal(2, "STOP");
-        TestCluster.await("degraded", HangLimit.DURATION, () -> keepers.get(0).state().tolerance() == 0);
+        TestCluster.await(
+                "degraded", HangLimit.DURATION, () -> keepers.get(0).state().tolerance() == 0);
         TestCluster.await(
                 "sentence",
                 HangLimit.DURATION,
@@ -131,7 +134,8 @@ class PeriodicTaskIT {
                         .anyMatch(sentence -> sentence.startsWith("2 of 3 servers answer (n1, n2)")));
 
         cluster.signal(2, "CONT");
-        TestCluster.await("whole again", HangLimit.DURATION, () -> !keepers.get(0).state().isDegraded());
+        TestCluster.await(
+                "whole again", HangLimit.DURATION, () -> !keepers.get(0).state().isDegraded());
     }
 
     @Test
@@ -143,7 +147,8 @@ class PeriodicTaskIT {
         heartbeats(1, "n2", "b", "2", Duration.ofSeconds(-100));
         heartbeats(2, "n1", "c", "1", Duration.ZERO);
 
-        TestCluster.await("three problems", HangLimit.DURATION, () -> first.problems().size() == 3);
+        TestCluster.await(
+                "three problems", HangLimit.DURATION, () -> first.problems().size() == 3);
 
         assertThat(first.alive()).extracting(Heartbeat::name).containsExactly("n1", "n2");
         assertThat(first.problems())
@@ -160,7 +165,8 @@ class PeriodicTaskIT {
         }
         createBuckets(3);
         SystemAccountMonitor queries = new SystemAccountMonitor(cluster.system(0), "CONTROL");
-        TestCluster.await("health", HangLimit.DURATION, () -> queries.ownTrouble().isEmpty());
+        TestCluster.await(
+                "health", HangLimit.DURATION, () -> queries.ownTrouble().isEmpty());
         TestCluster.await("reports", HangLimit.DURATION, () -> queries.reports().size() == 3);
         assertThat(queries.connectedPeers()).contains(Set.of("n2", "n3"));
         assertThat(queries.ownId()).contains(cluster.serverId(0));
@@ -203,7 +209,8 @@ class PeriodicTaskIT {
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             PeerAddress peer = new PeerAddress("127.0.0.1", listener.getLocalPort());
             // Its queue of connections is filled; the kernel drops what comes after.
-            TestCluster.await("full queue", HangLimit.DURATION, () -> probe(peer).status() == ProbeResult.Status.UNREACHABLE);
+            TestCluster.await(
+                    "full queue", HangLimit.DURATION, () -> probe(peer).status() == ProbeResult.Status.UNREACHABLE);
             // One after another, three probes would not end within their common limit.
             assertThat(verdicts(List.of(peer, peer, peer)))
                     .allMatch(result -> result.status() == ProbeResult.Status.UNREACHABLE);

@@ -148,8 +148,8 @@ final class ClusterHttpTest {
         try (refusing) {
             refusing.answerWith(
                     "GET /rooms/", 404, "application/problem+json", "{\"code\":\"room-not-found\",\"status\":404}");
-            ControlPlaneClient other = ControlPlaneClient.of(
-                    refusing.url(), me, Optional.empty(), HangLimit.DURATION, HangLimit.DURATION);
+            ControlPlaneClient other =
+                    ControlPlaneClient.of(refusing.url(), me, Optional.empty(), HangLimit.DURATION, HangLimit.DURATION);
             other.addNodes(List.of(second.url()));
 
             assertThatExceptionOfType(ProblemException.class)

@@ -79,7 +79,8 @@ public final class NodeJsProgram {
             Assumptions.assumeTrue(findOnPath(program).isPresent(), "there is no " + program + " on this machine");
         }
         Files.createDirectories(DIRECTORY);
-        String version = PACKAGE.run(HangLimit.DURATION, List.of("node", "--version")).strip();
+        String version =
+                PACKAGE.run(HangLimit.DURATION, List.of("node", "--version")).strip();
         String wanted = Files.readString(SOURCES.resolve("package.json"));
         Matcher found = VERSION.matcher(version);
         Matcher minimum = MINIMUM.matcher(wanted);

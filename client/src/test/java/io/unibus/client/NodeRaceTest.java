@@ -90,8 +90,11 @@ final class NodeRaceTest {
 
     private static void assertAnsweredBy(FakeNode node, List<URI> urls) {
         node.answerWith("GET /users", 200, "application/json", "[]");
-        ControlPlaneClient client =
-                ControlPlaneClient.of(new InviterAddress(urls, Optional.empty(), List.of()), Identity.generate(SeededRandom.fresh()), FOR_EVER, FOR_EVER);
+        ControlPlaneClient client = ControlPlaneClient.of(
+                new InviterAddress(urls, Optional.empty(), List.of()),
+                Identity.generate(SeededRandom.fresh()),
+                FOR_EVER,
+                FOR_EVER);
 
         assertThat(client.users()).isEmpty();
         assertThat(client.preferred()).isEqualTo(node.url());

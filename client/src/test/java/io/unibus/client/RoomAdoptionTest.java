@@ -166,7 +166,6 @@ final class RoomAdoptionTest {
     }
 
     private Rooms roomsOf(Identity identity) {
-        return new Rooms(
-                ControlPlaneClient.of(node.url(), identity, HangLimit.DURATION, HangLimit.DURATION), identity);
+        return new Rooms(ControlPlaneClient.of(node.url(), identity, HangLimit.DURATION, HangLimit.DURATION), identity);
     }
 }

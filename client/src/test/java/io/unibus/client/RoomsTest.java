@@ -107,8 +107,8 @@ final class RoomsTest {
 
     @Test
     void anOutcomeThatCannotBeReadStaysUnknown() {
-        Rooms hasty = new Rooms(
-                ControlPlaneClient.of(node.url(), owner, HangLimit.DURATION, Duration.ofMillis(300)), owner);
+        Rooms hasty =
+                new Rooms(ControlPlaneClient.of(node.url(), owner, HangLimit.DURATION, Duration.ofMillis(300)), owner);
         node.lose("POST /rooms");
         node.hang("GET /rooms/");
 
@@ -475,8 +475,7 @@ final class RoomsTest {
     }
 
     private Rooms roomsOf(Identity identity) {
-        return new Rooms(
-                ControlPlaneClient.of(node.url(), identity, HangLimit.DURATION, HangLimit.DURATION), identity);
+        return new Rooms(ControlPlaneClient.of(node.url(), identity, HangLimit.DURATION, HangLimit.DURATION), identity);
     }
 
     private static String rekeyOf(RoomId room) {

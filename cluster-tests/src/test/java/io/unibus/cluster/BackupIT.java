@@ -78,7 +78,9 @@ final class BackupIT {
         try (UnibusClient client = connect(scenario.aNode().in(restored).start())) {
             CompletableFuture<RoomMessage> first = new CompletableFuture<>();
             client.room(room).subscribe(From.beginning(), first::complete);
-            assertThat(first.thenApply(RoomMessage::text)).succeedsWithin(HangLimit.DURATION).isEqualTo("kept");
+            assertThat(first.thenApply(RoomMessage::text))
+                    .succeedsWithin(HangLimit.DURATION)
+                    .isEqualTo("kept");
         }
     }
 
@@ -95,7 +97,10 @@ final class BackupIT {
             for (int i = 0; i < 8; i++) {
                 assertThat(room.publish("x".repeat(500_000))).succeedsWithin(HangLimit.DURATION);
             }
-            Await.until("a failed backup", HangLimit.DURATION, () -> statusOf(node).contains("no space for another backup"));
+            Await.until(
+                    "a failed backup",
+                    HangLimit.DURATION,
+                    () -> statusOf(node).contains("no space for another backup"));
 
             assertThat(room.publish("after")).succeedsWithin(HangLimit.DURATION);
             assertThat(Http.isReady(node.awaitReady().http())).isTrue();
@@ -110,7 +115,8 @@ final class BackupIT {
             assertThat(latestIn(backups)).isPresent();
 
             mount.change("size=32m");
-            Await.until("a good backup", HangLimit.DURATION, () -> !statusOf(node).contains("\"problem\""));
+            Await.until(
+                    "a good backup", HangLimit.DURATION, () -> !statusOf(node).contains("\"problem\""));
             assertThat(Files.size(latestIn(backups).orElseThrow())).isGreaterThan(4_000_000);
         }
         node.stop();
@@ -135,7 +141,8 @@ final class BackupIT {
 
     private static void awaitNewBackup(Path directory) {
         Optional<Path> before = latestIn(directory);
-        Await.until("a new backup", HangLimit.DURATION, () -> !latestIn(directory).equals(before));
+        Await.until(
+                "a new backup", HangLimit.DURATION, () -> !latestIn(directory).equals(before));
     }
 
     private static Optional<Path> latestIn(Path directory) {

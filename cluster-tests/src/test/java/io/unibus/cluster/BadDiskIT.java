@@ -111,7 +111,8 @@ final class BadDiskIT {
 
         node.withoutOption("--disk-repair").start().awaitReady();
 
-        Await.until("the copy to be verified", HangLimit.DURATION, () -> node.log().contains("_meta_ is whole again"));
+        Await.until(
+                "the copy to be verified", HangLimit.DURATION, () -> node.log().contains("_meta_ is whole again"));
         run(0, node.dataDirectory(), "verify");
     }
 

@@ -131,7 +131,9 @@ final class BotKillIT {
             int before = handled().size();
             last = started(command);
             Await.until(
-                    "the last bot to handle a message", HangLimit.DURATION, () -> handled().size() > before);
+                    "the last bot to handle a message",
+                    HangLimit.DURATION,
+                    () -> handled().size() > before);
             ended.set(true);
             publisher.join();
             for (CompletableFuture<Receipt> receipt : receipts) {

@@ -26,7 +26,9 @@ final class BuiltPackages {
             List<Path> current = files.filter(file -> file.toString().endsWith(suffix))
                     .filter(file -> isNewer(file, Unibus.jar()))
                     .toList();
-            Assumptions.assumeTrue(current.size() == 1, "the " + suffix + " package was not built with this jar: run Maven with -Ppackages");
+            Assumptions.assumeTrue(
+                    current.size() == 1,
+                    "the " + suffix + " package was not built with this jar: run Maven with -Ppackages");
             return current.get(0);
         }
     }

@@ -28,9 +28,7 @@ final class BusIT {
             assertThat(Peer.next(heard, HangLimit.DURATION)).contains("hello");
             node.killChild();
             Await.until(
-                    "both to be on the bus again",
-                    HangLimit.DURATION,
-                    () -> alice.isOnTheBus() && bob.isOnTheBus());
+                    "both to be on the bus again", HangLimit.DURATION, () -> alice.isOnTheBus() && bob.isOnTheBus());
             alice.publish("team.chat", "again");
             assertThat(Peer.next(heard, HangLimit.DURATION)).contains("again");
         }
@@ -67,7 +65,10 @@ final class BusIT {
             Subscription heard = other.subscribe("team.chat");
             peer.publish("team.chat", "after all of them");
             assertThat(Peer.next(heard, HangLimit.DURATION)).contains("after all of them");
-            Await.until("the first of the complaints", HangLimit.DURATION, () -> node.log().contains("Publish Violation"));
+            Await.until(
+                    "the first of the complaints",
+                    HangLimit.DURATION,
+                    () -> node.log().contains("Publish Violation"));
             assertThat(node.log().lines().count() - before).isLessThan(20);
         }
     }

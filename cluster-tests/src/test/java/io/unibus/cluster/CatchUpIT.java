@@ -106,7 +106,9 @@ final class CatchUpIT {
             late.stop();
             String message = "x".repeat(MESSAGE_BYTES);
             for (long sent = 0; sent < MISSED_BYTES; sent += MESSAGE_BYTES) {
-                assertThat(room.publish(message)).succeedsWithin(HangLimit.DURATION).matches(Receipt::isStored);
+                assertThat(room.publish(message))
+                        .succeedsWithin(HangLimit.DURATION)
+                        .matches(Receipt::isStored);
             }
         }
     }

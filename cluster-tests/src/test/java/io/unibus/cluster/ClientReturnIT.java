@@ -79,7 +79,10 @@ final class ClientReturnIT {
         addUser("nats-js", Identity.create(seed));
         nodeJs = NodeJsCrowd.of(EACH, seed, servers);
         opened.add(nodeJs);
-        Await.until("all connections", HangLimit.DURATION, this::areAllConnected); // an invitation ends logins that are under way
+        Await.until(
+                "all connections",
+                HangLimit.DURATION,
+                this::areAllConnected); // an invitation ends logins that are under way
         connectClients();
         Await.until("the first message", HangLimit.DURATION, () -> isHeardByAll("first"));
     }

@@ -73,7 +73,8 @@ final class ClusterClient {
 
     /** Returns a client like {@link #ofOne} that waits for each answer, for a cluster without faults. */
     static ClusterClient patientWithOne(ClusterNode node, Identity identity, History history) {
-        return new ClusterClient(List.of(node.patientClient(identity)), identity, 1, Duration.ZERO, history, node.number());
+        return new ClusterClient(
+                List.of(node.patientClient(identity)), identity, 1, Duration.ZERO, history, node.number());
     }
 
     private static List<ControlPlaneClient> impatient(List<URI> nodes, Optional<SSLContext> trust, Identity identity) {

@@ -420,7 +420,8 @@ final class ClusterIdentityIT {
         }
         requireNobodyServes(cluster);
         for (int number : loss.kept()) {
-            assertThat(cluster.node(number).process().awaitExit(HangLimit.DURATION)).isEqualTo(78);
+            assertThat(cluster.node(number).process().awaitExit(HangLimit.DURATION))
+                    .isEqualTo(78);
         }
         cluster.nodes().stream().filter(ClusterNode::isRunning).forEach(node -> {
             node.process().terminate();

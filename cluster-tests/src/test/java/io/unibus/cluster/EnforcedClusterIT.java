@@ -245,7 +245,9 @@ final class EnforcedClusterIT {
                 api(1, ADMIN).revokeUser(user.endpoint());
                 long answered = System.nanoTime();
                 members.forEach(member -> Await.until(
-                        "the end of a connection", HangLimit.DURATION, () -> member.losses() > 0 && !member.isConnected()));
+                        "the end of a connection",
+                        HangLimit.DURATION,
+                        () -> member.losses() > 0 && !member.isConnected()));
                 millis.add((members.get(1).firstLoss() - answered) / 1_000_000);
             } finally {
                 cluster.node(2).resume();

@@ -40,7 +40,9 @@ final class FullDiskOfSingleNodeIT {
             BusRoom room = client.createRoom(
                     Optional.empty(),
                     new RoomPolicy(false).withHistory(new HistoryPolicy(Duration.ofHours(1), 16 << 20)));
-            assertThat(room.publish("before").get(HangLimit.SECONDS, TimeUnit.SECONDS).isStored())
+            assertThat(room.publish("before")
+                            .get(HangLimit.SECONDS, TimeUnit.SECONDS)
+                            .isStored())
                     .isTrue();
 
             Path filler = mount.fill();

@@ -87,7 +87,10 @@ final class HistoryGrowthIT {
             cluster.awaitRecovered();
         }
         cluster.awaitReplicas(3);
-        Await.until("the histories to have three replicas", HangLimit.DURATION, () -> replicas(room) == 3 && replicas(other) == 3);
+        Await.until(
+                "the histories to have three replicas",
+                HangLimit.DURATION,
+                () -> replicas(room) == 3 && replicas(other) == 3);
         Await.until(
                 "all servers to have the histories",
                 HangLimit.DURATION,

@@ -104,7 +104,8 @@ final class MajorityIT {
 
     /** Adds a user through this node as soon as the buckets have leaders. */
     private Endpoint addUser(ClusterNode node) {
-        return Retries.value("a write through " + node, () -> api(node).addUser(newUser()).endpoint());
+        return Retries.value(
+                "a write through " + node, () -> api(node).addUser(newUser()).endpoint());
     }
 
     private void requireUsers(ClusterNode node, Endpoint... users) {

@@ -134,12 +134,17 @@ final class ModeRolloutIT {
             node.option("--bus-auth", mode).restart();
             if (node.number() < cluster.size()) {
                 Await.until(
-                        "the difference to be told", HangLimit.DURATION, () -> problems(node).contains("bus-auth"));
+                        "the difference to be told",
+                        HangLimit.DURATION,
+                        () -> problems(node).contains("bus-auth"));
             }
         }
         cluster.awaitRecovered();
         for (ClusterNode node : cluster.nodes()) {
-            Await.until("no difference to be told", HangLimit.DURATION, () -> !problems(node).contains("bus-auth"));
+            Await.until(
+                    "no difference to be told",
+                    HangLimit.DURATION,
+                    () -> !problems(node).contains("bus-auth"));
         }
     }
 
@@ -154,7 +159,10 @@ final class ModeRolloutIT {
                 BusMember forger = BusMember.pretending(node.nats(), alice.endpoint(), stranger);
                 BusMember nobody = BusMember.withoutIdentity(node.nats())) {
             for (BusMember member : List.of(unknown, notAnyMore, forger, nobody)) {
-                Await.until("an answer to a login", HangLimit.DURATION, () -> letIn ? member.isConnected() : member.isClosed());
+                Await.until(
+                        "an answer to a login",
+                        HangLimit.DURATION,
+                        () -> letIn ? member.isConnected() : member.isClosed());
             }
         }
     }

@@ -131,7 +131,9 @@ final class MonitoringIT {
     private static void requireMetricsOfDashboardAndAlerts(ClusterNode node) {
         Http.get(node.url(), "/users"); // is refused, and counted as that
         Await.until(
-                "histories to be counted", HangLimit.DURATION, () -> metricsOf(node).contains("\nunibus_histories "));
+                "histories to be counted",
+                HangLimit.DURATION,
+                () -> metricsOf(node).contains("\nunibus_histories "));
         String scrape = metricsOf(node);
         for (String query : OperatorQueries.all()) {
             assertThat(OperatorQueries.missingIn(scrape, query)).as(query).isEmpty();

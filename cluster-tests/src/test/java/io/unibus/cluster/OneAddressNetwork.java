@@ -33,7 +33,7 @@ final class OneAddressNetwork extends DirectNetwork implements AutoCloseable {
     static OneAddressNetwork reserve() {
         for (int first : blocks()) {
             try {
-                ServerSocket reservation = new ServerSocket(first, 1, InetAddress.getByName(HOST));
+                ServerSocket reservation = new ServerSocket(first, 1, InetAddress.getLoopbackAddress());
                 if (IntStream.range(first + 1, first + BLOCK).allMatch(port -> isFree(HOST, port))) {
                     return new OneAddressNetwork(reservation);
                 }

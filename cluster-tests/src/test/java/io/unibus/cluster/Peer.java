@@ -19,7 +19,6 @@ import java.util.concurrent.TimeoutException;
 final class Peer implements AutoCloseable {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
     /** The time limit for thousands of messages on a busy machine. */
-
     private final Connection connection;
 
     private Peer(Connection connection) {

@@ -34,7 +34,10 @@ final class PeersIT {
                 .onlyWebSocket()
                 .connect());
 
-        Await.until("the peer to be listed", HangLimit.DURATION, () -> peersAt(asked).requiredLong("total") == 1);
+        Await.until(
+                "the peer to be listed",
+                HangLimit.DURATION,
+                () -> peersAt(asked).requiredLong("total") == 1);
         stalled.pauseJvm();
         Await.until(
                 "the stalled node to be named",

@@ -69,7 +69,8 @@ final class PythonSdkIT {
         tools.assumePython();
         String pinned = System.getenv().getOrDefault("MCP_TEST_TOOLS", ".") + "/bin/python3";
         Optional<String> python = Stream.of(Path.of(pinned).toAbsolutePath().toString(), "python3", "/usr/bin/python3")
-                .filter(each -> Command.problemOf(List.of(each, "-c", "import gevent")).isEmpty())
+                .filter(each ->
+                        Command.problemOf(List.of(each, "-c", "import gevent")).isEmpty())
                 .findFirst();
         assumeTrue(python.isPresent(), "no python3 in $MCP_TEST_TOOLS/bin, on the PATH or in /usr/bin has gevent");
 

@@ -54,7 +54,11 @@ final class ReadmeTourIT {
     private Unibus.Result type(String page, Path directory, String... options) throws IOException {
         Files.createSymbolicLink(directory.resolve("bin"), Unibus.root().resolve("bin"));
         // The commands find the node by its data directory, so the default ports stay free for the reader's own node.
-        scenario.aNode().in(directory.resolve("unibus-data")).with(options).start().awaitReady();
+        scenario.aNode()
+                .in(directory.resolve("unibus-data"))
+                .with(options)
+                .start()
+                .awaitReady();
 
         // longer pauses, for a listener that is slow to start or to print what it hears
         String typed = Readme.tour(page).replace("sleep 3", "sleep 10").replace("sleep 1;", "sleep 10;");

@@ -192,7 +192,8 @@ final class ReleasedPeersIT {
 
     /** Upgrades the queue {@code work}. The parent runs in one version, while its child and its signal come from the other. */
     private static void assertFlowPasses(Member worker, Member caller) throws IOException {
-        String script = "export UNIBUS_JAR=\"$1\"; \"$0\" job spawn page read tide && \"$0\" job join page && \"$0\" job wait go";
+        String script =
+                "export UNIBUS_JAR=\"$1\"; \"$0\" job spawn page read tide && \"$0\" job join page && \"$0\" job wait go";
         worker.run("room upgrade work", "");
         caller.run("value put work model small", "");
         String parent = caller.run("job submit work report", "").strip();
@@ -308,7 +309,8 @@ final class ReleasedPeersIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"0.2.0", "0.3.0"})
-    void librariesOfTheOlderReleasePassTheirTestsWithThisGateway(String version) throws IOException, InterruptedException {
+    void librariesOfTheOlderReleasePassTheirTestsWithThisGateway(String version)
+            throws IOException, InterruptedException {
         Path release = olderTree(version);
 
         assertPythonLibraryPasses(release);

@@ -88,7 +88,9 @@ final class SafeToStopIT {
                     awaitSafe(asked, next, SETTLING).toMillis());
 
             next.killHost();
-            assertThat(room.publish("without node2")).succeedsWithin(HangLimit.DURATION).matches(Receipt::isStored);
+            assertThat(room.publish("without node2"))
+                    .succeedsWithin(HangLimit.DURATION)
+                    .matches(Receipt::isStored);
         }
     }
 

@@ -27,7 +27,8 @@ final class TypeScriptSdkIT {
         tools.installTypeScriptTools();
         tools.run(SdkTools.TYPESCRIPT, "npm", "run", "build:tests");
 
-        String printed = tools.run(SdkTools.TYPESCRIPT, "node", "--test", "--test-reporter=spec", "build/test/" + suites + ".js");
+        String printed = tools.run(
+                SdkTools.TYPESCRIPT, "node", "--test", "--test-reporter=spec", "build/test/" + suites + ".js");
 
         System.out.println(printed);
         assertThat(printed).containsPattern("(?m) pass [1-9]").containsPattern("(?m) skipped 0$");

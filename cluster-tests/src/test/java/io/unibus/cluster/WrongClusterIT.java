@@ -90,7 +90,8 @@ final class WrongClusterIT {
     }
 
     private static void awaitDiagnosis(ClusterNode node, String word) {
-        Await.until("the server of " + node, HangLimit.DURATION, () -> node.log().contains("nats-server"));
+        Await.until(
+                "the server of " + node, HangLimit.DURATION, () -> node.log().contains("nats-server"));
         Duration time = Await.until(
                 "a diagnosis with " + word, HangLimit.DURATION, () -> node.log().contains(word));
         FullTier.requireWithin("the diagnosis \"" + lineWith(node, word) + "\"", time, DIAGNOSIS_LIMIT);

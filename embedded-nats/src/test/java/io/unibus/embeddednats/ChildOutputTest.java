@@ -17,7 +17,9 @@ final class ChildOutputTest {
     @Test
     void clientCannotWriteALineOfTheServer() throws IOException, InterruptedException {
         String error = TIME + "[ERR] 10.0.0.1:1 - cid:3 - Client Error a\rx: no space left on device\n";
-        Process child = new ProcessBuilder("/bin/sh", "-c", "printf %s \"$0\"", error + TIME + "[INF] Server is ready\n").start();
+        Process child = new ProcessBuilder(
+                        "/bin/sh", "-c", "printf %s \"$0\"", error + TIME + "[INF] Server is ready\n")
+                .start();
         ChildOutput output = ChildOutput.drain(child, line -> heard.add(line.message()));
         output.awaitEnd(HangLimit.MILLIS);
         assertThat(heard).containsExactly("Server is ready");

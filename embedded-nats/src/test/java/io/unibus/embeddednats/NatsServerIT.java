@@ -65,7 +65,8 @@ class NatsServerIT {
         long first = server.pid().orElseThrow();
 
         Scenario.signal("KILL", first);
-        Scenario.await("a restart", HangLimit.DURATION, () -> server.restarts() == 1 && server.state() == ServerState.READY);
+        Scenario.await(
+                "a restart", HangLimit.DURATION, () -> server.restarts() == 1 && server.state() == ServerState.READY);
 
         assertThat(server.pid().orElseThrow()).isNotEqualTo(first);
         assertThat(server.clientAddress()).isEqualTo(address);
@@ -74,7 +75,8 @@ class NatsServerIT {
 
     @Test
     void lossOfAnEphemeralPortDoesNotCountAsAFailure() throws Exception {
-        RestartPolicy noFailure = new RestartPolicy(Duration.ZERO, Duration.ZERO, 0, 1, HangLimit.DURATION, HangLimit.DURATION);
+        RestartPolicy noFailure =
+                new RestartPolicy(Duration.ZERO, Duration.ZERO, 0, 1, HangLimit.DURATION, HangLimit.DURATION);
         NatsServer server = scenario.build(onOwnAddress().restartPolicy(noFailure));
         server.start(HangLimit.DURATION);
         HostPort before = server.clientAddress();
@@ -101,12 +103,15 @@ class NatsServerIT {
         for (int kill = 0; kill < 5; kill++) {
             int restarts = kill;
             Scenario.await(
-                    "start " + kill, HangLimit.DURATION, () -> server.restarts() == restarts && server.state() == ServerState.READY);
+                    "start " + kill,
+                    HangLimit.DURATION,
+                    () -> server.restarts() == restarts && server.state() == ServerState.READY);
             Scenario.signal("KILL", server.pid().orElseThrow());
         }
         Scenario.await("the end", HangLimit.DURATION, () -> server.state() == ServerState.FAILED);
 
-        NatsServerException failure = catchThrowableOfType(NatsServerException.class, () -> server.awaitReady(HangLimit.DURATION));
+        NatsServerException failure =
+                catchThrowableOfType(NatsServerException.class, () -> server.awaitReady(HangLimit.DURATION));
         assertThat(failure.reason()).isEqualTo(Reason.GAVE_UP);
         assertThat(failure).hasMessageContaining("5 failures").hasMessageContaining("signal 9 (KILL)");
         assertThat(failure.lastOutput()).anyMatch(line -> line.contains("Server is ready"));
@@ -178,7 +183,8 @@ class NatsServerIT {
         Scenario.signal("STOP", server.pid().orElseThrow());
         long start = System.nanoTime();
         server.stop(Duration.ofSeconds(2));
-        FullTier.requireWithin("the stop of a paused child", Duration.ofNanos(System.nanoTime() - start), Duration.ofSeconds(4));
+        FullTier.requireWithin(
+                "the stop of a paused child", Duration.ofNanos(System.nanoTime() - start), Duration.ofSeconds(4));
         assertThat(scenario.servers()).isEmpty();
         assertThat(server.state()).isEqualTo(ServerState.STOPPED);
     }

@@ -68,7 +68,10 @@ class ServerConfigIT {
         long start = System.nanoTime();
         server.stop();
 
-        FullTier.requireWithin("the stop of a server without peers", Duration.ofNanos(System.nanoTime() - start), Duration.ofSeconds(5));
+        FullTier.requireWithin(
+                "the stop of a server without peers",
+                Duration.ofNanos(System.nanoTime() - start),
+                Duration.ofSeconds(5));
         assertThat(server.state()).isEqualTo(ServerState.STOPPED);
         assertThat(log.list).anyMatch(event -> event.getMessage().contains("lame duck"));
         assertThat(log.list)

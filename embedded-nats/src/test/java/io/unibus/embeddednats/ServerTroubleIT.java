@@ -129,7 +129,10 @@ class ServerTroubleIT {
     }
 
     private static ServerTrouble first(List<ServerTrouble> troubles, Kind kind) throws InterruptedException {
-        Scenario.await("trouble " + kind, HangLimit.DURATION, () -> troubles.stream().anyMatch(trouble -> trouble.kind() == kind));
+        Scenario.await(
+                "trouble " + kind,
+                HangLimit.DURATION,
+                () -> troubles.stream().anyMatch(trouble -> trouble.kind() == kind));
         return troubles.stream()
                 .filter(trouble -> trouble.kind() == kind)
                 .findFirst()

@@ -228,7 +228,8 @@ class SuspensionIT {
         Scenario.await("the restart", HangLimit.DURATION, () -> server.state() == ServerState.STARTING);
         long start = System.nanoTime();
         server.stop(Duration.ofMillis(1200));
-        FullTier.requireWithin("the stop during a restart", Duration.ofNanos(System.nanoTime() - start), Duration.ofSeconds(2));
+        FullTier.requireWithin(
+                "the stop during a restart", Duration.ofNanos(System.nanoTime() - start), Duration.ofSeconds(2));
         assertThat(server.state()).isEqualTo(ServerState.STOPPED);
         assertThat(server.restarts()).isZero();
     }

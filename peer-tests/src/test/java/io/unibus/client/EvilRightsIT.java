@@ -188,7 +188,9 @@ final class EvilRightsIT {
                 .work(
                         ServiceOffer.named("test"),
                         job -> job.reply("" + job.text().length()));
-        assertThat(submitted).map(job -> job.await(HangLimit.DURATION).text()).containsExactly("800000", "800000", "2000000");
+        assertThat(submitted)
+                .map(job -> job.await(HangLimit.DURATION).text())
+                .containsExactly("800000", "800000", "2000000");
     }
 
     private void awaitGuestIn(BusRoom room) {

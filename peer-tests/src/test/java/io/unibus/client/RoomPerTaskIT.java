@@ -91,7 +91,8 @@ final class RoomPerTaskIT {
             for (int i = 0; i < tasks; i++) {
                 RoomId id = client.createRoom(Optional.empty(), KEPT).id();
                 BusRoom room = client.room(id.value());
-                assertThat(room.publish("task").get(HangLimit.SECONDS, TimeUnit.SECONDS)).isNotNull();
+                assertThat(room.publish("task").get(HangLimit.SECONDS, TimeUnit.SECONDS))
+                        .isNotNull();
                 room.delete();
                 assertThat(left.poll(HangLimit.SECONDS, TimeUnit.SECONDS)).isEqualTo(id);
             }

@@ -135,7 +135,9 @@ final class BusHostNameIT {
 
         assertThatIOException().isThrownBy(() -> Nats.connect(options).close());
 
-        assertThat(failure.get(HangLimit.SECONDS, TimeUnit.SECONDS)).rootCause().hasMessageContaining("matching IP address 127.0.0.1");
+        assertThat(failure.get(HangLimit.SECONDS, TimeUnit.SECONDS))
+                .rootCause()
+                .hasMessageContaining("matching IP address 127.0.0.1");
     }
 
     private Path authority() {

@@ -43,7 +43,6 @@ final class ClientExamplesIT {
     private static final Path JAR =
             Path.of("..", "node", "target", "unibus.jar").toAbsolutePath();
 
-
     @TempDir
     Path directory;
 

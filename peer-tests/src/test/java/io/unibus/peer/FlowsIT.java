@@ -78,7 +78,8 @@ final class FlowsIT {
                     job.join(all).stream().map(JobResult::text).toList().equals(texts)));
         });
 
-        parents.forEach(parent -> assertThat(parent.await(HangLimit.DURATION).text()).isEqualTo("true"));
+        parents.forEach(
+                parent -> assertThat(parent.await(HangLimit.DURATION).text()).isEqualTo("true"));
     }
 
     @Test
@@ -101,7 +102,9 @@ final class FlowsIT {
 
         assertThat(later.values().list("memory/")).hasSize(MANY);
         assertThat(later.values().get("memory/0").map(SharedValue::text)).contains(text);
-        assertThat(later.stats().fullness() * 10_000 / MANY).as("the share of 10,000 values").isBetween(0.2, 0.35);
+        assertThat(later.stats().fullness() * 10_000 / MANY)
+                .as("the share of 10,000 values")
+                .isBetween(0.2, 0.35);
     }
 
     @Test
@@ -111,9 +114,7 @@ final class FlowsIT {
                 .submitAll(Collections.nCopies(MANY, JobRequest.to("ask").lease(Duration.ofSeconds(3))));
         invite(room, "bob").work("ask", job -> job.reply(job.waitForSignal("go").text()));
         Polling.everyMillis(200)
-                .await(
-                        "all waits",
-                        () -> room.jobs().stats().services().get(0).delayed() == MANY);
+                .await("all waits", () -> room.jobs().stats().services().get(0).delayed() == MANY);
         long before = room.publish("before").join().position().orElseThrow();
 
         Thread.sleep(4_000); // more than a lease

@@ -100,7 +100,8 @@ final class KeptRoomIT {
         List<CompletableFuture<Receipt>> receipts =
                 texts.stream().map(room::publish).toList();
         for (CompletableFuture<Receipt> receipt : receipts) {
-            assertThat(receipt.get(HangLimit.SECONDS, TimeUnit.SECONDS).isStored()).isTrue();
+            assertThat(receipt.get(HangLimit.SECONDS, TimeUnit.SECONDS).isStored())
+                    .isTrue();
         }
         return texts;
     }

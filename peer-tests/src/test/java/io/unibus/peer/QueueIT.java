@@ -113,12 +113,14 @@ final class QueueIT {
         try (LiveOutput own = job.output();
                 LiveOutput other = reader.find(job.id()).orElseThrow().output()) {
             assertThat(List.of(own, other))
-                    .allSatisfy(output ->
-                            assertThat(output.next(HangLimit.DURATION).map(OutputPart::text)).contains("first"));
+                    .allSatisfy(
+                            output -> assertThat(output.next(HangLimit.DURATION).map(OutputPart::text))
+                                    .contains("first"));
             room.rekey();
             seen.countDown();
             for (LiveOutput output : List.of(own, other)) {
-                assertThat(output.next(HangLimit.DURATION).map(OutputPart::text)).contains("second");
+                assertThat(output.next(HangLimit.DURATION).map(OutputPart::text))
+                        .contains("second");
                 assertThat(output.next(HangLimit.DURATION)).isEmpty();
             }
         }
@@ -141,7 +143,11 @@ final class QueueIT {
         assertThat(found.info().service()).isEqualTo("zeros");
         assertThat(found.info().submitter()).isEqualTo(alice.endpoint());
         assertThat(found.await(HangLimit.DURATION).worker()).isEqualTo(worker);
-        assertThat(later.find(large.id()).orElseThrow().await(HangLimit.DURATION).bytes()).hasSize(1_000_000);
+        assertThat(later.find(large.id())
+                        .orElseThrow()
+                        .await(HangLimit.DURATION)
+                        .bytes())
+                .hasSize(1_000_000);
     }
 
     @Test
@@ -152,7 +158,8 @@ final class QueueIT {
         invite(room, "bob").work("large", job -> job.reply(MessageType.BYTES, new byte[800_000]));
         room.jobs().submit(early).await(HangLimit.DURATION);
         for (int i = 0; i < 40; i++) {
-            assertThat(room.jobs().submit("large", "").await(HangLimit.DURATION).bytes()).hasSize(800_000);
+            assertThat(room.jobs().submit("large", "").await(HangLimit.DURATION).bytes())
+                    .hasSize(800_000);
         }
         room.remove(bus.profile("bob").identity().endpoint());
         bus.restart();

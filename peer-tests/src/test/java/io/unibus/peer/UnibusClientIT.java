@@ -173,7 +173,8 @@ final class UnibusClientIT {
         ReceivedMessages heard = new ReceivedMessages();
         receiving.subscribe(heard);
         heard.publishUntilAnswered(sending, "first", "first");
-        sending.publish("last of these").get(HangLimit.SECONDS, TimeUnit.SECONDS); // "first" may have been said more than once
+        sending.publish("last of these")
+                .get(HangLimit.SECONDS, TimeUnit.SECONDS); // "first" may have been said more than once
         ReceivedMessages.awaitTrue(() -> heard.texts().contains("last of these"), HangLimit.DURATION);
         heard.clear();
 
@@ -182,7 +183,8 @@ final class UnibusClientIT {
             receipts.add(sending.publish("message " + i));
         }
         for (CompletableFuture<Receipt> receipt : receipts) {
-            assertThat(receipt.get(HangLimit.SECONDS, TimeUnit.SECONDS).isStored()).isFalse();
+            assertThat(receipt.get(HangLimit.SECONDS, TimeUnit.SECONDS).isStored())
+                    .isFalse();
         }
 
         heard.await(20_000, HangLimit.DURATION);

@@ -1,6 +1,7 @@
 package io.unibus.store;
 
 import io.unibus.testsupport.FullTier;
+
 /** The number of rounds of tests that repeat one case with other random choices, or run one race again. */
 public final class Rounds {
     private static final int FACTOR = Integer.getInteger("unibus.store.rounds.factor", FullTier.size(1, 4));

@@ -79,7 +79,8 @@ final class GuidesIT {
         run("job-schedules.md", ".schedule(", "");
         assertThat(jobs.list(Set.of(JobPhase.DELAYED, JobPhase.WAITING), 10)).hasSize(2);
         assertThat(jobs.schedules()).map(JobSchedule::zone).containsExactly("Europe/Berlin");
-        assertThatThrownBy(() -> jobs.submit("charge", "17").await(HangLimit.DURATION)).hasMessageContaining("not an order number");
+        assertThatThrownBy(() -> jobs.submit("charge", "17").await(HangLimit.DURATION))
+                .hasMessageContaining("not an order number");
 
         run("job-steps.md", "job.step", "");
         JobHandle article = jobs.submit("article", "tea");

@@ -222,8 +222,8 @@ final class EnforcedBusIT {
                             request -> answering.publish(request.getReplyTo(), "answer to " + BusClient.text(request)))
                     .subscribe("team.a");
             answering.flush();
-            Message answer =
-                    asking.connection().request("team.a", "question".getBytes(StandardCharsets.UTF_8), HangLimit.DURATION);
+            Message answer = asking.connection()
+                    .request("team.a", "question".getBytes(StandardCharsets.UTF_8), HangLimit.DURATION);
             assertThat(BusClient.text(answer)).isEqualTo("answer to question");
             asking.connection().publish("team.a", "team.b", "to another room".getBytes(StandardCharsets.UTF_8));
             asking.flush();
@@ -302,7 +302,8 @@ final class EnforcedBusIT {
                     subscription.unsubscribe();
                     assertThat(Duration.ofNanos(System.nanoTime() - answered)).isLessThan(HangLimit.DURATION);
                 }
-                FullTier.requireWithin("the grant", Duration.ofNanos(System.nanoTime() - answered), Duration.ofSeconds(2));
+                FullTier.requireWithin(
+                        "the grant", Duration.ofNanos(System.nanoTime() - answered), Duration.ofSeconds(2));
                 member.publish(subject, "thanks");
             }
             assertThat(owner.isConnected()).isTrue();

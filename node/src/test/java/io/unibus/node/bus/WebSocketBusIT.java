@@ -188,7 +188,12 @@ class WebSocketBusIT {
 
         // A delayed refusal is never quick, whereas a busy machine may slow any other.
         AtomicInteger other = new AtomicInteger(1);
-        Polling.everyMillis(1).await("a quick refusal of another address", () -> timeOfRefusal("192.0.2." + other.incrementAndGet()).compareTo(SECOND) < 0);
+        Polling.everyMillis(1)
+                .await(
+                        "a quick refusal of another address",
+                        () -> timeOfRefusal("192.0.2." + other.incrementAndGet())
+                                        .compareTo(SECOND)
+                                < 0);
         assertThat(timeOfRefusal("192.0.2.1")).isGreaterThanOrEqualTo(SECOND);
     }
 

@@ -698,9 +698,8 @@ class HttpServerIT {
         }
         try {
             for (int i = 0; i < 5; i++) {
-                HttpRequest live = request("/livez", "GET", "")
-                        .timeout(HangLimit.DURATION)
-                        .build();
+                HttpRequest live =
+                        request("/livez", "GET", "").timeout(HangLimit.DURATION).build();
                 assertThat(client.send(live, BodyHandlers.ofString()).statusCode())
                         .isEqualTo(200);
             }

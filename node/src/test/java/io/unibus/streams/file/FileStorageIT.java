@@ -84,12 +84,7 @@ final class FileStorageIT {
     static void start(@TempDir Path temporary) {
         directory = temporary;
         node = TestNode.start(
-                directory,
-                Map.of(
-                        NodeOption.FILE_MAX_BYTES,
-                        "30M",
-                        NodeOption.USER_MAX_FILE_BYTES,
-                        "20M"));
+                directory, Map.of(NodeOption.FILE_MAX_BYTES, "30M", NodeOption.USER_MAX_FILE_BYTES, "20M"));
         account = TestQueue.logIn(node, directory);
         store = NodeStore.open(directory, HangLimit.DURATION);
         storage = new FileStreams(account, System::nanoTime, HangLimit.DURATION);

@@ -63,8 +63,7 @@ final class SharedHistoriesIT {
     private HistoryAccount account;
 
     private void start(String name, Map<NodeOption, String> options) {
-        Map<NodeOption, String> all =
-                new HashMap<>(Map.of(NodeOption.HISTORY_STREAMS, "0"));
+        Map<NodeOption, String> all = new HashMap<>(Map.of(NodeOption.HISTORY_STREAMS, "0"));
         all.putAll(options);
         node = TestNode.start(directory.resolve(name), all);
         opened.add(node);

@@ -111,8 +111,8 @@ final class QueueBackendsIT {
     @Test
     void workerChoosesToStoreDetails() {
         List<String> words = List.of("sh", "-c", "echo no such page >&2; exit 3");
-        JobHandle script =
-                jobs.submit(work("open", new CommandBackend(words, HangLimit.DURATION, true)).attempts(1));
+        JobHandle script = jobs.submit(work("open", new CommandBackend(words, HangLimit.DURATION, true))
+                .attempts(1));
         jobs.work(
                 ServiceOffer.named("parse").errorDetails(true),
                 job -> job.reply(job.step("a", () -> "" + Integer.parseInt(job.text()))));

@@ -2,10 +2,9 @@ package io.unibus.cli.gateway;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.unibus.cli.call.ServiceScene;
 import io.unibus.cli.gateway.DescribedGateway.Events;
@@ -269,7 +268,8 @@ class HttpGatewayIT {
             try {
                 step.acquire();
             } catch (InterruptedException e) {
-                endCode.complete(catchThrowableOfType(CallException.class, () -> call.send("late")).code());
+                endCode.complete(catchThrowableOfType(CallException.class, () -> call.send("late"))
+                        .code());
             }
             throw new CallException("broke", "it broke");
         })) {

@@ -131,7 +131,8 @@ final class DamagedQueueIT {
             }
         });
         var unused = jobs.submit("run", "done").await(HangLimit.DURATION);
-        assertThatThrownBy(() -> jobs.submit("run", "fails").await(HangLimit.DURATION)).hasMessageContaining("never");
+        assertThatThrownBy(() -> jobs.submit("run", "fails").await(HangLimit.DURATION))
+                .hasMessageContaining("never");
         assertThat(cancelled.cancel()).isTrue();
         jobs.submit(JobRequest.to("large").bytes(MessageType.TEXT, LARGE));
         jobs.schedule(
@@ -159,7 +160,9 @@ final class DamagedQueueIT {
     private static void trim(String queue) throws InterruptedException {
         addResults(queue, 9);
         Optional<RequestSigner> signer = Optional.of(new RequestSigner(Identity.load(directory.resolve("alice.seed"))));
-        ClusterHttp http = new ClusterHttp(node.http(), url -> new NodeHttp(url, signer, Optional.empty(), HangLimit.DURATION, HangLimit.DURATION));
+        ClusterHttp http = new ClusterHttp(
+                node.http(),
+                url -> new NodeHttp(url, signer, Optional.empty(), HangLimit.DURATION, HangLimit.DURATION));
         String page = "/rooms/" + idOf(queue) + "/history?after=0&limit=1";
         Polling.everyMillis(10)
                 .await(
@@ -289,7 +292,8 @@ final class DamagedQueueIT {
         assertThat(jobs.list(Set.of(JobPhase.DONE), 10)).isEmpty();
         jobs.work("wait", job -> job.reply(job.text()));
 
-        assertThat(jobs.submit("wait", "three").await(HangLimit.DURATION).text()).isEqualTo("three");
+        assertThat(jobs.submit("wait", "three").await(HangLimit.DURATION).text())
+                .isEqualTo("three");
         Polling.everyMillis(10)
                 .await(
                         "the failure of the job",

@@ -89,9 +89,7 @@ final class FlowCommandsIT {
         succeed(signal + "no");
         assertFails("alice", signal + "yes", 1, "only the first one counts");
         Polling.everyMillis(50)
-                .await(
-                        "the wait",
-                        () -> job.details().awaitedSignal().isPresent());
+                .await("the wait", () -> job.details().awaitedSignal().isPresent());
 
         String child = job.details().children().get(0).id();
         assertThat(succeed("job show flows " + job.id()).lines())

@@ -32,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
@@ -166,7 +165,8 @@ final class McpRoomsIT {
             try {
                 new CountDownLatch(1).await();
             } finally {
-                endCode.complete(catchThrowableOfType(CallException.class, () -> call.send("late")).code());
+                endCode.complete(catchThrowableOfType(CallException.class, () -> call.send("late"))
+                        .code());
             }
         });
 
@@ -350,9 +350,7 @@ final class McpRoomsIT {
         String job = "'room':'signals','job_id':'" + id + "'";
         JobHandle handle = queue.jobs().find(id).orElseThrow();
         Polling.everyMillis(10)
-                .await(
-                        "the wait",
-                        () -> handle.details().waitsFor().isPresent());
+                .await("the wait", () -> handle.details().waitsFor().isPresent());
 
         assertThat(host.use("read", job))
                 .asString()

@@ -156,10 +156,12 @@ final class TcpPortIT {
         assertReset(idle.server);
         assertReset(idle.client);
         for (Future<?> flood : floods) {
-            assertThatThrownBy(() -> flood.get(HangLimit.SECONDS, TimeUnit.SECONDS)).hasCauseInstanceOf(SocketException.class);
+            assertThatThrownBy(() -> flood.get(HangLimit.SECONDS, TimeUnit.SECONDS))
+                    .hasCauseInstanceOf(SocketException.class);
         }
         // Silence alone would end the call after 30 s.
-        FullTier.requireWithin("the end after a removal", Duration.ofNanos(System.nanoTime() - begin), Duration.ofSeconds(20));
+        FullTier.requireWithin(
+                "the end after a removal", Duration.ofNanos(System.nanoTime() - begin), Duration.ofSeconds(20));
         awaitLog("member");
     }
 

@@ -111,8 +111,8 @@ final class RightsIT {
                 begun.countDown();
                 Thread.sleep(Long.MAX_VALUE);
             });
-            CompletableFuture<CallReply> slow =
-                    room.requestAsync(CallRequest.to("slow").waitForWorker(true).timeout(HangLimit.DURATION.multipliedBy(4)));
+            CompletableFuture<CallReply> slow = room.requestAsync(
+                    CallRequest.to("slow").waitForWorker(true).timeout(HangLimit.DURATION.multipliedBy(4)));
             begun.await();
             try (OutgoingCall connection = bobs.call(
                             CallRequest.to("tcp/db").waitForWorker(true).halfClose());
@@ -125,7 +125,10 @@ final class RightsIT {
             assertThat(slow).isNotDone();
 
             asAlice("room allow prod bob read", node);
-            assertThat(slow).failsWithin(HangLimit.DURATION).withThrowableThat().withCauseInstanceOf(CallException.class);
+            assertThat(slow)
+                    .failsWithin(HangLimit.DURATION)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(CallException.class);
             POLL.await("the worker to be told", () -> !breaks.isEmpty());
             assertThat(breaks.get(0)).hasMessageContaining("lack the right serve:slow");
         }

@@ -40,7 +40,6 @@ final class JetStreamStoreContractIT extends StoreContract {
             servers.emptyBuckets();
         }
         return JetStreamStore.open(
-                () -> connection,
-                JetStreamStoreOptions.of("n" + opened++, Servers.OP_TIMEOUT, Duration.ofSeconds(2)));
+                () -> connection, JetStreamStoreOptions.of("n" + opened++, Servers.OP_TIMEOUT, Duration.ofSeconds(2)));
     }
 }

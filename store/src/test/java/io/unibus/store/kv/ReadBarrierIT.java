@@ -127,14 +127,16 @@ class ReadBarrierIT {
     void withoutAQuorumNobodyIsToldYes() {
         Servers servers = cluster();
         Connection connection = servers.connect(0);
-        QuorumReadBarriers barriers = open(connection, new Recorder(), new QuorumReadBarrier.Limits(OPERATION, Duration.ofMillis(500)));
+        QuorumReadBarriers barriers =
+                open(connection, new Recorder(), new QuorumReadBarrier.Limits(OPERATION, Duration.ofMillis(500)));
         barriers.of(Bucket.ROOMS).confirmNow();
         servers.pause(1);
         servers.pause(2);
 
         long start = System.nanoTime();
         assertThatThrownBy(() -> barriers.of(Bucket.ROOMS).confirmNow()).isInstanceOf(QuorumUnconfirmedException.class);
-        FullTier.requireWithin("the first refusal", Duration.ofNanos(System.nanoTime() - start), OPERATION.multipliedBy(2));
+        FullTier.requireWithin(
+                "the first refusal", Duration.ofNanos(System.nanoTime() - start), OPERATION.multipliedBy(2));
 
         long later = System.nanoTime();
         for (int i = 0; i < 100; i++) {

@@ -123,7 +123,8 @@ final class StaleAnswersIT {
         damage.nodes.add("b");
         assertThat(wary.range(ROOM, HangLimit.DURATION).last()).isEqualTo(7);
         damage.nodes.add("a");
-        assertThatThrownBy(() -> wary.range(ROOM, HangLimit.DURATION)).hasMessageContaining("the damaged replica on a leads");
+        assertThatThrownBy(() -> wary.range(ROOM, HangLimit.DURATION))
+                .hasMessageContaining("the damaged replica on a leads");
         damage.lose(BusSubjects.historyStream(ROOM), 2, 2);
         assertThat(wary.range(ROOM, HangLimit.DURATION).last()).isEqualTo(7);
     }
@@ -135,7 +136,8 @@ final class StaleAnswersIT {
         replicas.subscribe("$JS.API.STREAM.INFO.*", request -> answer(request, info(LEADER, last.incrementAndGet())));
         List<String> keys = new ArrayList<>();
 
-        assertThat(new KeyedStream(client, "CHUNKS", "_CHUNKS.", () -> HangLimit.DURATION).list(">", Freshness.CONFIRMED, keys::add))
+        assertThat(new KeyedStream(client, "CHUNKS", "_CHUNKS.", () -> HangLimit.DURATION)
+                        .list(">", Freshness.CONFIRMED, keys::add))
                 .isEqualTo(7);
         assertThat(keys).containsExactly("7");
     }

@@ -39,7 +39,8 @@ final class ConnectionPoolTest {
     private final URI url = URI.create("http://127.0.0.1:" + server.getLocalPort());
     private final List<Socket> accepted = new CopyOnWriteArrayList<>();
     private final ExecutorService caller = Executors.newSingleThreadExecutor();
-    private ConnectionPool pool = new ConnectionPool(url, Optional.empty(), Optional.empty(), HangLimit.DURATION, HangLimit.DURATION);
+    private ConnectionPool pool =
+            new ConnectionPool(url, Optional.empty(), Optional.empty(), HangLimit.DURATION, HangLimit.DURATION);
 
     ConnectionPoolTest() throws IOException {
         server.setSoTimeout(HangLimit.MILLIS);
@@ -182,8 +183,8 @@ final class ConnectionPoolTest {
     }
 
     private Future<NodeAnswer> ask(String method) {
-        return caller.submit(
-                () -> pool.send(new NodeRequest(method, url, Map.of(), new byte[0], HangLimit.DURATION.multipliedBy(2))));
+        return caller.submit(() ->
+                pool.send(new NodeRequest(method, url, Map.of(), new byte[0], HangLimit.DURATION.multipliedBy(2))));
     }
 
     private Socket accept() throws IOException {

@@ -72,7 +72,12 @@ final class BusMigration implements MessageMigration, AutoCloseable {
     }
 
     /** Logs in to the node that uses a database, if one runs. */
-    static BusMigration open(Path database, ControlAccount cluster, HistoryOption option, ExportChecks checks, ProgressListener progress) {
+    static BusMigration open(
+            Path database,
+            ControlAccount cluster,
+            HistoryOption option,
+            ExportChecks checks,
+            ProgressListener progress) {
         Optional<ControlAccount> node = StoreChoice.dataDirOf(database)
                 .flatMap(DataDirectory::findRunning)
                 .map(StoreChoice::logIn);

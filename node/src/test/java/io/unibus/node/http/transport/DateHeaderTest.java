@@ -19,8 +19,7 @@ final class DateHeaderTest {
     @Test
     void dateGoesOnAfterAnotherServerOfTheProcessHasStopped() throws IOException {
         long first = dateOfNewServer();
-        Polling.everyMillis(20)
-                .await("the next second", () -> System.currentTimeMillis() >= first + 1_000);
+        Polling.everyMillis(20).await("the next second", () -> System.currentTimeMillis() >= first + 1_000);
 
         assertThat(dateOfNewServer()).isGreaterThan(first);
     }

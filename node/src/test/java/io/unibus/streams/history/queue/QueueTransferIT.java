@@ -135,7 +135,8 @@ final class QueueTransferIT {
             assertThat(assertWhole(target)).isEqualTo(26);
 
             // An import that is killed before the log leaves this state.
-            new TestQueue(streams, queue.room).streams.delete(BusSubjects.historyStream(queue.room), HangLimit.DURATION);
+            new TestQueue(streams, queue.room)
+                    .streams.delete(BusSubjects.historyStream(queue.room), HangLimit.DURATION);
             assertThat(run("snapshot export DIR/broken --data-dir DIR/new").err())
                     .contains("has no log");
             succeed("snapshot import DIR/second --data-dir DIR/new");

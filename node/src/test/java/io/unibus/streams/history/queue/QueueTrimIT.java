@@ -75,7 +75,10 @@ final class QueueTrimIT {
 
     private QueueFrames frames(QueueStream stream) {
         return new QueueFrames(
-                queue.room, stream, queue.streams, new HistoryReader(queue.streams, System::nanoTime, HangLimit.DURATION));
+                queue.room,
+                stream,
+                queue.streams,
+                new HistoryReader(queue.streams, System::nanoTime, HangLimit.DURATION));
     }
 
     private QueueAccess access(QueueStream stream) {

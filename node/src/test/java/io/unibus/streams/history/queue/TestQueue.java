@@ -111,7 +111,9 @@ public final class TestQueue {
     public QueueStorage over(TestNode node, Identity member) {
         Optional<RequestSigner> signer = Optional.of(new RequestSigner(member));
         return new HttpQueueStorage(
-                new ClusterHttp(node.http(), url -> new NodeHttp(url, signer, Optional.empty(), HangLimit.DURATION, HangLimit.DURATION)),
+                new ClusterHttp(
+                        node.http(),
+                        url -> new NodeHttp(url, signer, Optional.empty(), HangLimit.DURATION, HangLimit.DURATION)),
                 room,
                 new ThreadRuntime(Optional.empty()));
     }

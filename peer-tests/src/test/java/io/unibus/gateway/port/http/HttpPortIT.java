@@ -303,7 +303,8 @@ final class HttpPortIT {
         servedSocket.awaitEnd();
         assertThatThrownBy(stream::rest).hasMessageContaining("reset");
         assertThatThrownBy(socket::rest).hasMessageContaining("reset");
-        FullTier.requireWithin("the end after a removal", Duration.ofNanos(System.nanoTime() - start), Duration.ofSeconds(5));
+        FullTier.requireWithin(
+                "the end after a removal", Duration.ofNanos(System.nanoTime() - start), Duration.ofSeconds(5));
         assertThat(scene.connect(ofCarol).request("GET /").head()).startsWith("HTTP/1.1 502");
     }
 

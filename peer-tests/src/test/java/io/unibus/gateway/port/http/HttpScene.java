@@ -30,9 +30,11 @@ import java.util.function.BooleanSupplier;
 
 /** A room in which Bob exposes the sockets of a test as HTTP ports. Closing it ends all that it has made. */
 final class HttpScene {
-    static final HttpListener.Settings PINNED =
-            new HttpListener.Settings(Optional.empty(), false, new HttpListener.Limits(HttpListener.Limits.DEFAULT.connections(), Duration.ofHours(1), Duration.ofHours(1)));
-
+    static final HttpListener.Settings PINNED = new HttpListener.Settings(
+            Optional.empty(),
+            false,
+            new HttpListener.Limits(
+                    HttpListener.Limits.DEFAULT.connections(), Duration.ofHours(1), Duration.ofHours(1)));
 
     private final TestBus bus = new TestBus();
     private final List<BusRoom> members = bus.room("team", "Alice", "Bob", "Carol");

@@ -95,9 +95,14 @@ final class DamagedShardIT {
 
     private static RecordPage read(SharedRoom room) {
         HistoryReader reader = new HistoryReader(
-                new JetStreamHistory(server, () -> HistorySubjects.ONE_WAY, System::nanoTime), System::nanoTime, HangLimit.DURATION);
+                new JetStreamHistory(server, () -> HistorySubjects.ONE_WAY, System::nanoTime),
+                System::nanoTime,
+                HangLimit.DURATION);
         return histories.read(
-                room, POLICY, HangLimit.DURATION, messages -> reader.read(messages, 0, 100, any -> RecordVisibility.Verdict.SHOWN));
+                room,
+                POLICY,
+                HangLimit.DURATION,
+                messages -> reader.read(messages, 0, 100, any -> RecordVisibility.Verdict.SHOWN));
     }
 
     @Test
