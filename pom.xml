@@ -52,8 +52,6 @@
     <integration.parts>${unibus.parts}</integration.parts>
     <!-- Integration tests of a module that run at once: most wait for servers. Its unit tests share one JVM. -->
     <integration.forks>3</integration.forks>
-    <!-- False in the profile "checks". -->
-    <enforcer.skip>true</enforcer.skip>
     <!--
       For the JVMs of tests, and those that they start. Most code ends before Java's second compiler has paid off, but signatures
       and ciphers are many times slower without it. So it gets only very hot code, and AES, SHA-256 and Curve25519 early. Code that
@@ -586,9 +584,6 @@
         only what is compiled: use "clean".
       -->
       <id>checks</id>
-      <properties>
-        <enforcer.skip>false</enforcer.skip>
-      </properties>
       <build>
         <pluginManagement>
           <plugins>
@@ -624,6 +619,7 @@
             <executions>
               <execution>
                 <id>declared-and-used</id>
+                <phase>package</phase>
                 <goals>
                   <goal>analyze-only</goal>
                 </goals>
@@ -695,6 +691,7 @@
       <properties>
         <maven.resources.skip>true</maven.resources.skip>
         <maven.main.skip>true</maven.main.skip>
+        <enforcer.skip>true</enforcer.skip>
         <exec.skip>true</exec.skip>
       </properties>
       <build>
@@ -724,6 +721,9 @@
         first build does not download their tools.
       -->
       <id>launcher</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+      </properties>
       <build>
         <!-- Apart, or the next whole build would find these classes up to date and not check them. -->
         <directory>${project.basedir}/target/launcher</directory>

@@ -49,6 +49,13 @@ def execute(command: list[str], log: Path) -> str | None:
         end_descendants()
 
 
+def build(log: Path) -> None:
+    """Builds all that a run with -Pprebuilt needs, or exits. The launcher records class data, which halves each start."""
+    for command in (["mvn", "-B", "package", "-Ppackages", "-DskipTests"], ["bin/unibus", "version"]):
+        if problem := execute(command, log):
+            sys.exit(f"The build failed, since {problem}. See {log}.")
+
+
 def interrupt(_number: int, _frame: object) -> None:
     for stop in STOP_SIGNALS:  # a second Ctrl-C must not end the clean-up
         signal.signal(stop, signal.SIG_IGN)

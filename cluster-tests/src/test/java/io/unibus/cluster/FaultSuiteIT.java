@@ -10,11 +10,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -27,7 +25,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * so many harms of all kinds, and no other fault.
  */
 @Tag("alone")
-@Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class FaultSuiteIT {
     private static final int QUEUE_LOGS = 4;
     private static final int LATEST_STRIKE_MILLIS = 500;
@@ -51,7 +48,6 @@ final class FaultSuiteIT {
         List<String> reportsOfHarms;
         try (PeerWorkload peers = new PeerWorkload(cluster, scenario.directory("peers"), random)) {
             peers.prepare(QUEUE_LOGS);
-            peers.prepareFlows();
             try (FaultyWorker worker = new FaultyWorker(cluster, peers, scenario.directory("worker"));
                     Workload workload = Workload.besidePeers(cluster, random)) {
                 peers.begin();

@@ -97,10 +97,6 @@ final class PeerWorkload implements AutoCloseable {
         kinds.put("files", new FileTraffic(roomOf(clients, RoomPolicy.DEFAULT)));
         kinds.put("connections", PortTraffic.in(roomOf(clients, RoomPolicy.DEFAULT), state.resolve("listeners")));
         kinds.put("task rooms", new TaskRoomTraffic(clients));
-    }
-
-    /** Adds flows and values after {@link #prepare}. Nodes of release 0.3.0 refuse the upgrade that they need. */
-    void prepareFlows() {
         kinds.put("flows", FlowTraffic.in(roomOf(clients, QueueTraffic.POLICY)));
     }
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class PythonSdkIT {
     /** The rules that live only in the library, and the successes and errors of each feature. */
     private static final List<String> CORE = List.of(
+            "test_front_page",
             "test_calls",
             "test_files",
             "test_flows",

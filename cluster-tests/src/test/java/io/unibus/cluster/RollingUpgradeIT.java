@@ -27,7 +27,6 @@ final class RollingUpgradeIT {
         Cluster cluster = startReleased();
         try (PeerWorkload peers = new PeerWorkload(cluster, scenario.directory("peers"), random)) {
             peers.prepare(QUEUE_LOGS);
-            peers.prepareFlows();
             cluster.operate(
                     cluster.node(1),
                     "snapshot",

@@ -2,6 +2,7 @@ package io.unibus.testsupport;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,10 +22,17 @@ public final class PartTable {
 
     private PartTable() {}
 
-    /** Reads the table. The working directory must be that of a module. */
+    /** Reads the table of the tree in which this class was built. Maven's own JVM also does so, from any directory. */
     public static PartTable load() {
+        URI built = URI.create(PartTable.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toString());
+        Path root =
+                Path.of(built).resolve("../../..").normalize(); // from the classes or the jar in the module's target
         try {
-            return parse(Files.readAllLines(Path.of("..", FILE)));
+            return parse(Files.readAllLines(root.resolve(FILE)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
