@@ -162,8 +162,8 @@ final class TestCluster implements AutoCloseable {
         return link(index, "sys");
     }
 
-    private ConnectionSource link(int index, String user) throws IOException, InterruptedException {
-        Connection connection = Nats.connect(Options.builder()
+    private ConnectionSource link(int index, String user) {
+        Options options = Options.builder()
                 .server("nats://" + server(index).clientAddress())
                 .userInfo(user, PASSWORD.reveal())
                 .connectionTimeout(Duration.ofSeconds(2))
@@ -171,7 +171,15 @@ final class TestCluster implements AutoCloseable {
                 .reconnectWait(Duration.ofMillis(20))
                 .reconnectBufferSize(0)
                 .errorListener(new ErrorListener() {})
-                .build());
+                .build();
+        // The attempts are short, since jnats also uses their time-out for each request to JetStream.
+        Connection connection = Awaitility.await("a connection")
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollDelay(Duration.ZERO)
+                .atMost(HangLimit.DURATION)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> Nats.connect(options), made -> true);
         connections.add(connection);
         return () -> connection;
     }

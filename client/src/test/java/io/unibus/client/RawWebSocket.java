@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -169,13 +170,30 @@ public final class RawWebSocket implements AutoCloseable {
         return in.readUnsignedByte();
     }
 
-    /** Discards what arrives until the connection ends; fails when nothing arrives in time. */
+    /**
+     * Discards what arrives until the connection ends, and fails at the {@link HangLimit}. It answers pings, or the
+     * server would end the connection for that reason alone.
+     */
     public void awaitEnd() throws IOException {
         try {
+            answerPingsUntilClosed();
             in.transferTo(OutputStream.nullOutputStream());
         } catch (SocketException | SSLException reset) {
             // also an end
         }
+    }
+
+    private void answerPingsUntilClosed() throws IOException {
+        long deadline = System.nanoTime() + HangLimit.DURATION.toNanos();
+        try {
+            for (long left = HangLimit.MILLIS; left > 0; left = (deadline - System.nanoTime()) / 1_000_000) {
+                waitAtMost(Duration.ofMillis(left));
+                readLine();
+            }
+        } catch (EOFException closed) {
+            return;
+        }
+        throw new SocketTimeoutException("the server has not ended the connection");
     }
 
     @Override

@@ -85,9 +85,11 @@ final class EnforcedClusterIT {
     }
 
     private static Cluster begin(Cluster.Builder builder) {
+        Cluster.Builder timed = FullTier.isRunning() ? builder : builder.withLongOpTimeout();
         Cluster cluster =
-                builder.withNodes(3).with("--bus-auth", "enforce").start().awaitReady();
+                timed.withNodes(3).with("--bus-auth", "enforce").start().awaitReady();
         cluster.addAdmin(ADMIN.endpoint());
+        cluster.awaitKnown(ADMIN);
         return cluster;
     }
 

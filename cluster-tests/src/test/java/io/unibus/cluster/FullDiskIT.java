@@ -2,7 +2,6 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +23,7 @@ final class FullDiskIT {
      * The time within which the node must be ready again. That may take long: the node first lets its server recover by
      * itself, and waits between two restarts.
      */
-    static final Duration HEALING_LIMIT = HangLimit.DURATION;
+    static final Duration HEALING_LIMIT = TierLimit.ofSeconds(90);
 
     @RegisterExtension
     final Scenario scenario = new Scenario();

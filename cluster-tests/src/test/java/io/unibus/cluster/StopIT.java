@@ -100,7 +100,7 @@ final class StopIT {
             assertThat(exitCode).as(node.log()).isIn(0, TERMINATED_BEFORE_MAIN);
             Await.until(
                     "all of it to have ended",
-                    HangLimit.DURATION,
+                    TierLimit.ofSeconds(1),
                     () -> Proc.touching(node.dataDirectory()).isEmpty());
             assertThat(node.announcementFile()).doesNotExist();
         }

@@ -3,7 +3,7 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.store.records.Bucket;
-import io.unibus.testsupport.HangLimit;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +18,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("alone")
 final class TwoHostsLostIT {
     private static final int CLIENTS = 2;
+    /** The time limit for an election on a busy machine. */
+    private static final Duration FAILOVER_LIMIT = TierLimit.ofSeconds(30);
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -51,7 +53,7 @@ final class TwoHostsLostIT {
                 int before = writer.acknowledgements().size();
                 Await.until(
                         "writes through node" + writer.node(),
-                        HangLimit.DURATION,
+                        FAILOVER_LIMIT,
                         () -> writer.acknowledgements().size() > before + 1);
             }
         }

@@ -2,7 +2,6 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.testsupport.HangLimit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -40,7 +39,7 @@ final class UnreadLogIT {
         cluster.awaitReplicas(3);
         Proc server = cluster.node(3).process().child();
         cluster.isolate(3);
-        Await.until("the end of the server that is cut off", HangLimit.DURATION, () -> !server.isRunning());
+        Await.until("the end of the server that is cut off", TierLimit.ofSeconds(10), () -> !server.isRunning());
         cluster.heal();
         cluster.awaitRecovered();
     }

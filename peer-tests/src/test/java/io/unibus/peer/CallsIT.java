@@ -26,6 +26,7 @@ import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.testing.TestBus;
 import io.unibus.testsupport.HangLimit;
+import io.unibus.testsupport.Polling;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.security.DigestInputStream;
@@ -91,6 +92,18 @@ final class CallsIT {
         return next;
     }
 
+    /** Waits until a room knows the workers of a service. A call that does not wait gives them only a second. */
+    private static void awaitWorkers(BusRoom room, String service, int count) {
+        Polling.everyMillis(10).await("the workers of " + service, () -> countWorkers(room, service) == count);
+    }
+
+    private static long countWorkers(BusRoom room, String service) {
+        return room.present().stream()
+                .flatMap(instance -> instance.services().stream())
+                .filter(offered -> offered.name().equals(service))
+                .count();
+    }
+
     /** Returns a handler that sends a first part, blocks, and then reports how its call has ended. */
     private static CallHandler blocking(BlockingQueue<String> ends) {
         return call -> {
@@ -115,8 +128,11 @@ final class CallsIT {
                 call -> call.reply(call.caller().endpoint() + " " + call.headers() + " " + call.text() + " "
                         + call.timeLeft().orElseThrow().plus(HangLimit.DURATION).toHours()));
 
-        CallReply reply = caller.request(
-                CallRequest.to("who").text("grüß").header("TraceParent", "00-1").timeout(Duration.ofHours(5)));
+        CallReply reply = caller.request(CallRequest.to("who")
+                .text("grüß")
+                .header("TraceParent", "00-1")
+                .timeout(Duration.ofHours(5))
+                .waitForWorker(true));
 
         assertThat(reply.text()).isEqualTo(endpoint("alice") + " {traceparent=00-1} grüß 5");
         assertThat(reply.type()).isEqualTo(MessageType.TEXT);
@@ -127,6 +143,7 @@ final class CallsIT {
     @Test
     void callsInARowNeverFindTheOnlyPlaceTaken() {
         worker.serve(ServiceOffer.named("echo").concurrency(1), call -> call.send(call.text()));
+        awaitWorkers(caller, "echo", 1);
         for (int i = 0; i < 500; i++) {
             assertThat(caller.request("echo", "n" + i).text()).isEqualTo("n" + i);
         }
@@ -136,6 +153,7 @@ final class CallsIT {
     void streamKeepsItsPartsOfAnySize() {
         String large = "x".repeat(3 << 20);
         worker.serve("ask", call -> List.of("a", "", large, call.text()).forEach(call::send));
+        awaitWorkers(caller, "ask", 1);
         List<String> parts = new ArrayList<>();
         caller.stream("ask", large + "?").forEach(part -> parts.add(part.text()));
         assertThat(parts.equals(List.of("a", "", large, large + "?"))).isTrue();
@@ -144,6 +162,7 @@ final class CallsIT {
     @Test
     void twoWayCallAnswersEachPartAtOnce() {
         worker.serve("upper", call -> call.forEach(part -> call.send(part.text().toUpperCase(Locale.ROOT))));
+        awaitWorkers(caller, "upper", 1);
         try (OutgoingCall call = caller.call("upper")) {
             for (String word : List.of("one", "two")) {
                 call.send(word);
@@ -159,6 +178,7 @@ final class CallsIT {
         byte[] body = new byte[20 << 20];
         new Random(1).nextBytes(body);
         worker.serve("cat", call -> call.input().transferTo(call.output()));
+        awaitWorkers(caller, "cat", 1);
         MessageDigest digest = MessageDigest.getInstance("SHA-256");
         try (OutgoingCall call = caller.stream(CallRequest.to("cat").body(new ByteArrayInputStream(body)))) {
             new DigestInputStream(call.input(), digest).transferTo(OutputStream.nullOutputStream());
@@ -180,6 +200,7 @@ final class CallsIT {
         });
         worker.serve("nested", call -> worker.request("closed", ""));
         worker.serve(ServiceOffer.named("closed").allow(endpoint("carol")), call -> {});
+        awaitWorkers(caller, "closed", 1);
 
         assertFails("not-found", CallException.Ran.YES, () -> caller.request("own", ""));
         assertThatExceptionOfType(CallException.class)
@@ -198,6 +219,7 @@ final class CallsIT {
     void deadlineCancelAndRemovalInterruptTheHandler() throws Exception {
         BlockingQueue<String> ends = new LinkedBlockingQueue<>();
         caller.serve("wait", blocking(ends));
+        awaitWorkers(worker, "wait", 1);
 
         OutgoingCall cancelled = worker.stream("wait", "");
         assertThat(cancelled.next()).isPresent();
@@ -224,7 +246,10 @@ final class CallsIT {
         worker.serve(single, blocking(ends));
         connect("bob").room(caller.id()).serve(single, blocking(ends));
         UnibusClient other = connect("alice");
-        OutgoingCall first = other.room(caller.id()).stream("wait", "");
+        BusRoom otherCaller = other.room(caller.id());
+        awaitWorkers(otherCaller, "wait", 2);
+        awaitWorkers(caller, "wait", 2);
+        OutgoingCall first = otherCaller.stream("wait", "");
         assertThat(first.next()).isPresent();
 
         OutgoingCall second = caller.stream("wait", "");
@@ -244,6 +269,7 @@ final class CallsIT {
         try (OutgoingCall occupying = worker.stream("wait", "")) {
             assertThat(occupying.next()).isPresent();
             connect("bob").room(caller.id()).serve("wait", call -> call.reply("free"));
+            awaitWorkers(caller, "wait", 2);
             for (int i = 0; i < 30; i++) {
                 assertThat(caller.request(CallRequest.to("wait")).text()).isEqualTo("free");
             }
@@ -279,6 +305,7 @@ final class CallsIT {
             gone.await();
             call.reply("done");
         });
+        awaitWorkers(caller, "slow", 1);
         assertThat(caller.present())
                 .filteredOn(instance -> !instance.isMine())
                 .singleElement()
@@ -317,6 +344,7 @@ final class CallsIT {
             assertThatThrownBy(() -> call.send("more")).isInstanceOf(IllegalStateException.class);
             throw new CallException("got-" + call.text(), "no space");
         });
+        awaitWorkers(caller, "store", 1);
 
         OutgoingCall asking = caller.call(CallRequest.to("store").halfClose());
         assertThat(asking.text()).isEqualTo("ready");
@@ -334,6 +362,7 @@ final class CallsIT {
     void callsGoOnlyToTheNamedInstanceAlsoWhenTheyWait() {
         worker.serve("twice", call -> {});
         connect("bob").room(caller.id()).serve("twice", call -> {});
+        awaitWorkers(caller, "twice", 2);
         CallRequest any = CallRequest.to("twice");
         CallRequest absent = any.instance("0".repeat(32));
         var waiting = caller.requestAsync(absent.waitForWorker(true));

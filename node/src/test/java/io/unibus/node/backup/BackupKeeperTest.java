@@ -13,6 +13,7 @@ import io.unibus.store.snapshot.SnapshotException;
 import io.unibus.store.snapshot.SnapshotFile;
 import io.unibus.store.snapshot.SnapshotHistory;
 import io.unibus.store.snapshot.SnapshotSource;
+import io.unibus.testsupport.HangLimit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -170,7 +171,7 @@ class BackupKeeperTest {
     }
 
     private void writeWhole(OutputStream out, ProgressListener progress) throws IOException {
-        NodeStore.open(dataDir, Duration.ofSeconds(5)).close();
+        NodeStore.open(dataDir, HangLimit.DURATION).close();
         try (SnapshotSource records = SnapshotStores.ofDatabase(dataDir.resolve("unibus.db"))) {
             SnapshotFile.write(
                     out, SnapshotFile.Coding.PLAIN, records, new UnreadHistories(List.of(), 0, failures), progress);

@@ -21,8 +21,8 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -143,13 +143,14 @@ final class CallCommandsIT {
 
     @Test
     void closedInputIsAnEmptyBodyAndAClosedOutputCancels() throws Exception {
-        CountDownLatch ended = new CountDownLatch(1);
+        CompletableFuture<String> endCode = new CompletableFuture<>();
         ServiceHandle service = scene.bob.serve("count", call -> {
             call.send(call.bytes().length + "\n");
             try {
-                ended.await();
-            } finally {
-                ended.countDown();
+                new CountDownLatch(1).await();
+            } catch (InterruptedException e) {
+                endCode.complete(catchThrowableOfType(CallException.class, () -> call.send("late"))
+                        .code());
             }
         });
         Process call = scene.startJavaBy(List.of("sh", "-c", "exec \"$@\" <&-", "sh"), "alice", "call team count");
@@ -159,7 +160,7 @@ final class CallCommandsIT {
 
         assertThat(exitCode(call)).isEqualTo(1);
         assertThat(call.getErrorStream()).isEmpty();
-        assertThat(ended.await(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
+        assertThat(endCode).succeedsWithin(HangLimit.DURATION).isEqualTo(CallException.CANCELLED);
         service.close();
     }
 

@@ -28,6 +28,7 @@ import io.unibus.store.records.Bucket;
 import io.unibus.store.records.BucketKeys;
 import io.unibus.store.snapshot.SnapshotSource;
 import io.unibus.store.transfer.KvSnapshotTarget;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Reads buckets of which the first server has lost a revocation, a room and a sealed key, each by a flipped bit. */
 final class DamagedBucketIT {
-    private static final Duration PATIENT = Duration.ofSeconds(10);
+    private static final Duration ATTEMPT = Duration.ofSeconds(10);
     private static final DamagedReplicas FIRST = stream -> Set.of("n0");
     private static final Endpoint OWNER = endpoint(1);
     private static final Endpoint REVOKED = endpoint(2);
@@ -99,7 +100,7 @@ final class DamagedBucketIT {
             store.reconciler().run();
         }
         assertThat(exported(FIRST)).isEqualTo(records);
-        JetStreamReader reader = new JetStreamReader(() -> connection, System::nanoTime, PATIENT, FIRST);
+        JetStreamReader reader = new JetStreamReader(() -> connection, System::nanoTime, HangLimit.DURATION, FIRST);
         List<BucketEntry> page = reader.readPage(Bucket.USERS, 1, 5).entries();
         assertThat(page).hasSize(5);
         assertThat(reader.firstAfter(Bucket.USERS, Instant.EPOCH).map(BucketEntry::revision))
@@ -155,11 +156,11 @@ final class DamagedBucketIT {
     private static JetStreamStore open(DamagedReplicas damage) {
         return JetStreamStore.open(
                 () -> connection,
-                JetStreamStoreOptions.of("n1", PATIENT, Duration.ZERO).withDamage(damage));
+                JetStreamStoreOptions.of("n1", HangLimit.DURATION, Duration.ZERO).withDamage(damage));
     }
 
     private static long exported(DamagedReplicas damage) {
-        try (KvSnapshotTarget buckets = KvSnapshotTarget.open(() -> connection, PATIENT, damage);
+        try (KvSnapshotTarget buckets = KvSnapshotTarget.open(() -> connection, HangLimit.DURATION, damage);
                 SnapshotSource source = buckets.source()) {
             return source.count();
         }
@@ -174,7 +175,8 @@ final class DamagedBucketIT {
                     return true;
                 }
                 var unused = connection
-                        .requestWithTimeout("$JS.API.STREAM.LEADER.STEPDOWN." + bucket.stream(), request, PATIENT)
+                        .requestWithTimeout("$JS.API.STREAM.LEADER.STEPDOWN." + bucket.stream(), request, ATTEMPT)
+                        .handle((answer, failure) -> failure == null)
                         .join();
                 return false;
             });

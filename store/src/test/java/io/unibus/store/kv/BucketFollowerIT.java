@@ -8,6 +8,7 @@ import io.nats.client.Connection;
 import io.unibus.store.errors.OutcomeUnknownException;
 import io.unibus.store.errors.QuorumUnconfirmedException;
 import io.unibus.store.records.Bucket;
+import io.unibus.testsupport.FullTier;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -144,6 +145,7 @@ class BucketFollowerIT {
         Followed followed = new Followed(() -> connection, losing::get);
         followed.barrier.confirm();
         long repairsAtFirst = followed.follower.repairs();
+        long slowest = 0;
         for (int i = 0; i < 20; i++) {
             losing.set(true);
             followed.writes
@@ -151,14 +153,17 @@ class BucketFollowerIT {
                     .join();
             // Every other time the messages of the read barriers are lost too.
             losing.set(i % 2 == 0);
+            long start = System.nanoTime();
             CompletableFuture<ReadBarrier.Confirmation> asked = followed.barrier.boundedStale();
             long repairs = followed.follower.repairs();
             Servers.await("repair", () -> asked.isDone() || followed.follower.repairs() > repairs);
             losing.set(false);
             ReadBarrier.await(asked);
+            slowest = Math.max(slowest, System.nanoTime() - start);
             assertThat(recorder.value("a")).isEqualTo("v" + i);
         }
         assertThat(followed.follower.repairs()).isGreaterThan(repairsAtFirst);
+        FullTier.requireWithin("the slowest repair", Duration.ofNanos(slowest), Duration.ofMillis(500));
     }
 
     /** Delays the delivery of entries while it is held, as a busy host does, and loses none. */

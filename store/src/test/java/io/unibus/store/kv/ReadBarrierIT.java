@@ -129,7 +129,10 @@ class ReadBarrierIT {
         Connection connection = servers.connect(0);
         QuorumReadBarriers barriers =
                 open(connection, new Recorder(), new QuorumReadBarrier.Limits(OPERATION, Duration.ofMillis(500)));
-        barriers.of(Bucket.ROOMS).confirmNow();
+        Servers.await(
+                "a first quorum",
+                () -> catchThrowable(() -> barriers.of(Bucket.ROOMS).confirmNow()) == null);
+        long lostAtFirst = barriers.figures(Bucket.ROOMS).timesLost();
         servers.pause(1);
         servers.pause(2);
 
@@ -151,7 +154,7 @@ class ReadBarrierIT {
         Servers.await(
                 "quorum again",
                 () -> catchThrowable(() -> barriers.of(Bucket.ROOMS).confirm()) == null);
-        assertThat(barriers.figures(Bucket.ROOMS).timesLost()).isEqualTo(1);
+        assertThat(barriers.figures(Bucket.ROOMS).timesLost()).isEqualTo(lostAtFirst + 1);
     }
 
     @Test

@@ -195,16 +195,17 @@ public final class Servers implements AutoCloseable {
                 .errorListener(new ErrorListener() {});
     }
 
+    /** Connects in short attempts, since jnats also uses their time-out for each request to JetStream. */
     public Connection connect(Options options) {
-        try {
-            Connection connection = Nats.connect(options);
-            connections.add(connection);
-            return connection;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            throw interrupted(e);
-        }
+        Connection connection = Awaitility.await("a connection")
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollDelay(Duration.ZERO)
+                .atMost(HangLimit.DURATION)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> Nats.connect(options), made -> true);
+        connections.add(connection);
+        return connection;
     }
 
     /** Creates the five buckets, and waits for the leaders that this needs. */

@@ -14,6 +14,7 @@ import io.unibus.protocol.Subject;
 import io.unibus.protocol.digest.Sha256Digest;
 import io.unibus.store.sqlite.SqliteSnapshotSource;
 import io.unibus.store.sqlite.SqliteStore;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,7 +35,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SnapshotHistoriesTest {
-    private static final Duration PATIENT = Duration.ofSeconds(20);
     private static final HistoryPolicy KEPT = new HistoryPolicy(Duration.ofHours(1), 1L << 24);
     private static final Instant STORED = Instant.parse("2026-01-02T03:04:05.678Z");
     private static final SnapshotHistory FULL = new SnapshotHistory(new RoomId("a"), KEPT, 8);
@@ -46,7 +46,7 @@ final class SnapshotHistoriesTest {
 
     @BeforeEach
     void createRooms() {
-        try (SqliteStore store = SqliteStore.open(directory.resolve("db"), PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(directory.resolve("db"), HangLimit.DURATION)) {
             for (SnapshotHistory history : List.of(FULL, EXPIRED, LAST)) {
                 RoomId room = history.room();
                 RoomPolicy policy = new RoomPolicy(false).withHistory(KEPT);
@@ -138,7 +138,7 @@ final class SnapshotHistoriesTest {
     }
 
     private SnapshotSummary write(Map<SnapshotHistory, List<SnapshotMessage>> messages) {
-        try (SnapshotSource records = SqliteSnapshotSource.open(directory.resolve("db"), PATIENT)) {
+        try (SnapshotSource records = SqliteSnapshotSource.open(directory.resolve("db"), HangLimit.DURATION)) {
             return SnapshotFile.write(
                     file(), SnapshotFile.Coding.PLAIN, records, new ListedHistories(messages), ProgressListener.NONE);
         }

@@ -17,12 +17,12 @@ import io.unibus.store.RoomState;
 import io.unibus.store.errors.StoreUnusableException;
 import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotManifest;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests links in the database itself. The contract suite tests the behaviour that all stores have in common. */
 final class SqliteLinksTest {
-    private static final Duration PATIENT = Duration.ofSeconds(20);
     private static final RoomId ROOM = new RoomId("room-1");
 
     @TempDir
@@ -64,23 +63,23 @@ final class SqliteLinksTest {
     void linkThatDoesNotFitTheChainIsNotReturned() throws SQLException {
         fill(3);
         sql("UPDATE rooms SET head_hash = zeroblob(32)");
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             assertThat(store.links(ROOM, 1, 2)).hasSize(2);
             assertUnusable(store, 3, "link 3 of room room-1, whose chain has 3, cannot be read: its hash does not fit");
         }
         sql("UPDATE rooms SET head_number = 4");
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             assertUnusable(store, 3, "link 4 of room room-1, whose chain has 4, cannot be read: it is missing");
         }
         sql("DELETE FROM links WHERE number = 2");
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             assertUnusable(
                     store,
                     1,
                     "link 2 of room room-1, whose chain has 4, cannot be read: another link is stored there: ");
         }
         sql("INSERT INTO links (room_id, number, link) VALUES ('room-1', 2, x'00')");
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             assertUnusable(store, 2, "cannot be read: malformed room-link");
             assertThat(store.findRoom(ROOM)).isPresent();
         }
@@ -90,7 +89,7 @@ final class SqliteLinksTest {
     void linksBeyondTheHeadAreIgnored() throws SQLException {
         fill(3);
         sql("UPDATE rooms SET head_number = 1, head_hash = zeroblob(32)");
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             assertThat(store.links(ROOM, 2, 10)).isEmpty();
         }
     }
@@ -99,7 +98,7 @@ final class SqliteLinksTest {
     void storeOfTheSecondSchemaHasRoomsWithoutChains() throws SQLException {
         RoomState before = fill(1);
         EarlierSchema.takeBackToTheSecond(file);
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             RoomState found = store.findRoom(ROOM).orElseThrow();
             assertThat(found)
                     .isEqualTo(RoomState.of(
@@ -119,20 +118,20 @@ final class SqliteLinksTest {
         EarlierSchema.takeBackToTheSecond(file);
         SnapshotManifest before = manifest();
 
-        SqliteStore.open(file, PATIENT).close();
+        SqliteStore.open(file, HangLimit.DURATION).close();
 
         assertThat(before).isEqualTo(manifest());
     }
 
     private SnapshotManifest manifest() {
-        try (SqliteSnapshotSource source = SqliteSnapshotSource.open(file, PATIENT)) {
+        try (SqliteSnapshotSource source = SqliteSnapshotSource.open(file, HangLimit.DURATION)) {
             return SnapshotManifest.of(source, (step, done, total) -> {}, ProgressListener.Step.CHECK_SOURCE);
         }
     }
 
     /** Creates a room with the given number of links. */
     private RoomState fill(int links) {
-        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
             RoomState state = done(store.createRoom(linked(encryptedRoom(ROOM, endpoint(1)))));
             for (int i = 1; i < links; i++) {
                 state = store.commit(linked(invitation(state, endpoint(1 + i), MemberRole.MEMBER, NOW)))

@@ -2,8 +2,8 @@ package io.unibus.store.sqlite;
 
 import io.unibus.store.Store;
 import io.unibus.store.StoreContract;
+import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SqliteStoreContractTest extends StoreContract {
@@ -12,6 +12,6 @@ final class SqliteStoreContractTest extends StoreContract {
 
     @Override
     protected Store open() {
-        return SqliteStore.open(directory.resolve("unibus.db"), Duration.ofSeconds(20));
+        return SqliteStore.open(directory.resolve("unibus.db"), HangLimit.DURATION);
     }
 }

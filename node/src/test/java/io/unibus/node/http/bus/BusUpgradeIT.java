@@ -12,6 +12,7 @@ import io.unibus.node.http.ServerParts;
 import io.unibus.node.http.transport.HttpLimits;
 import io.unibus.protocol.JsonObject;
 import io.unibus.store.MemoryStore;
+import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -260,8 +262,9 @@ class BusUpgradeIT {
         start(new HttpLimits(LONG, LONG, SHORT, LONG, LONG, LONG), new SpliceBudget());
         RawWebSocket client = loggedIn();
 
-        server.close();
+        CompletableFuture<Void> closing = CompletableFuture.runAsync(server::close, task -> new Thread(task).start());
 
         client.awaitEnd();
+        assertThat(closing).succeedsWithin(HangLimit.DURATION);
     }
 }

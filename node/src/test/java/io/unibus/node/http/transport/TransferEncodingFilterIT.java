@@ -11,7 +11,6 @@ import io.unibus.node.http.Peers;
 import io.unibus.node.http.RawConnection;
 import io.unibus.node.http.ServerParts;
 import io.unibus.store.MemoryStore;
-import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,13 +32,8 @@ import org.slf4j.LoggerFactory;
 class TransferEncodingFilterIT {
     private static final String SECOND = "GET /livez HTTP/1.1\\r\\nHost: 127.0.0.1\\r\\n\\r\\n";
     private static final Pattern ANSWER = Pattern.compile("HTTP/1\\.[01] [0-9]{3} ");
-    private static final HttpLimits LIMITS = new HttpLimits(
-            HangLimit.DURATION,
-            HangLimit.DURATION,
-            Duration.ofMillis(100),
-            HangLimit.DURATION,
-            HangLimit.DURATION,
-            HangLimit.DURATION);
+    private static final Duration LONG = Duration.ofHours(1);
+    private static final HttpLimits LIMITS = new HttpLimits(LONG, LONG, Duration.ofMillis(100), LONG, LONG, LONG);
 
     @SuppressWarnings("NullAway.Init")
     private static HttpServer server;
