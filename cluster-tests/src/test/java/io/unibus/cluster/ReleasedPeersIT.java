@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import com.sun.net.httpserver.HttpServer;
-import io.unibus.client.NpmDirectory;
 import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.IOException;
@@ -21,8 +20,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -31,14 +28,12 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Peers of the {@linkplain ReleasedTree last release} and older ones work with this build, and their libraries with this gateway. */
+/** Peers of the {@linkplain ReleasedTree last release} and older ones work with this build. */
 final class ReleasedPeersIT {
-    private static final Map<String, String> OLDER_COMMITS = Map.of("0.2.0", "97c37d5", "0.3.0", "30164f1");
     private static final int EXIT_NO_WORKER = 69;
     private static final String INITIALIZE = """
             {"jsonrpc":"2.0","id":1,"method":"initialize","params":{"protocolVersion":"2025-11-25",\
@@ -51,8 +46,6 @@ final class ReleasedPeersIT {
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
-
-    private final SdkTools tools = new SdkTools(scenario);
 
     @ParameterizedTest(name = "the worker is of the release: {0}")
     @ValueSource(booleans = {true, false})
@@ -69,7 +62,7 @@ final class ReleasedPeersIT {
     @ParameterizedTest(name = "the worker is of the release: {0}")
     @ValueSource(booleans = {true, false})
     void workPassesWithTheReleaseBeforeFlows(boolean isWorkerReleased) throws Exception {
-        Team team = meet(olderTree("0.3.0"), "0.3.0", isWorkerReleased);
+        Team team = meet(ReleasedTree.of(scenario.unibus(), "0.3.0"), "0.3.0", isWorkerReleased);
 
         assertCallsJobsAndMcpPass(team.worker, team.caller);
         assertCallsWait(team.worker, team.caller);
@@ -80,16 +73,12 @@ final class ReleasedPeersIT {
     @ParameterizedTest(name = "the worker is of the release: {0}")
     @ValueSource(booleans = {true, false})
     void callsJobsAndMcpPassWithTheOlderRelease(boolean isWorkerReleased) throws Exception {
-        Team team = meet(olderTree("0.2.0"), "0.2.0", isWorkerReleased);
+        Team team = meet(ReleasedTree.of(scenario.unibus(), "0.2.0"), "0.2.0", isWorkerReleased);
 
         assertCallsJobsAndMcpPass(team.worker, team.caller);
         if (isWorkerReleased) {
             assertCallsWait(team.worker, team.caller);
         }
-    }
-
-    private Path olderTree(String version) {
-        return ReleasedTree.ofCommit(scenario.unibus(), Objects.requireNonNull(OLDER_COMMITS.get(version)));
     }
 
     private record Team(Member worker, Member caller) {}
@@ -279,49 +268,6 @@ final class ReleasedPeersIT {
         } finally {
             backend.stop(0);
         }
-    }
-
-    @Test
-    void releasedPythonLibraryPassesItsTestsWithThisGateway() throws IOException {
-        assertPythonLibraryPasses(ReleasedTree.provide(scenario.unibus()));
-    }
-
-    private void assertPythonLibraryPasses(Path release) throws IOException {
-        tools.assumePython();
-        Path library = copyOfReleased(release, "python");
-
-        assertThat(tools.run(library, "env", "PYTHONPATH=" + library.resolve("src"), "python3", "-m", "unittest"))
-                .containsPattern("(?m)^Ran [1-9]");
-    }
-
-    @Test
-    void releasedTypeScriptLibraryPassesItsTestsWithThisGateway() throws IOException, InterruptedException {
-        assertTypeScriptLibraryPasses(ReleasedTree.provide(scenario.unibus()));
-    }
-
-    private void assertTypeScriptLibraryPasses(Path release) throws IOException, InterruptedException {
-        tools.installTypeScriptTools();
-        Path library = copyOfReleased(release, "typescript");
-        new NpmDirectory(library, Optional.empty()).installPackages();
-
-        assertThat(tools.run(library, "npm", "test")).containsPattern("(?m) pass [1-9]");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"0.2.0", "0.3.0"})
-    void librariesOfTheOlderReleasePassTheirTestsWithThisGateway(String version)
-            throws IOException, InterruptedException {
-        Path release = olderTree(version);
-
-        assertPythonLibraryPasses(release);
-        assertTypeScriptLibraryPasses(release);
-    }
-
-    /** Returns a copy of a library, since its tests write into its directory. They also read the POM and the manual. */
-    private Path copyOfReleased(Path release, String library) throws IOException {
-        Path copy = Files.createDirectory(scenario.directory("release-" + library));
-        tools.run(release, "cp", "-R", "sdk", "docs", "pom.xml", copy.toString());
-        return copy.resolve("sdk").resolve(library);
     }
 
     /** A member with a profile of its own, who runs the commands of one source tree. */

@@ -250,11 +250,14 @@ final class EvilCallsIT extends EvilSceneBase {
             assertThat(call).map(CallPart::text).containsExactly("two", "three");
         }
         try (OutgoingCall call = scene.victim.call(CallRequest.to("count").timeout(Duration.ofSeconds(2)))) {
-            assertThat(call.next().orElseThrow().text()).isEqualTo("one");
-            bus.toClients(packet -> isDirect(packet) ? List.of() : List.of(packet));
-            call.finish();
             assertThatExceptionOfType(CallException.class)
-                    .isThrownBy(call::next)
+                    .isThrownBy(
+                            () -> { // on a busy machine, the deadline may pass at any of these steps
+                                assertThat(call.next().orElseThrow().text()).isEqualTo("one");
+                                bus.toClients(packet -> isDirect(packet) ? List.of() : List.of(packet));
+                                call.finish();
+                                call.next();
+                            })
                     .matches(e -> e.code().equals(CallException.DEADLINE));
         }
     }

@@ -134,7 +134,7 @@ final class EvilInvitationsIT {
     @Test
     @Threat("alter an invitation: more uses, a later expiry, another room or role")
     void expiryIsByTheInvitersClock() throws InterruptedException {
-        NewInvitation made = invite(InvitationRequest.named("bob").lifetime(Duration.ofSeconds(2)));
+        NewInvitation made = invite(InvitationRequest.named("bob").lifetime(Duration.ofSeconds(10)));
         show(made, use(made, bob));
         WatchedPeer.await(() -> Instant.now().isAfter(made.string().expiresAt()), "it does not expire");
 

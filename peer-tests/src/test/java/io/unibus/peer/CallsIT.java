@@ -216,7 +216,20 @@ final class CallsIT {
     }
 
     @Test
-    void deadlineCancelAndRemovalInterruptTheHandler() throws Exception {
+    void deadlineInterruptsTheHandler() throws Exception {
+        BlockingQueue<String> ends = new LinkedBlockingQueue<>();
+        caller.serve("wait", blocking(ends));
+        awaitWorkers(worker, "wait", 1);
+
+        OutgoingCall late = worker.stream(CallRequest.to("wait").timeout(Duration.ofSeconds(1)));
+        assertThat(next(ends)).isEqualTo(CallException.DEADLINE);
+        assertThat(late.next()).as("a part that arrived before").isPresent();
+        assertFails(CallException.DEADLINE, CallException.Ran.UNKNOWN, late::next);
+        assertThat(handlerFailures).isEmpty();
+    }
+
+    @Test
+    void cancelAndRemovalInterruptTheHandler() throws Exception {
         BlockingQueue<String> ends = new LinkedBlockingQueue<>();
         caller.serve("wait", blocking(ends));
         awaitWorkers(worker, "wait", 1);
@@ -225,11 +238,6 @@ final class CallsIT {
         assertThat(cancelled.next()).isPresent();
         cancelled.close();
         assertThat(next(ends)).isEqualTo(CallException.CANCELLED);
-
-        OutgoingCall late = worker.stream(CallRequest.to("wait").timeout(Duration.ofSeconds(1)));
-        assertThat(next(ends)).isEqualTo(CallException.DEADLINE);
-        assertThat(late.next()).as("a part that arrived before").isPresent();
-        assertFails(CallException.DEADLINE, CallException.Ran.UNKNOWN, late::next);
 
         OutgoingCall removed = worker.stream("wait", "");
         assertThat(removed.next()).isPresent();

@@ -156,7 +156,8 @@ final class DamagedBucketIT {
     private static JetStreamStore open(DamagedReplicas damage) {
         return JetStreamStore.open(
                 () -> connection,
-                JetStreamStoreOptions.of("n1", HangLimit.DURATION, Duration.ZERO).withDamage(damage));
+                JetStreamStoreOptions.of("n1", HangLimit.DURATION, Duration.ZERO)
+                        .withDamage(damage));
     }
 
     private static long exported(DamagedReplicas damage) {

@@ -19,6 +19,7 @@ import io.unibus.store.RoomState;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.records.Bucket;
 import io.unibus.store.records.BucketKeys;
+import io.unibus.testsupport.HangLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
@@ -33,7 +34,7 @@ final class TimeLimitTest {
     private static final Endpoint BOB = endpoint(2);
     private static final Endpoint CAROL = endpoint(3);
     private static final RoomId ROOM = new RoomId("room-1");
-    private static final Duration LIMIT = Duration.ofSeconds(2);
+    private static final Duration LIMIT = HangLimit.DURATION; // of the stores, whose clock the test moves
     private static final Duration TIME_PER_KEY = Duration.ofMillis(2);
 
     private final InMemoryBuckets buckets = InMemoryBuckets.toldAtOnce();

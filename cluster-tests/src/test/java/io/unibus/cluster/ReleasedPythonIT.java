@@ -1,0 +1,25 @@
+package io.unibus.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the tests of each released Python library against the gateway of this build. */
+final class ReleasedPythonIT {
+    @RegisterExtension
+    final Scenario scenario = new Scenario();
+
+    @ParameterizedTest
+    @ValueSource(strings = {ReleasedTree.VERSION, "0.3.0", "0.2.0"})
+    void libraryPassesItsTestsWithThisGateway(String version) throws Exception {
+        SdkTools tools = new SdkTools(scenario);
+        tools.assumePython();
+        Path library = ReleasedTree.copyLibrary(scenario, version, "python");
+
+        assertThat(tools.run(library, "env", "PYTHONPATH=" + library.resolve("src"), "python3", "-m", "unittest"))
+                .containsPattern("(?m)^Ran [1-9]");
+    }
+}
