@@ -3,6 +3,7 @@ package io.unibus.client;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.unibus.client.call.CallHandler;
 import io.unibus.client.call.CallReply;
@@ -139,6 +140,23 @@ final class CallPromisesTest {
         serve(bob, ofSeconds(100));
 
         assertThat(outcome(begin(WORK))).isEqualTo("bob");
+    }
+
+    @Test
+    void deadlineEndsTheCallOnBothSides() {
+        serve(bob, call -> {
+            runs.add("begun");
+            try {
+                time.pass(ofSeconds(10));
+            } finally {
+                runs.add(catchThrowableOfType(CallException.class, () -> call.send("late"))
+                        .code());
+            }
+        });
+
+        assertThat(outcome(begin(WORK.timeout(ofSeconds(5))))).isEqualTo(CallException.DEADLINE);
+        time.pass(ofSeconds(10));
+        assertThat(runs).containsExactly("begun", CallException.DEADLINE);
     }
 
     @Test
