@@ -1,6 +1,6 @@
 package io.unibus.node;
 
-import io.unibus.store.thread.DaemonWorker;
+import io.unibus.store.thread.PeriodicService;
 import io.unibus.streams.keeper.NodeClock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +12,6 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,8 +19,10 @@ import org.slf4j.LoggerFactory;
 /** Checks the {@link NodeClock} once a second, and keeps its memory in a file. Thread-safe; closed by whoever started it. */
 final class ClockKeeper implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClockKeeper.class);
+    private static final Duration CHECK_PAUSE = Duration.ofSeconds(1);
+    private static final Duration SAVE_PAUSE = Duration.ofMinutes(1);
 
-    private final DaemonWorker worker = new DaemonWorker("clock");
+    private final PeriodicService worker = new PeriodicService("clock", log);
     private final NodeClock clock;
     private final Path file;
     private final Supplier<Collection<Duration>> offsets;
@@ -35,8 +36,8 @@ final class ClockKeeper implements AutoCloseable {
     void start() {
         load();
         save();
-        var unused = worker.scheduleWithFixedDelay(() -> clock.check(offsets.get()), 1, 1, TimeUnit.SECONDS);
-        var unusedToo = worker.scheduleWithFixedDelay(this::save, 1, 1, TimeUnit.MINUTES);
+        worker.repeat("the clock", CHECK_PAUSE, () -> CHECK_PAUSE, () -> clock.check(offsets.get()));
+        worker.repeat("the file of the clock", SAVE_PAUSE, () -> SAVE_PAUSE, this::save);
     }
 
     private void load() {
@@ -69,6 +70,6 @@ final class ClockKeeper implements AutoCloseable {
 
     @Override
     public void close() {
-        worker.end();
+        worker.close();
     }
 }

@@ -5,6 +5,7 @@ import io.nats.client.Dispatcher;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.thread.PeriodicService;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,15 +27,14 @@ public final class HeartbeatExchange implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HeartbeatExchange.class);
 
     private static final String SUBJECT = "unibus.node.";
-    private static final long PERIOD_MILLIS = 1_000;
+    private static final Duration PERIOD = Duration.ofSeconds(1);
 
     private final ConnectionSource connections;
     private final Supplier<Heartbeat> own;
     private final InstantSource clock;
     private final HeartbeatTable table;
     private final ConditionLog conditions = new ConditionLog(log);
-    private final PeriodicTask task =
-            new PeriodicTask("heartbeats", log, "the other nodes", this::check, () -> PERIOD_MILLIS);
+    private final PeriodicService service = new PeriodicService("heartbeats", log);
     private @Nullable Subscribed subscribed;
 
     private record Subscribed(Connection connection, Dispatcher dispatcher) {}
@@ -59,7 +58,7 @@ public final class HeartbeatExchange implements AutoCloseable {
         List<Heartbeat> heard = new ArrayList<>();
         Subscription subscription = connection.subscribe(SUBJECT + "*");
         try {
-            long left = TimeUnit.MILLISECONDS.toNanos(3 * PERIOD_MILLIS);
+            long left = 3 * PERIOD.toNanos();
             for (long end = System.nanoTime() + left; left > 0; left = end - System.nanoTime()) {
                 Optional.ofNullable(
                                 subscription.nextMessage(Duration.ofNanos(left).plusMillis(1)))
@@ -73,7 +72,7 @@ public final class HeartbeatExchange implements AutoCloseable {
     }
 
     public void start() {
-        task.start();
+        service.repeat("the other nodes", PERIOD, this::check);
     }
 
     /** Returns the other nodes whose last heartbeat is less than 3 seconds old, ordered by name. */
@@ -158,7 +157,7 @@ public final class HeartbeatExchange implements AutoCloseable {
 
     @Override
     public void close() {
-        task.close();
+        service.close();
         @Nullable Subscribed last = subscribed;
         if (last != null && last.connection().getStatus() != Connection.Status.CLOSED) {
             last.connection().closeDispatcher(last.dispatcher());

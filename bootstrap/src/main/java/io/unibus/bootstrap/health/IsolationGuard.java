@@ -10,6 +10,7 @@ import io.unibus.bootstrap.SystemAccountMonitor;
 import io.unibus.bootstrap.TimeSource;
 import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.records.Bucket;
+import io.unibus.store.thread.PeriodicService;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -56,8 +57,8 @@ public final class IsolationGuard implements AutoCloseable {
     private final Supplier<LastKnownTopology> membership;
     private final ChildControl child;
     private final TimeSource timing;
-    private final PeriodicTask task =
-            new PeriodicTask("isolation-guard", log, "the quorum", this::check, () -> PERIOD_MILLIS);
+    private final PeriodicService service = new PeriodicService("isolation-guard", log);
+    private final AtomicBoolean isStarted = new AtomicBoolean();
 
     private final AtomicLong suspensions = new AtomicLong();
     private final AtomicLong unconfirmed = new AtomicLong();
@@ -141,7 +142,13 @@ public final class IsolationGuard implements AutoCloseable {
      */
     public void startOpening() {
         opening();
-        task.start();
+        startAfter(0);
+    }
+
+    private void startAfter(long millis) {
+        if (!isStarted.getAndSet(true)) {
+            service.repeat("the quorum", Duration.ofMillis(millis), () -> Duration.ofMillis(PERIOD_MILLIS), this::check);
+        }
     }
 
     void opening() {
@@ -154,9 +161,7 @@ public final class IsolationGuard implements AutoCloseable {
      */
     public void start() {
         opened();
-        if (!task.isStarted()) {
-            task.startAfter(FIRST_CHECK_MILLIS);
-        }
+        startAfter(FIRST_CHECK_MILLIS);
     }
 
     void opened() {
@@ -336,6 +341,6 @@ public final class IsolationGuard implements AutoCloseable {
 
     @Override
     public void close() {
-        task.close();
+        service.close();
     }
 }

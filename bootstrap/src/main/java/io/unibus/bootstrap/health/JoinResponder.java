@@ -19,6 +19,7 @@ import io.unibus.bootstrap.SystemAccountMonitor;
 import io.unibus.bootstrap.TimeSource;
 import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.records.Bucket;
+import io.unibus.store.thread.PeriodicService;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
@@ -42,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class JoinResponder implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(JoinResponder.class);
 
-    private static final long PERIOD_MILLIS = 200;
+    private static final Duration PERIOD = Duration.ofMillis(200);
     private static final long REQUEST_VALIDITY_MILLIS = 2_000;
     private static final Duration CONFIRM_LIMIT = Duration.ofMillis(500);
     /**
@@ -74,8 +75,7 @@ public final class JoinResponder implements AutoCloseable {
     private final Supplier<LastKnownTopology> membership;
     private final InstantSource clock;
     private final TimeSource timing = TimeSource.system();
-    private final PeriodicTask task =
-            new PeriodicTask("join-responder", log, "the join requests", this::check, () -> PERIOD_MILLIS);
+    private final PeriodicService service = new PeriodicService("join-responder", log);
     private @Nullable Subscribed subscribed;
     private final ConditionLog conditions = new ConditionLog(log);
     /** The last request of each node that needs a quorum without it, by name. */
@@ -125,7 +125,7 @@ public final class JoinResponder implements AutoCloseable {
     }
 
     public void start() {
-        task.start();
+        service.repeat("the join requests", PERIOD, this::check);
     }
 
     private void check() {
@@ -289,7 +289,7 @@ public final class JoinResponder implements AutoCloseable {
 
     @Override
     public void close() {
-        task.close();
+        service.close();
         @Nullable Subscribed last = subscribed;
         if (last != null && last.connection().getStatus() != Connection.Status.CLOSED) {
             last.connection().closeDispatcher(last.dispatcher());

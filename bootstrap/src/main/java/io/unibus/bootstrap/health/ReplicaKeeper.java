@@ -6,6 +6,8 @@ import io.unibus.bootstrap.JetStreamBucketAdmin;
 import io.unibus.bootstrap.ServerMonitor;
 import io.unibus.bootstrap.SystemAccountMonitor;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.thread.PeriodicService;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,8 +42,7 @@ public final class ReplicaKeeper implements AutoCloseable {
     private final ConditionLog conditions = new ConditionLog(log);
     private final Map<String, Integer> seen = new TreeMap<>();
     private Map<String, String> believed = Map.of();
-    private final PeriodicTask task =
-            new PeriodicTask("replica-keeper", log, "the replicas", this::check, this::pauseMillis);
+    private final PeriodicService service = new PeriodicService("replica-keeper", log);
     private volatile ClusterState state;
     private volatile LastKnownTopology topology = LastKnownTopology.UNKNOWN;
 
@@ -78,7 +79,7 @@ public final class ReplicaKeeper implements AutoCloseable {
     }
 
     public void start() {
-        task.start();
+        service.repeat("the replicas", Duration.ZERO, this::pause, this::check);
     }
 
     /** Returns the state at the last check, which is at most some seconds old; see {@link ClusterState#at}. */
@@ -91,8 +92,8 @@ public final class ReplicaKeeper implements AutoCloseable {
         return topology;
     }
 
-    private long pauseMillis() {
-        return (state.isDegraded() ? 1 : PERIODS_WHEN_WELL) * PERIOD_MILLIS;
+    private Duration pause() {
+        return Duration.ofMillis((state.isDegraded() ? 1 : PERIODS_WHEN_WELL) * PERIOD_MILLIS);
     }
 
     /** Checks the replicas once and changes buckets if necessary. */
@@ -160,6 +161,6 @@ public final class ReplicaKeeper implements AutoCloseable {
 
     @Override
     public void close() {
-        task.close();
+        service.close();
     }
 }

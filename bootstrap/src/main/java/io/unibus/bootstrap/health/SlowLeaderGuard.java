@@ -3,6 +3,7 @@ package io.unibus.bootstrap.health;
 import io.unibus.bootstrap.RouteLatencies;
 import io.unibus.bootstrap.SystemAccountMonitor;
 import io.unibus.store.kv.Deadline;
+import io.unibus.store.thread.PeriodicService;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class SlowLeaderGuard implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(SlowLeaderGuard.class);
-    private static final long PERIOD_MILLIS = 1_000;
+    private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final Duration MAX_UNCONFIRMED = Duration.ofSeconds(1);
 
     /** More than a round trip on any sound link. */
@@ -48,8 +49,7 @@ public final class SlowLeaderGuard implements AutoCloseable {
     private final Runnable withdrawal;
     private final LongSupplier nanoTime;
     private final StepDown stepDown;
-    private final PeriodicTask task =
-            new PeriodicTask("slow-leader-guard", log, "the latency of the routes", this::check, () -> PERIOD_MILLIS);
+    private final PeriodicService service = new PeriodicService("slow-leader-guard", log);
     private long checks;
     private long suspectUntil;
     private long restUntil;
@@ -118,7 +118,7 @@ public final class SlowLeaderGuard implements AutoCloseable {
     }
 
     public void start() {
-        task.start();
+        service.repeat("the latency of the routes", PERIOD, this::check);
     }
 
     void check() throws InterruptedException {
@@ -171,6 +171,6 @@ public final class SlowLeaderGuard implements AutoCloseable {
 
     @Override
     public void close() {
-        task.close();
+        service.close();
     }
 }

@@ -5,6 +5,7 @@ import io.unibus.bootstrap.ServerMonitor;
 import io.unibus.bootstrap.SystemAccountMonitor;
 import io.unibus.bootstrap.TimeSource;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.thread.PeriodicService;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class WriteStallDetector implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(WriteStallDetector.class);
 
-    private static final long PERIOD_MILLIS = 1_000;
+    private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final Duration MAX_UNCONFIRMED = Duration.ofSeconds(2);
     /**
      * The number of checks for each query of the server's health. It is queried less often because an unhealthy server
@@ -40,8 +41,7 @@ public final class WriteStallDetector implements AutoCloseable {
     private final TimeSource timing;
     private final StallRestartPolicy policy;
     private final AtomicLong restarts = new AtomicLong();
-    private final PeriodicTask task =
-            new PeriodicTask("write-stall-detector", log, "the server's writes", this::check, () -> PERIOD_MILLIS);
+    private final PeriodicService service = new PeriodicService("write-stall-detector", log);
     private Optional<String> health = Optional.empty();
     private long checks;
     private long checkedAt;
@@ -99,7 +99,7 @@ public final class WriteStallDetector implements AutoCloseable {
     }
 
     public void start() {
-        task.start();
+        service.repeat("the server's writes", PERIOD, this::check);
     }
 
     /** Returns how often the server was restarted by this detector. */
@@ -148,6 +148,6 @@ public final class WriteStallDetector implements AutoCloseable {
 
     @Override
     public void close() {
-        task.close();
+        service.close();
     }
 }

@@ -4,7 +4,7 @@ import io.unibus.node.config.BackupConfig;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreUnusableException;
 import io.unibus.store.snapshot.ProgressListener;
-import io.unibus.store.thread.DaemonWorker;
+import io.unibus.store.thread.PeriodicService;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -14,7 +14,6 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +36,7 @@ public final class BackupKeeper implements AutoCloseable {
     private final BackupDirectory directory;
     private final BackupSource source;
     private final InstantSource clock;
-    private final DaemonWorker worker = new DaemonWorker("backup");
+    private final PeriodicService worker = new PeriodicService("backup", log);
 
     private volatile Optional<Instant> lastGood = Optional.empty();
     private volatile Optional<String> problem = Optional.empty();
@@ -56,7 +55,7 @@ public final class BackupKeeper implements AutoCloseable {
     }
 
     public void start() {
-        var unused = worker.scheduleWithFixedDelay(this::backUpIfDue, 0, 1, TimeUnit.SECONDS);
+        worker.repeat("the backups", Duration.ofSeconds(1), this::backUpIfDue);
     }
 
     /** Returns the present state, without waiting for a backup or for the disk. */
@@ -81,7 +80,7 @@ public final class BackupKeeper implements AutoCloseable {
                 backUp(now);
             }
         } catch (IOException | RuntimeException e) {
-            if (!worker.isShutdown()) {
+            if (!worker.isClosed()) {
                 failed(e);
             }
         }
@@ -94,7 +93,7 @@ public final class BackupKeeper implements AutoCloseable {
 
     private void backUp(Instant now) throws IOException {
         ProgressListener untilClosed = (step, done, total) -> {
-            if (worker.isShutdown()) {
+            if (worker.isClosed()) {
                 throw new CancellationException();
             }
         };
@@ -147,6 +146,6 @@ public final class BackupKeeper implements AutoCloseable {
     /** Abandons a backup that is being written. */
     @Override
     public void close() {
-        worker.end();
+        worker.close();
     }
 }

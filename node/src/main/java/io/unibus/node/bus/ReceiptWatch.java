@@ -2,7 +2,8 @@ package io.unibus.node.bus;
 
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.ConnectionSource;
-import io.unibus.store.thread.DaemonWorker;
+import io.unibus.store.thread.PeriodicService;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -18,16 +19,16 @@ import org.slf4j.LoggerFactory;
  */
 final class ReceiptWatch implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ReceiptWatch.class);
-    private static final long PERIOD_MILLIS = 250;
+    private static final Duration PERIOD = Duration.ofMillis(250);
     private static final long START_TIMEOUT_SECONDS = 20;
 
     /** The time after a start in which the versions of the other nodes become known. */
-    private static final long DISCOVERY_MILLIS = 3_000;
+    private static final Duration DISCOVERY = Duration.ofSeconds(3);
 
     private final ConnectionSource histories;
     private final ConnectionSource peers;
     private final String ownReceipts;
-    private final DaemonWorker worker = new DaemonWorker("bus-receipts");
+    private final PeriodicService worker = new PeriodicService("bus-receipts", log);
 
     // Used by the worker alone.
     private Optional<ReceiptRepair> repair = Optional.empty();
@@ -63,11 +64,7 @@ final class ReceiptWatch implements AutoCloseable {
     /** Runs the repair now, and later whenever the cluster has an older node. */
     void watchWhile(BooleanSupplier hasOlderNode) {
         worker.execute(() -> noteOlderNode(true));
-        var unused = worker.scheduleWithFixedDelay(
-                () -> noteOlderNode(hasOlderNode.getAsBoolean()),
-                DISCOVERY_MILLIS,
-                PERIOD_MILLIS,
-                TimeUnit.MILLISECONDS);
+        worker.repeat("the receipts", DISCOVERY, () -> PERIOD, () -> noteOlderNode(hasOlderNode.getAsBoolean()));
     }
 
     private void noteOlderNode(boolean isPossible) {
@@ -98,6 +95,6 @@ final class ReceiptWatch implements AutoCloseable {
     /** Ends the watch. A repair that runs ends with its connections. */
     @Override
     public void close() {
-        worker.end();
+        worker.close();
     }
 }

@@ -1,6 +1,5 @@
 package io.unibus.node.control;
 
-import io.unibus.bootstrap.health.PeriodicTask;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.invitation.InvitationId;
 import io.unibus.store.Outcome;
@@ -8,6 +7,8 @@ import io.unibus.store.Store;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreUnusableException;
 import io.unibus.store.invitation.InvitationRegistry;
+import io.unibus.store.thread.PeriodicService;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Set;
@@ -17,15 +18,14 @@ import org.slf4j.LoggerFactory;
 /** Revokes the guests whose invitation has expired. Each node does so. Thread-safe; closed by whoever started it. */
 public final class GuestExpiry implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(GuestExpiry.class);
-    private static final long PERIOD_MILLIS = 10_000;
+    private static final Duration PERIOD = Duration.ofSeconds(10);
 
     private final Store store;
     private final InstantSource clock;
     private final InvitationRegistry registry;
-    private final PeriodicTask task =
-            new PeriodicTask("guest-expiry", log, "the guests", this::check, () -> PERIOD_MILLIS);
+    private final PeriodicService service = new PeriodicService("guest-expiry", log);
 
-    /** The expired invitations that were not for guests. Used only by the task. */
+    /** The expired invitations that were not for guests. Used only by the service. */
     private final Set<InvitationId> others = new HashSet<>();
 
     public GuestExpiry(Store store, InstantSource clock) {
@@ -35,7 +35,7 @@ public final class GuestExpiry implements AutoCloseable {
     }
 
     public void start() {
-        task.startAfter(PERIOD_MILLIS);
+        service.repeat("the guests", PERIOD, () -> PERIOD, this::check);
     }
 
     void check() {
@@ -67,6 +67,6 @@ public final class GuestExpiry implements AutoCloseable {
 
     @Override
     public void close() {
-        task.close();
+        service.close();
     }
 }

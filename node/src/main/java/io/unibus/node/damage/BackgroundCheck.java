@@ -1,6 +1,6 @@
 package io.unibus.node.damage;
 
-import io.unibus.bootstrap.health.PeriodicTask;
+import io.unibus.store.thread.PeriodicService;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 final class BackgroundCheck implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BackgroundCheck.class);
     private static final long BYTES_PER_SECOND = 16L << 20;
-    private static final long FIRST_PAUSE_MILLIS = 2_000;
+    private static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
     private static final Duration MIN_PAUSE = Duration.ofMinutes(5);
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
     private static final int FAILURES_TO_WARN = 3;
@@ -21,7 +21,7 @@ final class BackgroundCheck implements AutoCloseable {
 
     private final DiskCheck check;
     private final Optional<Duration> period;
-    private final PeriodicTask task = new PeriodicTask("disk-check", log, "the disk", this::pass, this::pauseMillis);
+    private final PeriodicService service = new PeriodicService("disk-check", log);
     private Duration pause = AFTER_FAILURE;
     private int failures;
 
@@ -32,7 +32,7 @@ final class BackgroundCheck implements AutoCloseable {
     }
 
     void start() {
-        task.startAfter(FIRST_PAUSE_MILLIS);
+        service.repeat("the disk", FIRST_PAUSE, () -> period.orElse(pause), this::pass);
     }
 
     private void pass() throws InterruptedException {
@@ -57,12 +57,8 @@ final class BackgroundCheck implements AutoCloseable {
         pause = share.compareTo(least) > 0 ? share : least;
     }
 
-    private long pauseMillis() {
-        return period.orElse(pause).toMillis();
-    }
-
     @Override
     public void close() {
-        task.close();
+        service.close();
     }
 }

@@ -1,9 +1,9 @@
 package io.unibus.node.damage;
 
-import io.unibus.bootstrap.health.PeriodicTask;
 import io.unibus.node.bus.BusChild;
 import io.unibus.node.disk.StoreGuard;
 import io.unibus.store.kv.Deadline;
+import io.unibus.store.thread.PeriodicService;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -20,14 +20,14 @@ final class CleaningRestart {
 
     private final BusChild child;
     private final StoreGuard guard;
-    private final PeriodicTask.Check lastCheck;
+    private final PeriodicService.Pass lastCheck;
     private volatile boolean isUrgent;
 
     // Only for the thread that runs the steps.
     private Optional<Deadline> due = Optional.empty();
 
     /** @param lastCheck finds the damage of which only the running server knows */
-    CleaningRestart(BusChild child, PeriodicTask.Check lastCheck) {
+    CleaningRestart(BusChild child, PeriodicService.Pass lastCheck) {
         this.lastCheck = lastCheck;
         this.child = child;
         this.guard = child.storeGuard();
@@ -47,7 +47,7 @@ final class CleaningRestart {
                 && child.readyFor().orElse(Duration.ZERO).compareTo(MIN_UPTIME) > 0) {
             isUrgent = false;
             due = Optional.empty();
-            lastCheck.check();
+            lastCheck.run();
             child.restart("bad records are taken out of its streams");
         }
     }

@@ -9,10 +9,12 @@ import io.unibus.protocol.JsonWriter;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.thread.DaemonWorker;
+import io.unibus.store.thread.PeriodicService;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +29,7 @@ final class DamageExchange implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DamageExchange.class);
     private static final String REPORTS = "unibus.disk.report";
     private static final String TO_ALL = "unibus.disk.tell";
-    private static final long PROGRESS_MILLIS = 200;
+    private static final Duration PROGRESS_PAUSE = Duration.ofMillis(200);
 
     /** A check of the whole disk must leave threads to the checks that starts and repairs wait for. */
     private static final int CHECKS_AT_ONCE = 4;
@@ -42,8 +44,9 @@ final class DamageExchange implements AutoCloseable {
     private final KnownDamage known;
     private final Supplier<List<DamagedReplica>> own;
     private final Responder responder;
-    private final DaemonWorker timer = new DaemonWorker("disk-reports");
+    private final PeriodicService timer = new PeriodicService("disk-reports", log);
     private final DaemonWorker checks = new DaemonWorker("disk-requests");
+    private final Set<Runnable> progressSigns = ConcurrentHashMap.newKeySet();
 
     @GuardedBy("this")
     private @Nullable Connection subscribed;
@@ -64,7 +67,8 @@ final class DamageExchange implements AutoCloseable {
     void start() {
         checks.setCorePoolSize(CHECKS_AT_ONCE);
         announce();
-        var unused = timer.scheduleWithFixedDelay(this::announce, 1, 1, TimeUnit.SECONDS);
+        timer.repeat("the damage", Duration.ofSeconds(1), this::announce);
+        timer.repeat("the progress", PROGRESS_PAUSE, () -> progressSigns.forEach(Runnable::run));
     }
 
     /** Notes and publishes the present damage of this node. */
@@ -112,11 +116,8 @@ final class DamageExchange implements AutoCloseable {
             }
             AtomicLong read = new AtomicLong();
             AtomicLong all = new AtomicLong();
-            Future<?> signs = timer.scheduleWithFixedDelay(
-                    () -> publish(message.getReplyTo(), DiskRequest.progressReply(read.get(), all.get())),
-                    PROGRESS_MILLIS,
-                    PROGRESS_MILLIS,
-                    TimeUnit.MILLISECONDS);
+            Runnable sign = () -> publish(message.getReplyTo(), DiskRequest.progressReply(read.get(), all.get()));
+            progressSigns.add(sign);
             checks.execute(() -> {
                 try {
                     answer(message, request, (done, total) -> {
@@ -124,7 +125,7 @@ final class DamageExchange implements AutoCloseable {
                         read.set(done);
                     });
                 } finally {
-                    signs.cancel(false);
+                    progressSigns.remove(sign);
                 }
             });
         } catch (IllegalArgumentException e) {
@@ -152,7 +153,7 @@ final class DamageExchange implements AutoCloseable {
 
     @Override
     public void close() {
-        timer.end();
+        timer.close();
         checks.end();
     }
 }

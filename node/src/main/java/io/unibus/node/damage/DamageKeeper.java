@@ -1,7 +1,6 @@
 package io.unibus.node.damage;
 
 import io.unibus.bootstrap.ServerReport;
-import io.unibus.bootstrap.health.PeriodicTask;
 import io.unibus.embeddednats.internal.FileFault;
 import io.unibus.node.bus.BusChild;
 import io.unibus.node.bus.NodeBus;
@@ -15,6 +14,7 @@ import io.unibus.node.disk.StreamKinds;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.records.Bucket;
+import io.unibus.store.thread.PeriodicService;
 import io.unibus.streams.jetstream.JetStreamClient;
 import io.unibus.streams.jetstream.StreamUnavailableException;
 import java.io.IOException;
@@ -63,9 +63,8 @@ public final class DamageKeeper implements AutoCloseable {
     private final RunawayWatch runaways;
     private final BackgroundCheck background;
     private final DamageExchange exchange;
-    private final List<PeriodicTask> tasks;
-    private final PeriodicTask naming =
-            new PeriodicTask("disk-rooms", log, "the damaged rooms", this::nameRooms, () -> NAMING_MILLIS);
+    private final CleaningRestart cleaning;
+    private final PeriodicService service = new PeriodicService("disk-watch", log);
     private final Map<String, List<String>> rooms = new ConcurrentHashMap<>();
     private volatile Optional<AffectedRooms> roomNames = Optional.empty();
 
@@ -94,33 +93,22 @@ public final class DamageKeeper implements AutoCloseable {
                         .filter(file -> config.store() != StoreKind.KV));
         this.repair = config.cluster()
                 .map(it -> new ReplicaRepair(ownName, config.repairsDisk(), child, servers, known, check));
-        CleaningRestart cleaning = new CleaningRestart(child, this::lookForAllTruncations);
+        this.cleaning = new CleaningRestart(child, this::lookForAllTruncations);
         this.suspicions = new SuspicionCheck(guard, check, cleaning::hurry);
         this.stalls = new StallWatch(ownName);
         this.background = new BackgroundCheck(check, period);
         this.exchange = new DamageExchange(ownName, child::controlConnection, known, this::ownReplicas, this::answer);
         this.runaways = new RunawayWatch(child);
-        PeriodicTask ends = task("disk-ends", this::checkEnds, ENDS_MILLIS);
-        EmptiedBlockWatch emptied = new EmptiedBlockWatch(child, servers, truncations::latestReport);
-        PeriodicTask growth = task("disk-growth", emptied::look, GROWTH_MILLIS);
-        this.tasks = repair.map(it -> List.of(
-                        ends,
-                        growth,
-                        task("disk-leads", it::yieldLeads, LEAD_MILLIS),
-                        task("disk-repair", it::advance, REPAIR_MILLIS),
-                        task("disk-comparison", this::compareCounts, COMPARISON_PAUSE.toMillis())))
-                .orElseGet(() -> List.of(ends, growth, task("disk-repair", cleaning::step, REPAIR_MILLIS)));
     }
 
-    private static PeriodicTask task(String name, PeriodicTask.Check work, long pauseMillis) {
-        PeriodicTask.Check whileConnected = () -> {
+    private void repeat(String what, PeriodicService.Pass work, long pauseMillis) {
+        service.repeat(what, Duration.ofMillis(LEAD_MILLIS), () -> Duration.ofMillis(pauseMillis), () -> {
             try {
-                work.check();
+                work.run();
             } catch (StoreException | IllegalStateException notConnected) {
-                log.debug("{} cannot reach the server", name, notConnected);
+                log.debug("{} cannot be checked without the server", what, notConnected);
             }
-        };
-        return new PeriodicTask(name, log, "the replicas", whileConnected, () -> pauseMillis);
+        });
     }
 
     /** Begins to report the damage that is known, and to repair it. */
@@ -130,7 +118,16 @@ public final class DamageKeeper implements AutoCloseable {
         suspicions.start();
         known.onSuspicion(this::suspect);
         exchange.start();
-        tasks.forEach(task -> task.startAfter(LEAD_MILLIS));
+        service.useThreads(repair.isPresent() ? 6 : 4); // one for each loop, since any of them can wait long
+        repeat("the ends of the streams", this::checkEnds, ENDS_MILLIS);
+        repeat("the growth", new EmptiedBlockWatch(child, servers, truncations::latestReport)::look, GROWTH_MILLIS);
+        if (repair.isPresent()) {
+            repeat("the leads", repair.get()::yieldLeads, LEAD_MILLIS);
+            repeat("the repairs", repair.get()::advance, REPAIR_MILLIS);
+            repeat("the counts", this::compareCounts, COMPARISON_PAUSE.toMillis());
+        } else {
+            repeat("the repairs", cleaning::step, REPAIR_MILLIS);
+        }
     }
 
     /** Has the other nodes read their buckets, since this node may fill its views from any of them. */
@@ -167,7 +164,7 @@ public final class DamageKeeper implements AutoCloseable {
                 .map(DamagedReplica::stream)
                 .forEach(distrust);
         roomNames = Optional.of(names);
-        naming.start();
+        service.repeat("the damaged rooms", Duration.ofMillis(NAMING_MILLIS), this::nameRooms);
         background.start();
     }
 
@@ -299,8 +296,7 @@ public final class DamageKeeper implements AutoCloseable {
     @Override
     public void close() {
         background.close();
-        naming.close();
-        tasks.forEach(PeriodicTask::close);
+        service.close();
         suspicions.close();
         exchange.close();
     }

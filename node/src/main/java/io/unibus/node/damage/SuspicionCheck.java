@@ -6,14 +6,13 @@ import io.unibus.node.disk.BadRecordLine;
 import io.unibus.node.disk.StoreGuard;
 import io.unibus.node.disk.StreamKinds;
 import io.unibus.store.kv.Deadline;
-import io.unibus.store.thread.DaemonWorker;
+import io.unibus.store.thread.PeriodicService;
 import io.unibus.streams.history.stream.HistoryRange;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,12 +25,12 @@ final class SuspicionCheck implements AutoCloseable {
 
     private static final Duration MIN_REST = Duration.ofSeconds(5);
     private static final Duration WHILE_WAITING = Duration.ofDays(1);
-    private static final long LOG_MILLIS = 500;
+    private static final Duration LOG_PAUSE = Duration.ofMillis(500);
 
     private final StoreGuard guard;
     private final DiskCheck check;
     private final Runnable whenStuck;
-    private final DaemonWorker worker = new DaemonWorker("disk-suspicions");
+    private final PeriodicService worker = new PeriodicService("disk-suspicions", log);
     private final Map<String, Deadline> resting = new ConcurrentHashMap<>();
 
     /** @param whenStuck runs when a bad record keeps the server from writing to a stream that has no other replica */
@@ -42,8 +41,7 @@ final class SuspicionCheck implements AutoCloseable {
     }
 
     void start() {
-        var unused = worker.scheduleWithFixedDelay(
-                () -> guard.takeBadRecords().forEach(this::confirm), 0, LOG_MILLIS, TimeUnit.MILLISECONDS);
+        worker.repeat("the bad records", LOG_PAUSE, () -> guard.takeBadRecords().forEach(this::confirm));
     }
 
     /** Begins a check, and returns false if one waits already or has just ended. */
@@ -106,6 +104,6 @@ final class SuspicionCheck implements AutoCloseable {
 
     @Override
     public void close() {
-        worker.end();
+        worker.close();
     }
 }

@@ -2,13 +2,13 @@ package io.unibus.node.health;
 
 import io.unibus.bootstrap.health.ClusterState;
 import io.unibus.bootstrap.health.ClusterState.ReplicaState;
-import io.unibus.bootstrap.health.PeriodicTask;
 import io.unibus.bootstrap.health.ReplicaSurvey;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.damage.KnownDamage;
 import io.unibus.protocol.RoomId;
+import io.unibus.store.thread.PeriodicService;
 import io.unibus.streams.file.FileIndex;
 import io.unibus.streams.history.shared.SharedHistories;
 import io.unibus.streams.history.stream.StreamNames;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class HistoryCensus implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HistoryCensus.class);
 
-    private static final long TICK_MILLIS = 1_000;
+    private static final Duration TICK = Duration.ofSeconds(1);
     private static final int TICKS_WHEN_WHOLE = 5;
     /** Keeps the share of processor time the same for any number of histories. */
     private static final int HISTORIES_FOR_A_TICK = 100;
@@ -50,11 +50,10 @@ public final class HistoryCensus implements AutoCloseable {
     private final Optional<ClusterKeeper> cluster;
     private final KnownDamage damage;
     private final InstantSource clock;
-    private final PeriodicTask task =
-            new PeriodicTask("history-census", log, "the histories", this::gatherIfDue, () -> TICK_MILLIS);
+    private final PeriodicService service = new PeriodicService("history-census", log);
     private volatile Optional<Histories> latest = Optional.empty();
 
-    // Only for the task.
+    // Only for the service.
     private Map<String, HistoryState> byStream = Map.of();
     private int ticksLeft;
     private List<String> serversSeen = List.of();
@@ -79,7 +78,7 @@ public final class HistoryCensus implements AutoCloseable {
     }
 
     public void start() {
-        task.start();
+        service.repeat("the histories", TICK, this::gatherIfDue);
     }
 
     public long fileMaxBytes() {
@@ -174,6 +173,6 @@ public final class HistoryCensus implements AutoCloseable {
 
     @Override
     public void close() {
-        task.close();
+        service.close();
     }
 }

@@ -1,8 +1,10 @@
 package io.unibus.node.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -236,6 +238,17 @@ class ArchitectureTest {
                 .orShould()
                 .callConstructor(ProcessBuilder.class, String[].class)
                 .because("no program may inherit the profile in the environment")
+                .check(unibus);
+    }
+
+    @Test
+    void periodicWorkRunsInOneKindOfLoop() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.unibus.(node|store|bootstrap|streams|embeddednats)..")
+                .should()
+                .accessTargetWhere(target(nameMatching("schedule(WithFixedDelay|AtFixedRate)")))
+                .because("such a loop ends at its first exception, while that of PeriodicService goes on")
                 .check(unibus);
     }
 

@@ -4,9 +4,9 @@ import io.unibus.store.Store;
 import io.unibus.streams.jetstream.Freshness;
 import io.unibus.streams.jetstream.StreamUnavailableException;
 import io.unibus.streams.keeper.Chore;
+import io.unibus.streams.keeper.ChoreRunner;
 import io.unibus.streams.keeper.KeeperServices;
 import io.unibus.streams.keeper.NodeClock;
-import io.unibus.streams.keeper.PeriodicService;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +20,7 @@ final class FileKeeper implements AutoCloseable {
     private static final Chore FILES = new Chore("the stored files", "checked");
     private static final Duration REQUEST_LIMIT = Duration.ofSeconds(9);
 
-    private final PeriodicService service;
+    private final ChoreRunner service;
     private final FileStreams storage;
     private final FileSweep sweep;
     private final FileCluster cluster;

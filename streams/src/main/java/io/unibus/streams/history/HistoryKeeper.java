@@ -12,8 +12,8 @@ import io.unibus.streams.history.stream.StreamNames;
 import io.unibus.streams.jetstream.Creation;
 import io.unibus.streams.jetstream.StreamUnavailableException;
 import io.unibus.streams.keeper.Chore;
+import io.unibus.streams.keeper.ChoreRunner;
 import io.unibus.streams.keeper.KeeperServices;
-import io.unibus.streams.keeper.PeriodicService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +49,7 @@ final class HistoryKeeper implements AutoCloseable {
     private final IntSupplier replicas;
     private final BooleanSupplier leads;
     private final Runnable onShards;
-    private final PeriodicService service;
+    private final ChoreRunner service;
     /** Tells whether streams may exist although no room has a history. Only for the service. */
     private boolean mayHaveStreams = true;
 

@@ -13,7 +13,7 @@ public final class KeeperServices {
 
     private final Duration period;
     private final LongSupplier nanoTime;
-    private final Map<String, PeriodicService> services = new ConcurrentHashMap<>();
+    private final Map<String, ChoreRunner> services = new ConcurrentHashMap<>();
 
     /** @param period the longest pause between two passes of a keeper */
     public KeeperServices(Duration period, LongSupplier nanoTime) {
@@ -26,8 +26,8 @@ public final class KeeperServices {
     }
 
     /** Returns a service without a thread so far. Its name appears in those of its threads, and as the label of a metric. */
-    public PeriodicService create(String name, Logger log) {
-        PeriodicService service = new PeriodicService(name, log, period, nanoTime);
+    public ChoreRunner create(String name, Logger log) {
+        ChoreRunner service = new ChoreRunner(name, log, period, nanoTime);
         services.put(name, service);
         return service;
     }

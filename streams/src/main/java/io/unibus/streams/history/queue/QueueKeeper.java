@@ -4,8 +4,8 @@ import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.Store;
 import io.unibus.streams.keeper.Chore;
+import io.unibus.streams.keeper.ChoreRunner;
 import io.unibus.streams.keeper.KeeperServices;
-import io.unibus.streams.keeper.PeriodicService;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -29,7 +29,7 @@ final class QueueKeeper implements AutoCloseable {
     private final Store store;
     private final BooleanSupplier leads;
     private final Predicate<Room> trim;
-    private final PeriodicService service;
+    private final ChoreRunner service;
     private final Set<RoomId> held = ConcurrentHashMap.newKeySet();
 
     /** @param trim makes a pass, and returns whether an export holds the queue */

@@ -7,8 +7,8 @@ import io.unibus.store.Store;
 import io.unibus.store.kv.Deadline;
 import io.unibus.streams.jetstream.StreamUnavailableException;
 import io.unibus.streams.keeper.Chore;
+import io.unibus.streams.keeper.ChoreRunner;
 import io.unibus.streams.keeper.KeeperServices;
-import io.unibus.streams.keeper.PeriodicService;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -60,7 +60,7 @@ final class SharedKeeper implements AutoCloseable {
     private final ShardWatch watch;
     private final SharedSpace space;
     private final LongSupplier nanoTime;
-    private final PeriodicService service;
+    private final ChoreRunner service;
 
     SharedKeeper(
             Store store,

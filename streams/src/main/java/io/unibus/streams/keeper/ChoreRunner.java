@@ -1,22 +1,26 @@
 package io.unibus.streams.keeper;
 
 import io.unibus.store.errors.StoreException;
-import io.unibus.store.thread.DaemonWorker;
+import io.unibus.store.thread.PeriodicService;
 import io.unibus.streams.jetstream.StreamUnavailableException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
  * Runs the chores of one keeper, periodically and when woken. With one thread, which is the default, no two run at once.
  * Thread-safe; closed by the keeper.
  */
-public final class PeriodicService implements AutoCloseable {
-    private final DaemonWorker worker;
+public final class ChoreRunner implements AutoCloseable {
+    private final PeriodicService worker;
     private final ChoreFailures failures;
     private final Duration period;
     private final LongSupplier nanoTime;
@@ -26,8 +30,8 @@ public final class PeriodicService implements AutoCloseable {
 
     private volatile OptionalLong succeededAt = OptionalLong.empty();
 
-    PeriodicService(String name, Logger log, Duration period, LongSupplier nanoTime) {
-        this.worker = new DaemonWorker(name + "-keeper");
+    ChoreRunner(String name, Logger log, Duration period, LongSupplier nanoTime) {
+        this.worker = new PeriodicService(name + "-keeper", log);
         this.failures = new ChoreFailures(log, nanoTime);
         this.period = period;
         this.nanoTime = nanoTime;
@@ -39,7 +43,7 @@ public final class PeriodicService implements AutoCloseable {
     }
 
     public void useThreads(int count) {
-        worker.setCorePoolSize(count);
+        worker.useThreads(count);
     }
 
     /** Makes a pass now, and another after each pause. No pause is longer than the {@link #period}. */
@@ -50,20 +54,14 @@ public final class PeriodicService implements AutoCloseable {
     /** Repeats a pass with another pause after a failure. */
     public void repeat(Chore chore, Duration pause, Duration afterFailure, Runnable pass) {
         succeededAt = OptionalLong.of(nanoTime.getAsLong());
-        worker.execute(() -> passRepeatedly(chore, pause, afterFailure, pass));
-    }
-
-    private void passRepeatedly(Chore chore, Duration pause, Duration afterFailure, Runnable pass) {
-        Duration next = pause;
-        try {
-            if (!attempt(chore, pass)) {
-                next = afterFailure;
-            } else if (!failures.isAnyFailing()) {
+        AtomicBoolean isUnavailable = new AtomicBoolean();
+        Supplier<Duration> next = () -> Collections.min(List.of(isUnavailable.get() ? afterFailure : pause, period));
+        worker.repeat(chore.subject(), Duration.ZERO, next, () -> {
+            isUnavailable.set(!attempt(chore, pass));
+            if (!isUnavailable.get() && !failures.isAnyFailing()) {
                 succeededAt = OptionalLong.of(nanoTime.getAsLong());
             }
-        } finally {
-            after(Math.min(next.toMillis(), period.toMillis()), () -> passRepeatedly(chore, pause, afterFailure, pass));
-        }
+        });
     }
 
     /** Makes a run of a chore begin after this call. Calls for one chore must give the same work: they share runs, which never overlap. */
@@ -113,11 +111,11 @@ public final class PeriodicService implements AutoCloseable {
     }
 
     public boolean isClosed() {
-        return worker.isShutdown();
+        return worker.isClosed();
     }
 
     @Override
     public void close() {
-        worker.end();
+        worker.close();
     }
 }

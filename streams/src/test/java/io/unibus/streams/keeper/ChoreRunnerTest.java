@@ -22,7 +22,7 @@ import org.slf4j.event.SubstituteLoggingEvent;
 import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.helpers.SubstituteLogger;
 
-final class PeriodicServiceTest {
+final class ChoreRunnerTest {
     private static final Chore PASS = new Chore("the queues", "listed");
     private static final Chore TRIM = new Chore("queue a", "trimmed");
 
@@ -30,7 +30,7 @@ final class PeriodicServiceTest {
     private final AtomicLong nanos = new AtomicLong();
     private final Semaphore runs = new Semaphore(0);
     private final KeeperServices keepers = new KeeperServices(Duration.ofMillis(1), nanos::get);
-    private final PeriodicService service =
+    private final ChoreRunner service =
             keepers.create("queue", new EventRecordingLogger(new SubstituteLogger("test", events, false), events));
 
     @AfterEach
