@@ -319,6 +319,11 @@ final class Cluster {
         network.congest(number);
     }
 
+    /** Makes each round trip between two nodes take 600 ms, without a loss, until {@link #heal}. */
+    void slowAll() {
+        network.slowAll();
+    }
+
     /** Lets packets pass on all paths again. */
     void heal() {
         network.heal();

@@ -1,6 +1,7 @@
 package io.unibus.cluster;
 
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,6 +14,7 @@ interface ClusterNetwork {
     int ADMIN_PORT = 9420;
     int NATS_PORT = 4222;
     int CLUSTER_PORT = 6222;
+    Duration SLOW_ROUND_TRIP = Duration.ofMillis(600);
 
     /** Returns the words to put before a command that is to run on the host of a node. */
     List<String> on(int node);
@@ -51,6 +53,9 @@ interface ClusterNetwork {
     /** Limits the link of a node to so many Mbit/s in each direction from now on. */
     void throttle(int node, int megabits);
 
-    /** Undoes every {@link #cut}, {@link #congest} and {@link #throttle}. */
+    /** Delays all packets between nodes by half of {@link #SLOW_ROUND_TRIP} from now on. It replaces any cuts. */
+    void slowAll();
+
+    /** Undoes every {@link #cut}, {@link #congest}, {@link #throttle} and {@link #slowAll}. */
     void heal();
 }

@@ -52,6 +52,11 @@ abstract class DirectNetwork implements ClusterNetwork {
     }
 
     @Override
+    public void slowAll() {
+        throw new AssertionError("loopback paths cannot be slowed: ask for withPartitions()");
+    }
+
+    @Override
     public void heal() {
         // nothing was cut
     }

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
@@ -40,6 +41,7 @@ final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
     private final List<Process> processes = new ArrayList<>();
     private final List<Relay> relays = new ArrayList<>();
     private final Set<Integer> congested = new TreeSet<>();
+    private boolean hasDelayPort;
 
     private NamespaceNetwork(int size, LoopbackNetwork outside, Path directory) {
         this.size = size;
@@ -124,6 +126,15 @@ final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
         command.addAll(List.of("-Xmx128m", "-Xss256k", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Relay.class.getName()));
         doors.forEach((socket, port) -> command.addAll(List.of(socket.toString(), host(node), port.toString())));
+        start(command);
+        doors.forEach((socket, port) -> {
+            Await.until("the relay into " + name + node, HangLimit.DURATION, () -> Files.exists(socket));
+            relays.add(
+                    Relay.start(new InetSocketAddress(outside.host(node), port), UnixDomainSocketAddress.of(socket)));
+        });
+    }
+
+    private void start(List<String> command) {
         try {
             processes.add(new ProcessBuilder(command)
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -132,11 +143,11 @@ final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
         } catch (IOException e) {
             throw new AssertionError(e.toString(), e);
         }
-        doors.forEach((socket, port) -> {
-            Await.until("the relay into " + name + node, HangLimit.DURATION, () -> Files.exists(socket));
-            relays.add(
-                    Relay.start(new InetSocketAddress(outside.host(node), port), UnixDomainSocketAddress.of(socket)));
-        });
+    }
+
+    /** Returns the hardware address at which {@code delay.py} takes the packets for a node. */
+    private static String delayedStation(int node) {
+        return "02:00:00:00:01:%02x".formatted(node);
     }
 
     private static String station(int node) {
@@ -189,6 +200,26 @@ final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
         limitLink(node, "rate " + megabits + "mbit burst 128kb latency 100ms");
     }
 
+    @Override
+    public void slowAll() {
+        if (!hasDelayPort) {
+            addDelayPort();
+            hasDelayPort = true;
+        }
+        pointAllTo(NamespaceNetwork::delayedStation);
+    }
+
+    private void addDelayPort() {
+        inBridge("tuntap", "add", "delay", "mode", "tap");
+        inBridge("link", "set", "delay", "master", "bridge", "txqueuelen", "100000", "up");
+        Path program = Unibus.root().resolve("cluster-tests/src/test/network/delay.py");
+        String millis = Long.toString(SLOW_ROUND_TRIP.toMillis() / 2);
+        start(List.of("ip", "netns", "exec", name + "bridge", "python3", program.toString(), "delay", millis));
+        List<String> forwards =
+                List.of("sh", "-c", "ip -d -n " + name + "bridge link show delay | grep -q 'state forwarding'");
+        Await.until("the port that delays packets", HangLimit.DURATION, () -> Command.problemOf(forwards).isEmpty());
+    }
+
     private void limitLink(int node, String shape) {
         limit(name + node, "eth0", shape);
         limit(name + "bridge", "port" + node, shape);
@@ -208,10 +239,14 @@ final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
             Command.run(List.of(("tc -n " + name + "bridge qdisc del dev port" + node + " root").split(" ", -1)));
         }
         congested.clear();
+        pointAllTo(NamespaceNetwork::station);
+    }
+
+    private void pointAllTo(IntFunction<String> stations) {
         for (int one = 1; one <= size; one++) {
             for (int other = 1; other <= size; other++) {
                 if (one != other) {
-                    pointTo(one, other, station(other));
+                    pointTo(one, other, stations.apply(other));
                 }
             }
         }
