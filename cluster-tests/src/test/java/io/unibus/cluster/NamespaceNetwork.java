@@ -211,7 +211,7 @@ final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
 
     private void addDelayPort() {
         inBridge("tuntap", "add", "delay", "mode", "tap");
-        inBridge("link", "set", "delay", "master", "bridge", "txqueuelen", "100000", "up");
+        inBridge("link", "set", "delay", "master", "bridge", "txqueuelen", "10000", "up");
         Path program = Unibus.root().resolve("cluster-tests/src/test/network/delay.py");
         String millis = Long.toString(SLOW_ROUND_TRIP.toMillis() / 2);
         start(List.of("ip", "netns", "exec", name + "bridge", "python3", program.toString(), "delay", millis));
