@@ -190,10 +190,7 @@ public final class ControlPlane {
         });
     }
 
-    /**
-     * Reads a page of a room's history for a member, see {@link RoomHistories#read}. The permission check is as old as
-     * the request, so the answer must be sent within the operation time-out.
-     */
+    /** Reads a page of a room's history for a member, see {@link RoomHistories#read}. */
     public Outcome<RecordPage> history(AdmittedCaller caller, RoomId id, long after, int limit) {
         return findAsMember(caller, id)
                 .flatMap(state -> state.room().policy().history().isPresent()
@@ -482,6 +479,15 @@ public final class ControlPlane {
     /** Returns a room if the caller is a member of it. */
     public Outcome<RoomState> findAsMember(AdmittedCaller caller, RoomId id) {
         return find(id, state -> state.member(caller.endpoint()).isPresent());
+    }
+
+    /** Returns when a member's permission for a read was checked. Checks it again if the read has taken long. */
+    public Outcome<ClockReading> renewPermission(AdmittedCaller caller, RoomId id) {
+        Duration age = caller.admittedAt().until(ClockReading.now(nanoTime, clock));
+        return age.compareTo(opTimeout.dividedBy(2)) <= 0
+                ? Outcome.done(caller.admittedAt())
+                : admit(caller.endpoint(), caller.proof(), caller.address())
+                        .flatMap(again -> findAsMember(again, id).map(room -> again.admittedAt()));
     }
 
     /** Returns a room if the caller is a member with a right, which the refusal names. */

@@ -57,7 +57,7 @@ final class RequestDispatcher implements HttpHandler {
     private final UnsentAnswers unsent;
 
     /**
-     * @param maxReadAge the age, from the begin of the request, at which the answer to a read is too old to be sent
+     * @param maxReadAge the age, from the check of the permission, at which the answer to a read is too old to be sent
      */
     RequestDispatcher(
             ApiRoutes routes,
@@ -180,7 +180,7 @@ final class RequestDispatcher implements HttpHandler {
     private HttpAnswer refuseIfOld(Route route, HttpAnswer answer, ClockReading begin) {
         boolean read = route.access() == Route.Access.USER && route.method().equals("GET");
         boolean failed = answer.status() == StatusCodes.SERVICE_UNAVAILABLE; // has no data, and was counted
-        Duration age = begin.until(ClockReading.now(nanoTime, wallClock));
+        Duration age = answer.permittedAt().orElse(begin).until(ClockReading.now(nanoTime, wallClock));
         if (read && !failed && age.compareTo(maxReadAge) > 0) {
             metrics.countUnconfirmed();
             return ProblemMapper.quorumUnconfirmed().answer();

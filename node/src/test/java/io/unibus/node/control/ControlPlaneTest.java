@@ -124,6 +124,22 @@ class ControlPlaneTest {
     }
 
     @Test
+    void permissionIsCheckedAgainAfterASlowRead() {
+        AdmittedCaller owner = as(OWNER);
+        AdmittedCaller member = as(MEMBER);
+        valueOf(remove(MEMBER_IDENTITY, MEMBER));
+        assertThat(valueOf(control.renewPermission(owner, room))).isEqualTo(owner.admittedAt());
+
+        long later = nanos.addAndGet(OP_TIMEOUT.toNanos());
+
+        assertThat(valueOf(control.renewPermission(owner, room)).nanos()).isEqualTo(later);
+        assertThat(refusal(control.renewPermission(member, room))).isEqualTo(new Rejection.RoomNotFound(room));
+        store.addUser(User.active(OWNER, new Handle("owner"), UserRole.MEMBER, NOW));
+        store.revokeUser(OWNER, NOW);
+        assertThat(refusal(control.renewPermission(owner, room))).isEqualTo(new Rejection.CallerRevoked(OWNER));
+    }
+
+    @Test
     void membersBeforeAndAfterAChangeGetHints() {
         assertThat(hinted).containsExactly(Set.of(OWNER), Set.of(OWNER, MEMBER));
         hinted.clear();

@@ -2,21 +2,31 @@ package io.unibus.node.http.exchange;
 
 import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.JsonWriter;
+import io.unibus.store.kv.ClockReading;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** The answer of a route: status, media type, body and further header fields. */
-public record HttpAnswer(int status, String mediaType, Body body, Map<String, String> headers) {
+/**
+ * The answer of a route: status, media type, body and further header fields.
+ *
+ * @param permittedAt when the caller's permission was last checked; empty for the beginning of the request
+ */
+public record HttpAnswer(int status, String mediaType, Body body, Map<String, String> headers, Optional<ClockReading> permittedAt) {
     public static final String JSON = "application/json";
     public static final String PROBLEM = "application/problem+json";
 
     /** The body of an answer, whose fields depend on the API level of the request. */
     public interface Body {
         byte[] bytes(ApiLevel level);
+    }
+
+    public HttpAnswer(int status, String mediaType, Body body, Map<String, String> headers) {
+        this(status, mediaType, body, headers, Optional.empty());
     }
 
     public static HttpAnswer json(int status, Consumer<JsonWriter> fields) {
@@ -39,12 +49,16 @@ public record HttpAnswer(int status, String mediaType, Body body, Map<String, St
     /** Writes the body now, on the calling thread, and returns an answer that only has to be sent. */
     public HttpAnswer writtenFor(ApiLevel level) {
         byte[] bytes = body.bytes(level);
-        return new HttpAnswer(status, mediaType, any -> bytes, headers);
+        return new HttpAnswer(status, mediaType, any -> bytes, headers, permittedAt);
     }
 
     public HttpAnswer withHeader(String name, String value) {
         Map<String, String> more = new LinkedHashMap<>(headers);
         more.put(name, value);
-        return new HttpAnswer(status, mediaType, body, more);
+        return new HttpAnswer(status, mediaType, body, more, permittedAt);
+    }
+
+    public HttpAnswer withPermission(ClockReading checkedAt) {
+        return new HttpAnswer(status, mediaType, body, headers, Optional.of(checkedAt));
     }
 }

@@ -151,17 +151,17 @@ public final class ApiRoutes {
                         "/rooms/{room}/links",
                         (caller, request) -> answerWith(
                                 200, control.links(caller, request.room(), request.from()), RoomLinks::writeFields)),
-                user("GET", "/rooms/{room}/history", histories::answer),
-                user("GET", "/rooms/{room}/checkpoints", queues::list),
+                streamRead("/rooms/{room}/history", histories::answer),
+                streamRead("/rooms/{room}/checkpoints", queues::list),
                 user("POST", "/rooms/{room}/checkpoints", queues::upload),
-                user("GET", "/rooms/{room}/checkpoints/{checkpoint}", queues::read),
-                user("GET", "/rooms/{room}/frames", queues::frames),
-                user("GET", "/rooms/{room}/files", files::list),
+                streamRead("/rooms/{room}/checkpoints/{checkpoint}", queues::read),
+                streamRead("/rooms/{room}/frames", queues::frames),
+                streamRead("/rooms/{room}/files", files::list),
                 user("PUT", "/rooms/{room}/files/{id}", files::reserve),
-                user("GET", "/rooms/{room}/files/{id}", files::status),
+                streamRead("/rooms/{room}/files/{id}", files::status),
                 user("DELETE", "/rooms/{room}/files/{id}", files::delete),
                 user("PUT", "/rooms/{room}/files/{id}/chunks/{chunk}", files::write),
-                user("GET", "/rooms/{room}/files/{id}/chunks/{chunk}", files::read),
+                streamRead("/rooms/{room}/files/{id}/chunks/{chunk}", files::read),
                 user("POST", "/rooms/{room}/files/{id}/complete", files::complete),
                 user("POST", "/rooms/{room}/files/{id}/attach", files::attach),
                 user(
@@ -348,6 +348,16 @@ public final class ApiRoutes {
     private Route user(String method, String template, Route.UserHandler handler) {
         return new Route(
                 method, template, Route.Access.USER, request -> handler.answer(callers.identify(request), request));
+    }
+
+    /** Returns a route on which members read streams. On slow links, that takes longer than a permission is valid. */
+    private Route streamRead(String template, Route.UserHandler handler) {
+        return user("GET", template, (caller, request) -> {
+            HttpAnswer read = handler.answer(caller, request);
+            return read.status() == 503
+                    ? read
+                    : answer(control.renewPermission(caller, request.room()), read::withPermission);
+        });
     }
 
     private Route loopbackOrAdmin(String template, Route.Handler handler) {
