@@ -24,6 +24,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -34,13 +36,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads buckets with requests of the JetStream API. Each read makes several attempts within the operation timeout,
- * since an attempt may reach a server that has just died. Thread-safe; blocks.
+ * since an attempt may reach a server that has just died. Halfway through an attempt, a request for a single answer is sent again,
+ * and the answer to either copy counts. Thread-safe; blocks.
  *
  * <p>Any replica answers a direct get, and a damaged one leaves out what it has lost. So while a replica of a bucket is
  * known to be damaged, all entries come from the leader, and only from one that is not damaged itself.
  */
 public final class JetStreamReader implements BucketReader, StreamInspection {
-    private static final int ATTEMPTS = 4;
+    private static final int ATTEMPTS = 2;
     private static final long LONGEST_PAUSE_MILLIS = 20;
     private static final int PAGE_BYTES = 4 << 20;
     private static final Duration LONGEST_PAGE = Duration.ofSeconds(30);
@@ -85,7 +88,7 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
     public Optional<BucketEntry> readReplica(KvBucket bucket, String key) {
         return read(
                 bucket,
-                () -> repeat(bucket, limit -> decodeDirect(bucket, await(requestReplica(bucket, key, limit)))),
+                () -> repeat(bucket, limit -> decodeDirect(bucket, ask(() -> requestReplica(bucket, key, limit), limit))),
                 limit -> entryOfLeader(bucket, key, limit));
     }
 
@@ -127,7 +130,7 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
         Set<String> open = new LinkedHashSet<>(keys);
         boolean unused = repeat(bucket, limit -> {
             Map<String, Attempt<Optional<BucketEntry>>> answers = requestEach(
-                    open, key -> requestReplica(bucket, key, limit), outcome -> decodeDirect(bucket, outcome));
+                    open, limit, key -> requestReplica(bucket, key, limit), outcome -> decodeDirect(bucket, outcome));
             answers.values().stream()
                     .flatMap(outcome -> Stream.ofNullable(outcome.value()))
                     .flatMap(Optional::stream)
@@ -148,7 +151,7 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
             KvBucket bucket, Set<String> open, Map<String, BucketEntry> found, Duration limit)
             throws InterruptedException {
         Map<String, Attempt<Optional<BucketEntry>>> answers =
-                requestEach(open, key -> requestLeader(bucket, key, limit), outcome -> decodeLeader(bucket, outcome));
+                requestEach(open, limit, key -> requestLeader(bucket, key, limit), outcome -> decodeLeader(bucket, outcome));
         answers.forEach((key, outcome) -> {
             Optional<BucketEntry> entry = outcome.value();
             if (entry != null) {
@@ -166,11 +169,11 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
     /** Sends a request for each key before it waits for the first answer. */
     private static Map<String, Attempt<Optional<BucketEntry>>> requestEach(
             Collection<String> keys,
+            Duration limit,
             Function<String, CompletableFuture<RequestOutcome>> request,
             Function<RequestOutcome, Attempt<Optional<BucketEntry>>> reader)
             throws InterruptedException {
-        Map<String, CompletableFuture<RequestOutcome>> asked = new LinkedHashMap<>();
-        keys.forEach(key -> asked.put(key, request.apply(key)));
+        Map<String, CompletableFuture<RequestOutcome>> asked = askAll(keys, request, limit);
         Map<String, Attempt<Optional<BucketEntry>>> answers = new LinkedHashMap<>();
         for (Map.Entry<String, CompletableFuture<RequestOutcome>> each : asked.entrySet()) {
             answers.put(each.getKey(), reader.apply(await(each.getValue())));
@@ -186,7 +189,7 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
 
     private Attempt<Optional<BucketEntry>> entryOfLeader(KvBucket bucket, String key, Duration limit)
             throws InterruptedException {
-        return decodeLeader(bucket, await(requestLeader(bucket, key, limit)));
+        return decodeLeader(bucket, ask(() -> requestLeader(bucket, key, limit), limit));
     }
 
     private CompletableFuture<RequestOutcome> requestReplica(KvBucket bucket, String key, Duration limit) {
@@ -231,7 +234,7 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
     public StreamStatus inspect(KvBucket bucket) {
         return repeat(
                 bucket,
-                limit -> decodeApi(await(requestApi("STREAM.INFO", bucket, "", limit)), outcome -> {
+                limit -> decodeApi(ask(() -> requestApi("STREAM.INFO", bucket, "", limit), limit), outcome -> {
                     Optional<ApiError> error = ApiError.in(outcome);
                     if (error.isPresent()) {
                         return Attempt.failed(error.get().toString());
@@ -276,6 +279,7 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
                         limit -> chain(
                                 first,
                                 revisions,
+                                limit,
                                 request -> sender.send(
                                         "$JS.API.DIRECT.GET." + bucket.stream(),
                                         request.getBytes(StandardCharsets.UTF_8),
@@ -296,6 +300,7 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
             Attempt<Page> attempt = chain(
                     next,
                     Math.min(requests, size - entries.size()),
+                    limit,
                     request -> requestApi("STREAM.MSG.GET", bucket, request, limit),
                     outcome -> decodeLeader(bucket, outcome));
             Page part = attempt.value();
@@ -323,12 +328,14 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
     private static Attempt<Page> chain(
             long first,
             int revisions,
+            Duration limit,
             Function<String, CompletableFuture<RequestOutcome>> request,
             Function<RequestOutcome, Attempt<Optional<BucketEntry>>> reader)
             throws InterruptedException {
-        List<CompletableFuture<RequestOutcome>> asked = LongStream.range(first, first + revisions)
-                .mapToObj(revision -> request.apply("{\"seq\":" + revision + ",\"next_by_subj\":\">\"}"))
+        List<String> queries = LongStream.range(first, first + revisions)
+                .mapToObj(revision -> "{\"seq\":" + revision + ",\"next_by_subj\":\">\"}")
                 .toList();
+        List<CompletableFuture<RequestOutcome>> asked = List.copyOf(askAll(queries, request, limit).values());
         List<BucketEntry> entries = new ArrayList<>();
         long next = first;
         while (next - first < asked.size()) {
@@ -418,6 +425,27 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
         }
     }
 
+    private static RequestOutcome ask(Supplier<CompletableFuture<RequestOutcome>> request, Duration limit)
+            throws InterruptedException {
+        return await(askAll(List.of(request), Supplier::get, limit).values().iterator().next());
+    }
+
+    /** Sends requests, and after half their limit those again that have no answer. Returns the first outcome of each, in their order. */
+    private static <Q> Map<Q, CompletableFuture<RequestOutcome>> askAll(
+            Collection<Q> queries, Function<Q, CompletableFuture<RequestOutcome>> request, Duration limit)
+            throws InterruptedException {
+        Map<Q, CompletableFuture<RequestOutcome>> asked = new LinkedHashMap<>();
+        queries.forEach(query -> asked.put(query, request.apply(query)));
+        try {
+            CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
+                    .get(limit.toNanos() / 2, TimeUnit.NANOSECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            asked.replaceAll((query, first) ->
+                    first.isDone() ? first : first.applyToEither(request.apply(query), Function.identity()));
+        }
+        return asked;
+    }
+
     private static RequestOutcome await(CompletableFuture<RequestOutcome> request) throws InterruptedException {
         try {
             return request.get();
@@ -463,7 +491,7 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
 
     /** @throws DamagedBucketException when a damaged replica leads */
     private Attempt<Lead> wholeLead(KvBucket bucket, Duration limit) throws InterruptedException {
-        return decodeApi(await(requestApi("STREAM.INFO", bucket, "", limit)), info -> {
+        return decodeApi(ask(() -> requestApi("STREAM.INFO", bucket, "", limit), limit), info -> {
             Optional<ApiError> error = ApiError.in(info);
             if (error.isPresent()) {
                 return Attempt.failed(error.get().toString());

@@ -104,8 +104,9 @@ public final class FileStreams {
 
     /** Creates the streams, that of the records last. If servers are missing, they get at least a majority of the replicas. */
     void create(int replicas) {
-        Creation.withMajorityOf(replicas, chunks::create);
-        Creation.withMajorityOf(replicas, records::create);
+        FileStreams patient = withLimit(limit.multipliedBy(2)); // a creation is a write and an election
+        Creation.withMajorityOf(replicas, patient.chunks::create);
+        Creation.withMajorityOf(replicas, patient.records::create);
         exists = true;
     }
 

@@ -5,7 +5,6 @@ import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.Store;
-import io.unibus.streams.history.stream.HistoryRange;
 import io.unibus.streams.history.stream.HistoryStreams;
 import io.unibus.streams.history.stream.HistorySubjects;
 import io.unibus.streams.history.stream.StreamNames;
@@ -41,7 +40,7 @@ final class HistoryKeeper implements AutoCloseable {
     private static final Chore STREAMS = new Chore("the streams of histories", "checked");
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration LIST_LIMIT = Duration.ofSeconds(5);
-    private static final Duration CREATION_LIMIT = Duration.ofSeconds(3);
+    private static final Duration CREATION_LIMIT = Duration.ofSeconds(5);
 
     private final Store store;
     private final HistoryStreams streams;
@@ -49,6 +48,7 @@ final class HistoryKeeper implements AutoCloseable {
     private final IntSupplier replicas;
     private final BooleanSupplier leads;
     private final Runnable onShards;
+    private final FirstPositions positions;
     private final ChoreRunner service;
     /** Tells whether streams may exist although no room has a history. Only for the service. */
     private boolean mayHaveStreams = true;
@@ -66,7 +66,9 @@ final class HistoryKeeper implements AutoCloseable {
             IntSupplier replicas,
             BooleanSupplier leads,
             Runnable onShards,
-            KeeperServices keepers) {
+            KeeperServices keepers,
+            FirstPositions positions) {
+        this.positions = positions;
         this.service = keepers.create("history", log);
         this.onShards = onShards;
         this.store = store;
@@ -83,6 +85,7 @@ final class HistoryKeeper implements AutoCloseable {
 
     /** Creates the stream of a new room. If that fails within the limit, it is retried in the background. */
     void created(Room room, HistoryPolicy policy, Duration limit) {
+        positions.creating(room.roomId());
         try {
             create(room, policy, 1, limit);
         } catch (StreamUnavailableException e) {
@@ -113,6 +116,7 @@ final class HistoryKeeper implements AutoCloseable {
                 onShards.run();
             }
             deleteStreamsOfDeletedRooms(present, rooms);
+            positions.forgetOthers(rooms);
             List<String> failures = createMissing(present, rooms);
             failures.addAll(raiseReplicas());
             failures.addAll(convertSubjects(rooms));
@@ -139,7 +143,9 @@ final class HistoryKeeper implements AutoCloseable {
     private List<String> createMissing(Set<String> present, List<Room> rooms) {
         List<String> failures = new ArrayList<>();
         for (Room room : rooms) {
-            if (!present.containsAll(StreamNames.of(room))) {
+            if (present.containsAll(StreamNames.of(room))) {
+                positions.exists(room.roomId());
+            } else {
                 createMissing(room, present).ifPresent(failures::add);
             }
         }
@@ -158,8 +164,10 @@ final class HistoryKeeper implements AutoCloseable {
                 return Optional.of("queue " + room.roomId()
                         + " has checkpoints but no log: import a snapshot, or delete the room");
             }
-            create(room, room.policy().history().orElseThrow(), HistoryRange.firstAfterLoss(), CREATION_LIMIT);
-            log.info("created the missing history of room {}", room.roomId());
+            positions.ofMissing(room).ifPresent(first -> {
+                create(room, room.policy().history().orElseThrow(), first, CREATION_LIMIT);
+                log.info("created the missing history of room {}", room.roomId());
+            });
             return Optional.empty();
         } catch (StreamUnavailableException e) {
             return Optional.of("that of room " + room.roomId() + " cannot be created: " + e.getMessage());
@@ -174,6 +182,7 @@ final class HistoryKeeper implements AutoCloseable {
         } else {
             Creation.withMajorityOf(replicas.getAsInt(), count -> streams.create(id, policy, first, count, limit));
         }
+        positions.exists(id);
     }
 
     private List<String> raiseReplicas() {

@@ -23,6 +23,8 @@ import io.unibus.streams.jetstream.StreamUnavailableException;
 import io.unibus.streams.keeper.KeeperServices;
 import io.unibus.streams.keeper.NodeClock;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -37,11 +39,8 @@ public final class RoomHistories implements AutoCloseable {
     /** The most records in a page. */
     public static final int MAX_RECORDS = HistoryReader.MAX_RECORDS;
 
-    /**
-     * Divides the operation time-out: a page must be read in half of it, so that the answer is sent before the
-     * permission check is too old.
-     */
-    private static final int READING_DIVISOR = 2;
+    /** Allows a new stream to elect its leader on slow links. */
+    private static final Duration LEAST_CREATION_LIMIT = Duration.ofSeconds(4);
 
     private final Store store;
     private final LongSupplier disk;
@@ -85,8 +84,9 @@ public final class RoomHistories implements AutoCloseable {
                 clock);
         this.placement = new HistoryPlacement(store, budget, users, shared, settings);
         this.keeper = new HistoryKeeper(
-                store, streams, settings::subjects, settings.replicas(), settings.leads(), shared::activate, keepers);
-        this.reader = new HistoryReader(streams, nanoTime, opTimeout.dividedBy(READING_DIVISOR));
+                store, streams, settings::subjects, settings.replicas(), settings.leads(), shared::activate, keepers,
+                new FirstPositions(clock.host().instant(), nanoTime));
+        this.reader = new HistoryReader(streams, nanoTime, HistoryReader.pageLimit(opTimeout));
         this.queues = new RoomQueues(store, streams, damage, settings.leads(), opTimeout, keepers, nanoTime, clock);
         this.opTimeout = opTimeout;
     }
@@ -156,15 +156,16 @@ public final class RoomHistories implements AutoCloseable {
     }
 
     /**
-     * Creates the history of a new room, if its policy has one. If that fails within the operation time-out, it is
+     * Creates the history of a new room, if its policy has one. If that fails or takes too long, it is
      * retried later.
      */
     public void created(RoomState state) {
         Room room = state.room();
+        Duration limit = Collections.max(List.of(LEAST_CREATION_LIMIT, opTimeout));
         SharedRoom.of(state)
                 .ifPresentOrElse(
-                        placed -> shared.created(placed, opTimeout),
-                        () -> room.policy().history().ifPresent(policy -> keeper.created(room, policy, opTimeout)));
+                        placed -> shared.created(placed, limit),
+                        () -> room.policy().history().ifPresent(policy -> keeper.created(room, policy, limit)));
     }
 
     /** Deletes the stream of a deleted room, in the background. The keeper of shared histories follows the store. */
@@ -193,7 +194,7 @@ public final class RoomHistories implements AutoCloseable {
         RecordPage page = shared.read(
                 placed.get(),
                 room.policy().history().orElseThrow(),
-                opTimeout.dividedBy(READING_DIVISOR),
+                HistoryReader.pageLimit(opTimeout),
                 messages -> reader.read(messages, after, count, visibility));
         return page.with(shared.refusesWrites(room.roomId()) ? RecordPage.Sharing.FULL : RecordPage.Sharing.OPEN);
     }

@@ -31,6 +31,10 @@ record ApiAnswer(AnswerCode code, String problem, JsonValue json) {
         }
     }
 
+    int errorNumber() {
+        return JsonValueUtils.readInteger(JsonValueUtils.readObject(json, "error"), "err_code", 0);
+    }
+
     JsonValue requireSuccess() throws IOException {
         if (code != AnswerCode.SUCCESS) {
             throw new IOException(problem);

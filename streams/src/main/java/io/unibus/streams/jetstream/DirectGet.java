@@ -77,6 +77,11 @@ final class DirectGet {
         return header("Nats-Num-Pending").equals("0");
     }
 
+    /** Returns how far the replica was, which the end of an answer to {@link MessageQuery#lastOfEach} tells. */
+    long lastSequenceOfReplica() throws IOException {
+        return Long.parseLong(header("Nats-UpTo-Sequence"));
+    }
+
     Status end() {
         return reply().getStatus();
     }

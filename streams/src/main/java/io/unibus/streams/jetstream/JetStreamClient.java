@@ -33,6 +33,7 @@ import java.util.stream.Collectors;
 public final class JetStreamClient {
     static final String PURGE = "$JS.API.STREAM.PURGE.";
     private static final byte[] NO_OPTIONS = {};
+    private static final int READ_COPIES = 4;
 
     private final StreamRequests requests;
 
@@ -55,18 +56,18 @@ public final class JetStreamClient {
 
     /** Creates a stream, unless one of its name exists. */
     public Creation create(StreamConfiguration stream, Duration limit) {
-        return requests.manage(limit, management -> {
-            try {
-                management.addStream(stream);
-                return Creation.EXISTS;
-            } catch (JetStreamApiException e) {
-                return switch (AnswerCode.ofError(e.getApiErrorCode())) {
-                    case NAME_IN_USE -> Creation.EXISTS;
-                    case TOO_FEW_SERVERS -> Creation.TOO_FEW_SERVERS;
-                    default -> throw e;
-                };
+        ApiAnswer answer = requests.withShortAttempts().exchange(limit, replies -> {
+            ApiAnswer first = replies.ask("$JS.API.STREAM.CREATE." + stream.getName(), stream.serialize());
+            if (first.code() == AnswerCode.UNHEARD) {
+                throw new IOException("JetStream does not answer");
             }
+            return first;
         });
+        return switch (answer.code()) {
+            case SUCCESS, NAME_IN_USE -> Creation.EXISTS;
+            case TOO_FEW_SERVERS -> Creation.TOO_FEW_SERVERS;
+            default -> throw new StreamUnavailableException(answer.problem() + " (" + answer.errorNumber() + ")");
+        };
     }
 
     /** Applies a change to the present configuration of a stream. */
@@ -224,8 +225,16 @@ public final class JetStreamClient {
                 JsonValueUtils.readObject(JsonValueUtils.readObject(info, "state"), "lost"), "msgs");
     }
 
-    /** Returns a message as the leader has it; empty if there is none, or no stream. */
+    /** Returns a message as the current leader has it; empty if there is none, or no stream. */
     public Optional<LeaderMessage> getFromLeader(String stream, MessageQuery query, Duration limit) {
+        if (isInCluster(limit)) {
+            Optional<String> subject = query.subjectOfLast();
+            return requests.exchange(
+                    limit,
+                    replies -> subject.isPresent()
+                            ? LeaderGet.last(replies, stream, subject.get())
+                            : LeaderGet.find(replies, stream, query));
+        }
         return requests.exchange(
                         limit,
                         replies -> LeaderMessage.ask(replies, stream, query).unlessAbsent())
@@ -247,10 +256,10 @@ public final class JetStreamClient {
         });
     }
 
-    /** Asks one replica for the messages from a sequence on. Returns those that arrive before an error or the time-out. */
+    /** Reads from a sequence on, from the first replica that answers. Returns the messages that arrive before an error or the time-out. */
     public List<StreamRecord> readOnce(String stream, long from, int count, long bytes, Duration limit) {
         MessageQuery query = MessageQuery.from(from).batch(count).maxBytes(bytes);
-        return requests.exchangeOnce(limit, replies -> {
+        return requests.exchangeOnce(limit, limit.dividedBy(READ_COPIES), replies -> {
             List<StreamRecord> records = new ArrayList<>();
             try {
                 DirectGet.send(replies, stream, query).addTo(records, count);

@@ -4,15 +4,25 @@ import io.nats.client.support.JsonValue;
 import io.nats.client.support.JsonValueUtils;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.ZonedDateTime;
 import java.util.List;
 
 /**
  * Asks the leader of a stream for its state. The first answer to {@code STREAM.INFO} may be old: a replica that knows no leader
  * answers too, and so does a leader that was cut off.
+ *
+ * <p>A history cannot store a read barrier, which would take a position. So a leader counts while it has lately heard a majority.
+ * <b>Not guaranteed:</b> a deposed leader passes until its next heartbeat if a follower that it still hears has voted for another.
+ * One that wakes from a pause and reads old replies passes until it learns of the election, or its lease ends.
  */
 final class LeaderAnswer {
     /** Followers answer a heartbeat each second, and elect another leader after four seconds at the earliest. */
     private static final Duration LEASE = Duration.ofMillis(3_500);
+
+    static final String API = "$JS.API.STREAM.INFO.";
+
+    /** Longer than a deposed leader runs on before it gives up by itself. */
+    private static final Duration RIVALRY = Duration.ofSeconds(30);
 
     private LeaderAnswer() {}
 
@@ -33,25 +43,47 @@ final class LeaderAnswer {
     /** Returns the first answer, which may be old. */
     static ApiAnswer askAny(StreamReplies replies, String stream, byte[] request)
             throws IOException, InterruptedException {
-        return replies.ask("$JS.API.STREAM.INFO." + stream, request);
+        return replies.ask(API + stream, request);
     }
 
     /** Returns whether an answer is of a server without a cluster, or of a leader that a majority still follows. */
     static boolean isCurrent(ApiAnswer answer) {
         JsonValue cluster = JsonValueUtils.readValue(answer.json(), "cluster");
-        return cluster == null || isOfLeader(cluster);
+        return cluster == null || (claimsLead(cluster) && hearsMajority(cluster));
     }
 
-    /** Checks the list of the replicas other than the answering one, which says how long each has been silent. */
-    private static boolean isOfLeader(JsonValue cluster) {
+    /** Returns whether a current leader is new, and has not heard some replica in its term. That one may still answer as the leader. */
+    static boolean mayHaveRival(ApiAnswer current) {
+        JsonValue cluster = JsonValueUtils.readObject(current.json(), "cluster");
+        ZonedDateTime since = JsonValueUtils.readDate(cluster, "leader_since");
+        if (since == null) {
+            return false;
+        }
+        Duration term = Duration.between(since.toInstant(), StreamStatus.of(current.json()).time());
+        return term.compareTo(RIVALRY) < 0 && countSilent(cluster, term) > 0;
+    }
+
+    /** Returns whether the answering server takes itself for the leader. A new one tells since when only after it has applied its log. */
+    static boolean claimsLead(JsonValue cluster) {
         String leader = JsonValueUtils.readString(cluster, "leader", "");
         List<JsonValue> others = JsonValueUtils.readArray(cluster, "replicas");
-        long silent = others.stream()
-                .mapToLong(other -> JsonValueUtils.readLong(other, "active", 0))
-                .filter(nanos -> nanos == 0 || nanos > LEASE.toNanos()) // 0: this leader has never heard it
-                .count();
+        boolean isCatchingUp = !others.isEmpty()
+                && JsonValueUtils.readValue(cluster, "raft_group") != null
+                && JsonValueUtils.readValue(cluster, "leader_since") == null;
         return !leader.isEmpty()
-                && others.stream().noneMatch(other -> leader.equals(JsonValueUtils.readString(other, "name")))
-                && 2 * silent <= others.size();
+                && !isCatchingUp
+                && others.stream().noneMatch(other -> leader.equals(JsonValueUtils.readString(other, "name")));
+    }
+
+    private static boolean hearsMajority(JsonValue cluster) {
+        return 2 * countSilent(cluster, LEASE) <= JsonValueUtils.readArray(cluster, "replicas").size();
+    }
+
+    /** Counts the other replicas that the answering one has not heard for some time. */
+    private static long countSilent(JsonValue cluster, Duration time) {
+        return JsonValueUtils.readArray(cluster, "replicas").stream()
+                .mapToLong(other -> JsonValueUtils.readLong(other, "active", 0))
+                .filter(nanos -> nanos == 0 || nanos > time.toNanos()) // 0: this leader has never heard it
+                .count();
     }
 }

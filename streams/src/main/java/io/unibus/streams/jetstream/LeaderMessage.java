@@ -8,9 +8,12 @@ import java.util.Base64;
 /** A message as the leader of its stream has it. The gets of jnats would ask any replica. */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record LeaderMessage(long sequence, byte[] data) {
+    static final String API = "$JS.API.STREAM.MSG.GET.";
+
+    /** Returns the first answer, which may be that of a deposed leader. */
     static ApiAnswer ask(StreamReplies replies, String stream, MessageQuery query)
             throws IOException, InterruptedException {
-        return replies.ask("$JS.API.STREAM.MSG.GET." + stream, query.toBytes());
+        return replies.ask(API + stream, query.toBytes());
     }
 
     static LeaderMessage of(JsonValue answer) {

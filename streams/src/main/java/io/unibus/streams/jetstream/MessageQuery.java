@@ -2,18 +2,26 @@ package io.unibus.streams.jetstream;
 
 import io.unibus.protocol.JsonWriter;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Selects messages of a stream, for a get from its leader or from any replica. Immutable. */
 public final class MessageQuery {
     private final Consumer<JsonWriter> fields;
+    private final @Nullable String lastOf;
 
     private MessageQuery(Consumer<JsonWriter> fields) {
+        this(fields, null);
+    }
+
+    private MessageQuery(Consumer<JsonWriter> fields, @Nullable String lastOf) {
+        this.lastOf = lastOf;
         this.fields = fields;
     }
 
     public static MessageQuery lastOf(String subject) {
-        return new MessageQuery(json -> json.field("last_by_subj", subject));
+        return new MessageQuery(json -> json.field("last_by_subj", subject), subject);
     }
 
     /** Selects the first message of a subject from a sequence on. */
@@ -39,6 +47,11 @@ public final class MessageQuery {
 
     private MessageQuery and(Consumer<JsonWriter> more) {
         return new MessageQuery(fields.andThen(more));
+    }
+
+    /** Returns the subject whose last message is selected; empty for other queries. */
+    Optional<String> subjectOfLast() {
+        return Optional.ofNullable(lastOf);
     }
 
     byte[] toBytes() {

@@ -25,6 +25,9 @@ import java.util.function.Supplier;
 
 /** Streams in memory, for tests with lagging replicas and missing servers. Thread-safe. */
 final class FakeHistoryStreams implements HistoryStreams {
+    /** The first position of the stream that was created last. */
+    volatile long createdAt;
+
     private final Map<String, Integer> replicas = new ConcurrentHashMap<>();
     private final List<StreamRecord> records = new CopyOnWriteArrayList<>();
     private final List<Integer> asked = new CopyOnWriteArrayList<>();
@@ -91,6 +94,7 @@ final class FakeHistoryStreams implements HistoryStreams {
         if (count > servers) {
             return Creation.TOO_FEW_SERVERS;
         }
+        createdAt = first;
         replicas.putIfAbsent(BusSubjects.historyStream(room), count);
         return Creation.EXISTS;
     }

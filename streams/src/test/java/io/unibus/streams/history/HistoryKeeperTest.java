@@ -15,6 +15,7 @@ import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
 import io.unibus.store.RoomState;
 import io.unibus.store.errors.StoreUnavailableException;
+import io.unibus.streams.history.stream.HistoryRange;
 import io.unibus.streams.history.stream.HistorySubjects;
 import io.unibus.streams.keeper.KeeperServices;
 import io.unibus.testsupport.HangLimit;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -42,8 +44,10 @@ final class HistoryKeeperTest {
     private volatile boolean leads = true;
     private volatile HistorySubjects subjects = HistorySubjects.ONE_WAY;
     private final KeeperServices keepers = new KeeperServices(Duration.ofMillis(10), System::nanoTime);
+    private final AtomicLong nanos = new AtomicLong();
+    private final FirstPositions positions = new FirstPositions(Instant.EPOCH.plusSeconds(1), nanos::get);
     private final HistoryKeeper keeper =
-            new HistoryKeeper(store, streams, () -> subjects, replicas::get, () -> leads, () -> {}, keepers);
+            new HistoryKeeper(store, streams, () -> subjects, replicas::get, () -> leads, () -> {}, keepers, positions);
 
     @AfterEach
     void end() {
@@ -89,6 +93,44 @@ final class HistoryKeeperTest {
         keeper.start();
         streams.silent = false;
         await(() -> streams.replicas(HangLimit.DURATION).equals(Map.of("ROOM_a", 3)));
+    }
+
+    @Test
+    void lateStreamBeginsAtOneAndALostOneAboveAllPositions() {
+        long afterLoss = HistoryRange.firstAfterLoss();
+        streams.silent = true;
+        keeper.created(room("a", MEBIBYTE), MEBIBYTE, HangLimit.DURATION);
+        streams.silent = false;
+        keeper.start();
+        await(() -> streams.names(HangLimit.DURATION).contains("ROOM_a"));
+        assertThat(streams.createdAt).isEqualTo(1);
+
+        streams.delete("ROOM_a", HangLimit.DURATION);
+
+        await(() -> streams.names(HangLimit.DURATION).contains("ROOM_a"));
+        assertThat(streams.createdAt).isGreaterThanOrEqualTo(afterLoss);
+    }
+
+    @Test
+    void otherNodesLeaveANewRoomToItsCreatorForAWhile() {
+        FirstPositions other = new FirstPositions(Instant.EPOCH, nanos::get);
+        Room late = room("a", MEBIBYTE);
+        Room lost = room("b", MEBIBYTE);
+        other.exists(lost.roomId());
+
+        assertThat(other.ofMissing(lost).orElseThrow()).isGreaterThan(1);
+        assertThat(other.ofMissing(late)).isEmpty();
+        nanos.addAndGet(FirstPositions.CREATORS_TURN.toNanos());
+        assertThat(other.ofMissing(late).orElseThrow()).isGreaterThan(1);
+    }
+
+    @Test
+    void creatorAssumesALossOnceTheRoomIsOld() {
+        Room room = room("a", MEBIBYTE);
+        positions.creating(room.roomId());
+        nanos.addAndGet(FirstPositions.YOUTH.toNanos());
+
+        assertThat(positions.ofMissing(room).orElseThrow()).isGreaterThan(1);
     }
 
     @Test
@@ -154,7 +196,7 @@ final class HistoryKeeperTest {
         keeper.created(room("a", MEBIBYTE), MEBIBYTE, HangLimit.DURATION);
         FakeHistoryStreams same = streams;
         HistoryKeeper other =
-                new HistoryKeeper(new MemoryStore(), same, () -> subjects, () -> 1, () -> true, () -> {}, keepers);
+                new HistoryKeeper(new MemoryStore(), same, () -> subjects, () -> 1, () -> true, () -> {}, keepers, positions);
         other.start();
         other.close();
         assertThat(same.replicas(HangLimit.DURATION)).containsOnlyKeys("ROOM_a");

@@ -23,6 +23,7 @@ import io.unibus.streams.history.stream.JetStreamHistory;
 import io.unibus.streams.jetstream.Freshness;
 import io.unibus.streams.jetstream.JetStreamClient;
 import io.unibus.streams.jetstream.KeyedStream;
+import io.unibus.streams.jetstream.MessageQuery;
 import io.unibus.streams.jetstream.StreamStatus;
 import io.unibus.testsupport.HangLimit;
 import java.net.InetAddress;
@@ -91,12 +92,13 @@ final class StaleAnswersIT {
         server.close();
     }
 
-    /** The answers are those of a replica without a leader, of a follower, and of a leader that was cut off. */
+    /** The answers are those of a replica without a leader, of a follower, of a leader that has not applied its log, and of a leader that was cut off. */
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "{'replicas':[{'name':'a'},{'name':'b'},{'name':'c'}]}",
                 "{'leader':'a','replicas':[{'name':'a','active':5},{'name':'c'}]}",
+                "{'leader':'b','raft_group':'g','replicas':[{'name':'a','active':5},{'name':'c','active':5}]}",
                 "{'leader':'b','replicas':[{'name':'a','active':4100000000},{'name':'c','active':4200000000}]}"
             })
     void historiesAndQueuesEndWhereTheLeaderSays(String stale) {
@@ -111,6 +113,33 @@ final class StaleAnswersIT {
                         .lastSequence(0, Deadline.in(HangLimit.DURATION, System::nanoTime)))
                 .isEqualTo(7);
         assertThatThrownBy(() -> client.probeStatus("ANY", HangLimit.DURATION)).hasMessage("it has no leader");
+    }
+
+    @Test
+    void messageCountsOnlyBesideTheStateOfACurrentLeader() {
+        List<String> states = List.of(
+                info("{'leader':'b','replicas':[{'name':'a','active':4100000000},{'name':'c'}]}", 3),
+                "{'error':{'err_code':10059}}",
+                info(LEADER, 7));
+        AtomicInteger asked = new AtomicInteger();
+        replicas.subscribe("$JS.API.STREAM.INFO.*", request -> answer(request, states.get(asked.getAndIncrement())));
+        replicas.subscribe("$JS.API.STREAM.MSG.GET.*", request -> answer(request, "{'message':{'seq':" + asked + "}}"));
+
+        assertThat(client.getFromLeader("ANY", MessageQuery.lastOf("a"), HangLimit.DURATION).orElseThrow().sequence())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void answerStillCountsAfterItsRequestWasSentAgain() {
+        List<Message> copies = new ArrayList<>();
+        replicas.subscribe("$JS.API.STREAM.INFO.*", request -> {
+            copies.add(request);
+            if (copies.size() == 2) {
+                answer(copies.get(0), info(LEADER, 7));
+            }
+        });
+
+        assertThat(streams.range(ROOM, HangLimit.DURATION).last()).isEqualTo(7);
     }
 
     @Test

@@ -26,7 +26,7 @@ public final class QueueFrames {
     /** Up to this distance between two positions, reading the frames between them is cheaper than another request. */
     private static final int NEAR = 8;
 
-    private static final Duration QUICK_LIMIT = Duration.ofMillis(300);
+    private static final Duration QUICK_LIMIT = Duration.ofMillis(1_200);
 
     private final RoomId room;
     private final QueueStream stream;

@@ -11,6 +11,8 @@ import io.unibus.streams.history.stream.QueueStream;
 import io.unibus.streams.keeper.KeeperServices;
 import io.unibus.streams.keeper.NodeClock;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -20,6 +22,9 @@ import java.util.function.LongSupplier;
 public final class RoomQueues implements AutoCloseable {
     /** Limits each request of a trim. */
     private static final Duration TRIM_LIMIT = Duration.ofSeconds(8);
+
+    /** Limits a member's request, in operation time-outs. Each of its steps may take one. */
+    private static final int REQUEST_TIMEOUTS = 10;
 
     private final HistoryStreams streams;
     private final Duration opTimeout;
@@ -51,12 +56,13 @@ public final class RoomQueues implements AutoCloseable {
     }
 
     public QueueAccess open(Room room) {
-        QueueStream stream = streams.queue(room.roomId(), Deadline.in(opTimeout, nanoTime)::left);
+        Deadline end = Deadline.in(opTimeout.multipliedBy(REQUEST_TIMEOUTS), nanoTime);
+        QueueStream stream = streams.queue(room.roomId(), () -> Collections.min(List.of(opTimeout, end.left())));
         return new QueueAccess(
                 room.roomId(),
                 QueueAllowance.of(room.policy().history().orElseThrow()),
                 stream,
-                framesOf(room, stream, opTimeout.dividedBy(2)),
+                framesOf(room, stream, HistoryReader.pageLimit(opTimeout)),
                 losses,
                 clock,
                 Deadline.in(opTimeout.dividedBy(4), nanoTime),

@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
 
 /** Follows the sizes and clocks of the shards, and notices records that this node has missed. Thread-safe. */
 final class ShardWatch {
-    private static final Duration LIMIT = Duration.ofMillis(500);
+    private static final Duration LIMIT = Duration.ofSeconds(1);
 
     /** The difference up to which the own clock is used, since it is more exact than an answer. */
     private static final Duration TOLERANCE = Duration.ofSeconds(2);

@@ -35,6 +35,9 @@ final class SharedHeads implements HistorySequencer.HeadLoader, AutoCloseable {
     private static final int MAX_REMEMBERED = 20_000;
     private static final Duration LIMIT = Duration.ofSeconds(1);
 
+    /** The further time for beginning a history, which takes several requests to a shard that has just answered. */
+    private static final Duration BEGIN_LIMIT = Duration.ofSeconds(4);
+
     private final Store store;
     private final ShardStreams streams;
     private final SharedIndex index;
@@ -189,6 +192,7 @@ final class SharedHeads implements HistorySequencer.HeadLoader, AutoCloseable {
             Optional<RecordMark> head = streams.head(room, deadline);
             checkEnd(room, before, head);
             if (head.isEmpty()) {
+                deadline = deadline.later(BEGIN_LIMIT);
                 begin(room, deadline);
             } else {
                 index.reported(room, before, head);

@@ -42,7 +42,7 @@ final class SharedKeeper implements AutoCloseable {
     /** A survey pauses this many times as long as it works. */
     private static final int SURVEY_REST = 3;
 
-    private static final Duration LIMIT = Duration.ofSeconds(3);
+    private static final Duration LIMIT = Duration.ofSeconds(6);
 
     /** The time between two purges of a room, in which others get their turn. */
     private static final long REST_MILLIS = 250;

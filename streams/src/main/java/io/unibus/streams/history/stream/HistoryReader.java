@@ -5,6 +5,7 @@ import io.unibus.streams.jetstream.StreamRecord;
 import io.unibus.streams.jetstream.StreamUnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -34,6 +35,9 @@ public final class HistoryReader {
     /** Limits the ranges of lost messages in a page. */
     private static final int MAX_HOLES = 32;
 
+    /** Allows the requests of a page on links with round trips of 600 ms. */
+    private static final Duration LEAST_PAGE_LIMIT = Duration.ofSeconds(4);
+
     private final HistoryStreams streams;
     private final LongSupplier nanoTime;
     private final Duration limit;
@@ -43,6 +47,11 @@ public final class HistoryReader {
         this.streams = streams;
         this.nanoTime = nanoTime;
         this.limit = limit;
+    }
+
+    /** Returns the time limit for a page that a member waits for. */
+    public static Duration pageLimit(Duration opTimeout) {
+        return Collections.max(List.of(LEAST_PAGE_LIMIT, opTimeout.dividedBy(2)));
     }
 
     /**
