@@ -72,7 +72,7 @@ public final class Bootstrap {
         if (replicas < 1 || replicas > 5) {
             throw new IllegalArgumentException("replicas are 1 to 5, not " + replicas);
         }
-        BucketAdmin buckets = new JetStreamBucketAdmin(control, nodeName);
+        BucketAdmin buckets = new JetStreamBucketAdmin(control, nodeName, servers::roundTrip);
         ClusterFormation formation = new ClusterFormation(
                 buckets,
                 replicas,

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 /** The buckets of a running cluster, for a command that reads or fills them. Existing buckets are not changed. */
 public final class ClusterBuckets {
     private static final long LIMIT_MILLIS = 10_000;
-    /** The time limit of a request, which may go to another host far away. */
-    private static final Duration ATTEMPT = Duration.ofSeconds(2);
+    /** Allows for a server on another host far away. */
+    private static final Duration ROUND_TRIP = Duration.ofMillis(700);
 
     private final BucketAdmin admin;
     private final TimeSource time;
@@ -29,7 +29,7 @@ public final class ClusterBuckets {
 
     /** Manages the buckets over a connection to the account that owns them, which the caller closes. */
     public static ClusterBuckets over(Connection connection) {
-        return new ClusterBuckets(new JetStreamBucketAdmin(() -> connection, "command", ATTEMPT), TimeSource.system());
+        return new ClusterBuckets(new JetStreamBucketAdmin(() -> connection, "command", () -> ROUND_TRIP), TimeSource.system());
     }
 
     /**

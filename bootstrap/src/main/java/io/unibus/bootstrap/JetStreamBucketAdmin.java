@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,21 +51,17 @@ public final class JetStreamBucketAdmin implements BucketAdmin {
 
     private final ConnectionSource connections;
     private final String barrierKey;
-    private final Duration attempt;
+    private final Supplier<Duration> roundTrip;
 
     /**
      * Creates the admin.
      *
      * @param nodeName the name of this node, which becomes part of a key
+     * @param roundTrip returns the present time of a round trip between servers, with which all time limits grow
      */
-    public JetStreamBucketAdmin(ConnectionSource connections, String nodeName) {
-        this(connections, nodeName, ATTEMPT);
-    }
-
-    /** @param attempt the time limit of a request */
-    JetStreamBucketAdmin(ConnectionSource connections, String nodeName, Duration attempt) {
+    public JetStreamBucketAdmin(ConnectionSource connections, String nodeName, Supplier<Duration> roundTrip) {
         this.connections = connections;
-        this.attempt = attempt;
+        this.roundTrip = roundTrip;
         this.barrierKey = "_fence." + nodeName.replaceAll("[^-_=a-zA-Z0-9]", "_");
     }
 
@@ -115,7 +112,7 @@ public final class JetStreamBucketAdmin implements BucketAdmin {
     public boolean confirm(Bucket bucket, Duration limit) {
         // Not through `KeyValue`, which would first ask for the stream's configuration.
         JetStreamOptions options =
-                JetStreamOptions.builder().requestTimeout(limit).build();
+                JetStreamOptions.builder().requestTimeout(withTravel(limit)).build();
         return succeeds(connection -> connection
                         .jetStream(options)
                         .publish(bucket.subject(barrierKey), new byte[0])
@@ -224,15 +221,20 @@ public final class JetStreamBucketAdmin implements BucketAdmin {
         }
     }
 
-    private JetStreamManagement management(Connection connection) throws IOException {
-        return connection.jetStreamManagement(
-                JetStreamOptions.builder().requestTimeout(attempt).build());
+    /** Adds a round trip to the leader, one from there to its quorum, and one to spare. */
+    private Duration withTravel(Duration limit) {
+        return limit.plus(roundTrip.get().multipliedBy(3));
     }
 
-    private static KeyValue keyValue(Connection connection, Bucket bucket, Duration limit) throws IOException {
+    private JetStreamManagement management(Connection connection) throws IOException {
+        return connection.jetStreamManagement(
+                JetStreamOptions.builder().requestTimeout(withTravel(ATTEMPT)).build());
+    }
+
+    private KeyValue keyValue(Connection connection, Bucket bucket, Duration limit) throws IOException {
         return connection.keyValue(
                 bucket.bucketName(),
-                KeyValueOptions.builder().jsRequestTimeout(limit).build());
+                KeyValueOptions.builder().jsRequestTimeout(withTravel(limit)).build());
     }
 
     private static BucketResponse found(Bucket bucket, StreamInfo stream) {

@@ -14,6 +14,7 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,32 +25,33 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
 /**
  * Probes the route ports of peers: connects, makes the TLS handshake if routes use TLS, reads the greeting and
- * disconnects. Probes all peers in parallel, within a second. Thread-safe; closed by whoever created it.
+ * disconnects. Probes all peers in parallel, within 4 seconds. Thread-safe; closed by whoever created it.
  */
 public final class PeerProbes implements AutoCloseable {
-    /**
-     * The time limit for connecting. It is short because two consecutive probes must detect a partition within 2.5
-     * seconds.
-     */
-    public static final int CONNECT_MILLIS = 300;
+    /** The time that nats-server allows for the connection of a route. */
+    private static final int CONNECT_MILLIS = 1_000;
 
-    private static final int ANSWER_MILLIS = 400;
-    private static final long RESOLVE_MILLIS = 100;
-    /** The time limit for all probes together, and for resolving a name for the first time. */
-    private static final long LIMIT_MILLIS = 850;
+    private static final int ANSWER_MILLIS = 1_500;
+    /** The time limit of a whole probe, which resolves a name and takes three round trips. */
+    private static final long LIMIT_MILLIS = 4_000;
 
     private static final int MAX_GREETING_BYTES = 1 << 16;
 
     private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("peer-probe"));
-    private final AddressCache addresses;
+    private final Resolver resolver;
     private final RouteTls tls;
+
+    /** Resolves a host name, which may take long. */
+    @FunctionalInterface
+    interface Resolver {
+        InetAddress resolve(String host) throws UnknownHostException;
+    }
 
     /**
      * Creates the probes.
@@ -60,46 +62,35 @@ public final class PeerProbes implements AutoCloseable {
         this(tls, InetAddress::getByName);
     }
 
-    PeerProbes(Supplier<Optional<SSLContext>> tls, AddressCache.Resolver resolver) {
+    PeerProbes(Supplier<Optional<SSLContext>> tls, Resolver resolver) {
         this.tls = new RouteTls(tls);
-        this.addresses = new AddressCache(resolver, threads, RESOLVE_MILLIS, LIMIT_MILLIS);
+        this.resolver = resolver;
     }
 
-    /**
-     * Probes the peers. Returns the results in the order of the peers. With TLS, the first call prepares this process for
-     * handshakes; if that takes too long, the status of every peer is {@code UNKNOWN}.
-     */
+    /** Probes the peers, and returns the results in their order. */
     public List<ProbeResult> probe(List<PeerAddress> peers) throws InterruptedException {
-        CompletableFuture<Void> prepared = tls.warmUp(threads);
-        List<CompletableFuture<ProbeResult>> running = new ArrayList<>();
-        for (PeerAddress peer : peers) {
-            running.add(prepared.handleAsync((done, failure) -> probe(peer), threads)); // probes work without it too
-        }
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LIMIT_MILLIS);
         List<ProbeResult> reached = new ArrayList<>();
-        for (int i = 0; i < peers.size(); i++) {
-            reached.add(await(running.get(i), peers.get(i), deadline - System.nanoTime()));
+        for (CompletableFuture<ProbeResult> running : peers.stream().map(this::begin).toList()) {
+            try {
+                reached.add(running.get());
+            } catch (ExecutionException e) {
+                throw new IllegalStateException("a probe that fails has the status UNKNOWN", e);
+            }
         }
         return reached;
     }
 
-    private static ProbeResult await(CompletableFuture<ProbeResult> running, PeerAddress peer, long nanos)
-            throws InterruptedException {
-        try {
-            return running.get(Math.max(0, nanos), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException | ExecutionException e) {
-            return ProbeResult.without(peer, ProbeResult.Status.UNKNOWN);
-        }
+    /** Begins a probe, which always completes normally within its time limit. */
+    CompletableFuture<ProbeResult> begin(PeerAddress peer) {
+        return CompletableFuture.supplyAsync(() -> probe(peer), threads)
+                .orTimeout(LIMIT_MILLIS, TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> ProbeResult.without(peer, ProbeResult.Status.UNKNOWN));
     }
 
     private ProbeResult probe(PeerAddress peer) {
         try {
-            return addresses
-                    .of(peer.host())
-                    .map(address -> probe(peer, address))
-                    .orElse(ProbeResult.without(peer, ProbeResult.Status.UNKNOWN));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            return probe(peer, resolver.resolve(peer.host()));
+        } catch (UnknownHostException e) {
             return ProbeResult.without(peer, ProbeResult.Status.UNKNOWN);
         }
     }

@@ -9,6 +9,7 @@ import io.nats.client.support.JsonValue;
 import io.nats.client.support.JsonValueUtils;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.kv.Deadline;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,7 +36,7 @@ public final class SystemAccountMonitor implements ServerMonitor {
 
     private static final Duration LIMIT = Duration.ofMillis(500);
     /** A route that takes longer is closed for its missing pongs. */
-    private static final Duration CONGESTED_LIMIT = Duration.ofSeconds(3);
+    public static final Duration CONGESTED_LIMIT = Duration.ofSeconds(3);
 
     private static final String PING = "$SYS.REQ.SERVER.PING.";
     private static final String SERVER = "$SYS.REQ.SERVER.";
@@ -43,6 +44,8 @@ public final class SystemAccountMonitor implements ServerMonitor {
 
     private final ConnectionSource system;
     private final byte[] streamsOfAccount;
+    private volatile Duration roundTrip = Duration.ZERO;
+    private volatile Deadline roundTripExpiry = Deadline.in(Duration.ZERO, System::nanoTime);
 
     /**
      * Creates the monitor. Does not connect itself.
@@ -92,9 +95,19 @@ public final class SystemAccountMonitor implements ServerMonitor {
 
     /** Returns whether a route of this node's server is slow, without asking any other. */
     public boolean hasSlowRoute() {
-        return own("ROUTEZ").stream()
-                .flatMap(routes -> timesOf(routes).values().stream())
-                .anyMatch(time -> time.compareTo(RouteLatencies.MIN_SLOW) >= 0);
+        return roundTrip().compareTo(RouteLatencies.MIN_SLOW) >= 0;
+    }
+
+    /** Returns the round-trip time of the slowest route of this node's server, as of the last second; zero without one. */
+    public Duration roundTrip() {
+        if (roundTripExpiry.hasPassed()) {
+            roundTrip = own("ROUTEZ").stream()
+                    .flatMap(routes -> timesOf(routes).values().stream())
+                    .max(Duration::compareTo)
+                    .orElse(Duration.ZERO);
+            roundTripExpiry = Deadline.in(Duration.ofSeconds(1), System::nanoTime);
+        }
+        return roundTrip;
     }
 
     private static Map<String, Duration> timesOf(JsonValue routes) {
@@ -177,7 +190,7 @@ public final class SystemAccountMonitor implements ServerMonitor {
         });
     }
 
-    /** Collects answers until they are complete, or until the time limit. */
+    /** Collects answers until they are complete, or until the time limit, to which slow routes add two round trips. */
     private List<JsonValue> all(String question, byte[] body, Duration limit, Predicate<List<JsonValue>> complete) {
         List<JsonValue> answers = new ArrayList<>();
         try {
@@ -186,7 +199,7 @@ public final class SystemAccountMonitor implements ServerMonitor {
             Subscription subscription = connection.subscribe(inbox);
             try {
                 connection.publish(PING + question, inbox, body);
-                long deadline = System.nanoTime() + limit.toNanos();
+                long deadline = System.nanoTime() + limit.plus(roundTrip().multipliedBy(2)).toNanos();
                 while (!complete.test(answers)) {
                     long left = deadline - System.nanoTime();
                     @Nullable Message answer = left > 0 ? subscription.nextMessage(Duration.ofNanos(left)) : null;

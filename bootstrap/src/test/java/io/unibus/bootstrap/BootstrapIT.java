@@ -68,7 +68,7 @@ class BootstrapIT {
     }
 
     private void assertWhole() throws IOException, InterruptedException {
-        JetStreamBucketAdmin buckets = new JetStreamBucketAdmin(cluster.control(0), "test");
+        JetStreamBucketAdmin buckets = new JetStreamBucketAdmin(cluster.control(0), "test", () -> Duration.ZERO);
         for (Bucket bucket : Bucket.values()) {
             assertThat(buckets.look(bucket)).isInstanceOfSatisfying(BucketResponse.Found.class, found -> {
                 assertThat(found.status().isWholeAt(3)).as("%s", found).isTrue();
@@ -105,13 +105,13 @@ class BootstrapIT {
         assertThat(third.join().replicas()).isEqualTo(3);
         second.join();
         assertWhole();
-        assertThat(new JetStreamBucketAdmin(cluster.control(0), "test").configure(Bucket.USERS, 5))
+        assertThat(new JetStreamBucketAdmin(cluster.control(0), "test", () -> Duration.ZERO).configure(Bucket.USERS, 5))
                 .isInstanceOf(BucketResponse.TooFewPeers.class);
     }
 
     private int replicas(int index, Bucket bucket) {
         try {
-            return new JetStreamBucketAdmin(cluster.control(index), "test").look(bucket)
+            return new JetStreamBucketAdmin(cluster.control(index), "test", () -> Duration.ZERO).look(bucket)
                             instanceof BucketResponse.Found found
                     ? found.status().replicas()
                     : 0;
@@ -220,7 +220,7 @@ class BootstrapIT {
         for (CompletableFuture<Bootstrap.Opened> opening : List.of(opening(0), opening(1), opening(2))) {
             opening.join();
         }
-        JetStreamBucketAdmin buckets = new JetStreamBucketAdmin(cluster.control(0), "test");
+        JetStreamBucketAdmin buckets = new JetStreamBucketAdmin(cluster.control(0), "test", () -> Duration.ZERO);
         for (int replicas : List.of(1, 3)) {
             TestCluster.await(
                     replicas + " replicas",

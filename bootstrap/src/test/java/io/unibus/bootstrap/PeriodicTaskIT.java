@@ -92,7 +92,7 @@ class PeriodicTaskIT {
     }
 
     private void createBuckets(int replicas) throws Exception {
-        JetStreamBucketAdmin buckets = new JetStreamBucketAdmin(cluster.control(0), "n1");
+        JetStreamBucketAdmin buckets = new JetStreamBucketAdmin(cluster.control(0), "n1", () -> Duration.ZERO);
         for (Bucket bucket : Bucket.values()) {
             TestCluster.await(
                     "bucket " + bucket,

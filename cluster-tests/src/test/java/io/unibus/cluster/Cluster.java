@@ -306,6 +306,16 @@ final class Cluster {
         });
     }
 
+    /** Drops all packets between some nodes and the others. */
+    void split(List<ClusterNode> side) {
+        for (ClusterNode one : side) {
+            nodes.stream().filter(other -> !side.contains(other)).forEach(other -> {
+                network.cut(one.number(), other.number());
+                network.cut(other.number(), one.number());
+            });
+        }
+    }
+
     /** Drops all packets from a node to the others, but not those to it. */
     void mute(int number) {
         nodes.stream()

@@ -9,7 +9,10 @@ import io.unibus.client.Rooms;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.store.records.Bucket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -17,33 +20,42 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A variant of {@link FaultKind#CONGEST} in which a leader keeps sending more than its link carries. */
 @Tag("alone")
 final class JammedLinkIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final String JAMMED = "congested link";
+    private static final Duration LIMIT = Duration.ofSeconds(150);
+
+    /** The others have recovered once each of their writes has succeeded for this long. */
+    private static final Duration STEADY = Duration.ofSeconds(15);
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
     @Test
-    void leaderWithdrawsAndTheOthersGoOn() {
+    void othersGoOnAndNoServerIsStopped() {
         Cluster cluster = scenario.aCluster().withPartitions().start().awaitReady();
         cluster.awaitReplicas(cluster.size());
         ClusterNode leader = cluster.awaitLeader(Bucket.ROOMS);
         cluster.others(leader).forEach(other -> connect(cluster, other).subscribe("ballast"));
         Connection source = connect(cluster, leader);
-        cluster.congest(leader.number());
-
-        Await.until("the leader to notice the jam", LIMIT, () -> {
-            sendBallast(source);
-            Await.pause(Duration.ofMillis(100));
-            return leader.log().contains(JAMMED);
-        });
+        List<Proc> servers = cluster.nodes().stream().map(node -> node.process().child()).toList();
         Identity owner = Identity.generate(Randoms.secure(Settings.random()));
         Rooms rooms = new Rooms(cluster.others(leader).get(0).client(owner), owner);
-        Await.until("a write through another node", LIMIT, () -> canCreateRoom(rooms));
+        AtomicBoolean isOver = new AtomicBoolean();
+        cluster.congest(leader.number());
+
+        try (Workers ballast = new Workers()) {
+            ballast.begin(() -> {
+                while (!isOver.get()) {
+                    source.publish("ballast", new byte[16 << 10]);
+                    Await.pause(Duration.ofMillis(100));
+                }
+            });
+            Timeline.print("the others recovered from the jam after " + awaitSteadyWrites(rooms).toMillis() + " ms");
+            isOver.set(true);
+            ballast.awaitEnd();
+        }
 
         cluster.heal();
         cluster.awaitRecovered();
-        assertThat(cluster.others(leader)).noneMatch(other -> other.log().contains(JAMMED));
+        assertThat(servers).allMatch(Proc::isRunning);
     }
 
     private Connection connect(Cluster cluster, ClusterNode node) {
@@ -52,12 +64,18 @@ final class JammedLinkIT {
         return connection;
     }
 
-    private static void sendBallast(Connection source) {
-        try {
-            source.publish("ballast", new byte[16 << 10]);
-        } catch (IllegalStateException e) {
-            // The leader ends its server before it logs why.
-        }
+    /** Returns the time until the last write that failed. */
+    private static Duration awaitSteadyWrites(Rooms rooms) {
+        long begin = System.nanoTime();
+        AtomicLong lastFailure = new AtomicLong(begin);
+        Await.until("steady writes through another node", LIMIT.plus(STEADY), () -> {
+            Await.pause(Duration.ofMillis(500));
+            if (!canCreateRoom(rooms)) {
+                lastFailure.set(System.nanoTime());
+            }
+            return System.nanoTime() - lastFailure.get() >= STEADY.toNanos();
+        });
+        return Duration.ofNanos(lastFailure.get() - begin);
     }
 
     private static boolean canCreateRoom(Rooms rooms) {

@@ -2,6 +2,7 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.HangLimit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -29,19 +30,26 @@ final class UnreadLogIT {
         node.stop();
     }
 
-    /** The node must end its server although it first reports that to a log that takes nothing. */
+    /** The node must keep its peers out, also with bus-auth {@code off}, although it reports that to a log that takes nothing. */
     @Test
-    void nodeThatIsCutOffEndsItsServer() {
+    void nodeThatIsCutOffKeepsItsPeersOut() {
         Cluster cluster = scenario.aCluster().withNodes(3).withPartitions().prepare();
         cluster.node(3).through(unreadLog());
         cluster.start();
         cluster.awaitReady();
         cluster.awaitReplicas(3);
-        Proc server = cluster.node(3).process().child();
+        BusMember peer = BusMember.withoutIdentity(cluster.node(3).nats());
+        scenario.closeAfterwards(peer);
+        Await.until("the login", HangLimit.DURATION, peer::isConnected);
         cluster.isolate(3);
-        Await.until("the end of the server that is cut off", TierLimit.ofSeconds(10), () -> !server.isRunning());
+        Await.until("the end of the connection", TierLimit.ofSeconds(10), () -> peer.losses() > 0);
+        Await.until("two logins that time out", HangLimit.DURATION, () -> {
+            assertThat(peer.isConnected()).isFalse();
+            return peer.losses() > 2;
+        });
         cluster.heal();
         cluster.awaitRecovered();
+        Await.until("the peer's return", HangLimit.DURATION, peer::isConnected);
     }
 
     private List<String> unreadLog() {

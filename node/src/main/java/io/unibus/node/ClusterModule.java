@@ -8,6 +8,7 @@ import io.unibus.node.cluster.NodeDirectory;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.StoreKind;
 import io.unibus.node.host.NodeInfo;
+import io.unibus.streams.damage.StreamDamage;
 import java.time.InstantSource;
 import java.util.Optional;
 import javax.inject.Singleton;
@@ -19,9 +20,9 @@ final class ClusterModule {
 
     @Provides
     @Singleton
-    static Optional<ClusterKeeper> clusterKeeper(NodeConfig config, NodeInfo info, NodeBus bus, InstantSource clock) {
+    static Optional<ClusterKeeper> clusterKeeper(NodeConfig config, NodeInfo info, NodeBus bus, StreamDamage damage, InstantSource clock) {
         return config.store() == StoreKind.KV
-                ? Optional.of(new ClusterKeeper(config, info, bus, clock))
+                ? Optional.of(new ClusterKeeper(config, info, bus, damage, clock))
                 : Optional.empty();
     }
 

@@ -116,7 +116,7 @@ public final class JoinResponder implements AutoCloseable {
         this.ownName = ownName;
         this.listen = listen;
         this.connections = control;
-        this.buckets = new JetStreamBucketAdmin(control, ownName);
+        this.buckets = new JetStreamBucketAdmin(control, ownName, servers::roundTrip);
         this.servers = servers;
         this.disk = disk;
         this.founders = founders;

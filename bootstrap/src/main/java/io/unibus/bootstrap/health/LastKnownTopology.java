@@ -1,12 +1,8 @@
 package io.unibus.bootstrap.health;
 
-import io.unibus.bootstrap.ProbeResult;
-import io.unibus.bootstrap.Quorum;
 import io.unibus.store.records.Bucket;
-import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -54,36 +50,5 @@ record LastKnownTopology(int size, Map<Bucket, Set<String>> replicas) {
 
     int sizeOr(int configured) {
         return size > 0 ? size : configured;
-    }
-
-    /**
-     * Returns whether this node's server and the reachable ones can hold a majority of the replicas of a bucket. Counts
-     * only buckets of which this node's server has a replica. An unreachable peer without a known name counts as the
-     * holder of an unidentified replica.
-     *
-     * @param connected the names of connected servers that are not among the peers
-     */
-    boolean hasMajority(String ownName, List<KnownPeers.Server> peers, Collection<String> connected) {
-        Set<String> unreachable = new HashSet<>();
-        Set<String> known = new HashSet<>(connected);
-        known.add(ownName);
-        int namelessUnreachable = 0;
-        for (KnownPeers.Server peer : peers) {
-            boolean isUnreachable = peer.status() == ProbeResult.Status.UNREACHABLE;
-            peer.name().ifPresent(known::add);
-            peer.name().filter(name -> isUnreachable).ifPresent(unreachable::add);
-            namelessUnreachable += isUnreachable && peer.name().isEmpty() ? 1 : 0;
-        }
-        for (Set<String> servers : replicas.values()) {
-            long unreachableHere =
-                    servers.stream().filter(unreachable::contains).count();
-            long unknown =
-                    servers.stream().filter(name -> !known.contains(name)).count();
-            long here = servers.size() - unreachableHere - Math.min(unknown, namelessUnreachable);
-            if (servers.contains(ownName) && here >= Quorum.majority(servers.size())) {
-                return true;
-            }
-        }
-        return false;
     }
 }

@@ -6,12 +6,16 @@ import io.nats.client.support.JsonParser;
 import io.nats.client.support.JsonValueUtils;
 import io.unibus.bootstrap.ServerReport;
 import io.unibus.bootstrap.SystemAccountMonitor;
+import io.unibus.protocol.JsonWriter;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.kv.ConnectionSource;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,55 +25,85 @@ public final class Leaderships {
     private static final Logger log = LoggerFactory.getLogger(Leaderships.class);
     private static final Duration LIMIT = Duration.ofMillis(500);
 
+    /** The name that nats-server gives its meta group. */
+    private static final String META = "_meta_";
+
     private final ConnectionSource system;
     private final List<Account> accounts;
+    private final Function<String, Set<String>> damagedNodes;
 
     /** An account with streams, and this node's connection to it. */
     public record Account(String name, ConnectionSource connection) {}
 
-    /** @param accounts in the order in which their groups are given up */
-    public Leaderships(ConnectionSource system, List<Account> accounts) {
+    /**
+     * @param accounts in the order in which their groups are given up
+     * @param damagedNodes returns the nodes whose replica of a group is known to be damaged
+     */
+    public Leaderships(ConnectionSource system, List<Account> accounts, Function<String, Set<String>> damagedNodes) {
         this.system = system;
         this.accounts = List.copyOf(accounts);
+        this.damagedNodes = damagedNodes;
     }
 
-    /** Hands each replicated group to another server, and returns for how many that succeeded. */
+    /** Hands each group to a replica that keeps up and is whole, if it has one. Returns for how many that succeeded. */
     int giveUp() throws InterruptedException {
         int count = 0;
-        boolean leadsMeta = false;
+        Optional<String> metaSuccessor = Optional.empty();
         try {
             for (Account account : accounts) {
-                Optional<ServerReport> report = new SystemAccountMonitor(system, account.name()).ownReport();
-                leadsMeta = report.map(ServerReport::leadsMeta).orElse(leadsMeta);
-                for (String stream : report.map(Leaderships::ledStreams).orElse(List.of())) {
-                    count += stepDown(account.connection(), "$JS.API.STREAM.LEADER.STEPDOWN." + stream) ? 1 : 0;
+                SystemAccountMonitor servers = new SystemAccountMonitor(system, account.name());
+                Optional<String> own = servers.ownReport().filter(Leaderships::leadsAny).map(ServerReport::name);
+                if (own.isEmpty()) {
+                    continue;
                 }
+                ReplicaSurvey survey = survey(servers, own.get());
+                for (Map.Entry<String, ReplicaGroup> stream : survey.streams().entrySet()) {
+                    count += stepDown(
+                            account.connection(),
+                            "$JS.API.STREAM.LEADER.STEPDOWN." + stream.getKey(),
+                            successor(own.get(), stream.getKey(), stream.getValue()));
+                }
+                metaSuccessor = survey.meta().flatMap(group -> successor(own.get(), META, group));
             }
             // The meta group goes last, since a server refuses the requests above while that group has no leader.
-            count += leadsMeta && stepDown(system, "$JS.API.META.LEADER.STEPDOWN") ? 1 : 0;
+            count += stepDown(system, "$JS.API.META.LEADER.STEPDOWN", metaSuccessor);
         } catch (StoreException | IllegalStateException | JsonParseException e) {
             log.debug("the server cannot be asked to step down", e);
         }
         return count;
     }
 
-    boolean hasAny() {
-        return accounts.stream()
-                .flatMap(account -> new SystemAccountMonitor(system, account.name()).ownReport().stream())
-                .anyMatch(report -> report.leadsMeta() || !ledStreams(report).isEmpty());
+    private static boolean leadsAny(ServerReport report) {
+        return report.leadsMeta()
+                || report.streams().values().stream().anyMatch(stream -> stream.leader().equals(report.name()));
     }
 
-    private static List<String> ledStreams(ServerReport report) {
-        return report.streams().entrySet().stream()
-                .filter(stream -> stream.getValue().leader().equals(report.name())
-                        && stream.getValue().followers().size() > 1)
-                .map(Map.Entry::getKey)
+    /** Asks the followers themselves, since a leader also calls one current that still fetches a snapshot. */
+    private static ReplicaSurvey survey(SystemAccountMonitor servers, String own) throws InterruptedException {
+        Set<String> names = new HashSet<>(servers.connectedPeers().orElse(Set.of()));
+        names.add(own);
+        return ReplicaSurvey.take(() -> servers.reportsOf(names, SystemAccountMonitor.CONGESTED_LIMIT));
+    }
+
+    /** Returns who takes over a group, if the own server leads it. The groups are spread over the fit replicas. */
+    Optional<String> successor(String own, String name, ReplicaGroup group) {
+        List<String> fit = group.replicas().stream()
+                .filter(replica -> replica.keepsUp() && !replica.leader())
+                .map(ClusterState.ReplicaState::server)
+                .filter(server -> !damagedNodes.apply(name).contains(server))
                 .toList();
+        return group.leader()
+                .filter(leader -> leader.equals(own) && !fit.isEmpty())
+                .map(leader -> fit.get(Math.floorMod(name.hashCode(), fit.size())));
     }
 
-    private static boolean stepDown(ConnectionSource source, String subject)
+    private static int stepDown(ConnectionSource source, String subject, Optional<String> successor)
             throws InterruptedException, JsonParseException {
-        Message answer = source.connection().request(subject, new byte[0], LIMIT);
-        return answer != null && JsonValueUtils.readBoolean(JsonParser.parse(answer.getData()), "success");
+        if (successor.isEmpty()) {
+            return 0;
+        }
+        byte[] body = JsonWriter.object(json -> json.object("placement", to -> to.field("preferred", successor.get())));
+        Message answer = source.connection().request(subject, body, LIMIT);
+        return answer != null && JsonValueUtils.readBoolean(JsonParser.parse(answer.getData()), "success") ? 1 : 0;
     }
 }

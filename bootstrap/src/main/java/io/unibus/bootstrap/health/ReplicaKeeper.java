@@ -59,7 +59,7 @@ public final class ReplicaKeeper implements AutoCloseable {
             ConnectionSource control,
             HeartbeatExchange heartbeats,
             InstantSource clock) {
-        this(nodeName, replicas, servers, new JetStreamBucketAdmin(control, nodeName), heartbeats::alive, clock);
+        this(nodeName, replicas, servers, new JetStreamBucketAdmin(control, nodeName, servers::roundTrip), heartbeats::alive, clock);
     }
 
     ReplicaKeeper(
@@ -85,6 +85,11 @@ public final class ReplicaKeeper implements AutoCloseable {
     /** Returns the state at the last check, which is at most some seconds old; see {@link ClusterState#at}. */
     public ClusterState state() {
         return state;
+    }
+
+    /** Returns the last known number of servers, including absent ones, or the given one before the first report. */
+    public int clusterSizeOr(int assumed) {
+        return topology.sizeOr(assumed);
     }
 
     /** Returns the last known topology of the cluster. */

@@ -1,6 +1,5 @@
 package io.unibus.bootstrap.health;
 
-import io.unibus.bootstrap.RouteLatencies;
 import io.unibus.bootstrap.SystemAccountMonitor;
 import io.unibus.store.kv.Deadline;
 import io.unibus.store.thread.PeriodicService;
@@ -14,9 +13,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes this node's server give up its leaderships while its link is congested and the other servers reach each other quickly. Raft
  * keeps a leader as long as some heartbeats arrive, so the writes of all nodes would otherwise wait for that one link.
- *
- * <p>That is not always enough: a hand-over waits behind old entries, and a slow follower still gets reads and starts elections. If the
- * congestion lasts, the node therefore withdraws for a while. Thread-safe; started once, closed by whoever started it.
+ * Thread-safe; started once, closed by whoever started it.
  */
 public final class SlowLeaderGuard implements AutoCloseable {
 
@@ -33,39 +30,15 @@ public final class SlowLeaderGuard implements AutoCloseable {
     /** Limits the elections where it is leading that fills a link, so that each new leader becomes slow in turn. */
     private static final int REST_CHECKS = 10;
 
-    /** A congestion must last this long before the node withdraws. */
-    private static final Duration PATIENCE = Duration.ofSeconds(6);
-
-    /** A node that has not led for this long stays, since its link may be full because it catches up. */
-    private static final Duration FORMER_LEADER = Duration.ofMinutes(3);
-
-    /** The least time between the beginnings of two withdrawals. */
-    private static final Duration WITHDRAWAL_INTERVAL = Duration.ofSeconds(45);
-
     private final Supplier<Duration> sinceConfirmed;
     private final BooleanSupplier hasSlowRoute;
-    private final Supplier<Link> link;
-    private final BooleanSupplier leads;
-    private final Runnable withdrawal;
+    private final BooleanSupplier isOutlier;
     private final LongSupplier nanoTime;
     private final StepDown stepDown;
     private final PeriodicService service = new PeriodicService("slow-leader-guard", log);
     private long checks;
     private long suspectUntil;
     private long restUntil;
-    private long congestedSince;
-    private Deadline formerLeader;
-    private Deadline nextWithdrawal;
-
-    enum Link {
-        USUAL,
-
-        /** The other servers reach each other much faster. */
-        SLOW,
-
-        /** Its routes stand, but no answer comes through them in time. */
-        JAMMED
-    }
 
     @FunctionalInterface
     interface StepDown {
@@ -78,43 +51,27 @@ public final class SlowLeaderGuard implements AutoCloseable {
             String nodeName,
             SystemAccountMonitor servers,
             ReplicaKeeper replicas,
-            IsolationGuard writes,
+            IsolationWatch writes,
             Leaderships leaderships) {
         this(
                 writes::sinceConfirmed,
                 servers::hasSlowRoute,
-                () -> linkOf(
-                        servers.latencies(), nodeName, replicas.membership().size()),
-                leaderships::hasAny,
+                () -> servers.latencies().isOutlier(nodeName, replicas.membership().size()),
                 leaderships::giveUp,
-                writes::withdraw,
                 System::nanoTime);
     }
 
     SlowLeaderGuard(
             Supplier<Duration> sinceConfirmed,
             BooleanSupplier hasSlowRoute,
-            Supplier<Link> link,
-            BooleanSupplier leads,
+            BooleanSupplier isOutlier,
             StepDown stepDown,
-            Runnable withdrawal,
             LongSupplier nanoTime) {
         this.sinceConfirmed = sinceConfirmed;
-        this.link = link;
         this.hasSlowRoute = hasSlowRoute;
-        this.leads = leads;
-        this.withdrawal = withdrawal;
-        this.nanoTime = nanoTime;
-        this.formerLeader = Deadline.in(Duration.ZERO, nanoTime);
-        this.nextWithdrawal = formerLeader;
+        this.isOutlier = isOutlier;
         this.stepDown = stepDown;
-    }
-
-    static Link linkOf(RouteLatencies latencies, String server, int clusterSize) {
-        if (latencies.isUnanswered(server, clusterSize)) {
-            return Link.JAMMED;
-        }
-        return latencies.isOutlier(server, clusterSize) ? Link.SLOW : Link.USUAL;
+        this.nanoTime = nanoTime;
     }
 
     public void start() {
@@ -124,39 +81,23 @@ public final class SlowLeaderGuard implements AutoCloseable {
     void check() throws InterruptedException {
         checks++;
         boolean isUnconfirmed = sinceConfirmed.get().compareTo(MAX_UNCONFIRMED) >= 0;
-        Link found = isUnconfirmed ? link.get() : linkOfOthersWrites();
-        if ((isUnconfirmed || found != Link.USUAL) && leads.getAsBoolean()) {
-            formerLeader = Deadline.in(FORMER_LEADER, nanoTime);
-        }
-        if (found == Link.USUAL) {
+        if (!(isUnconfirmed ? isOutlier.getAsBoolean() : slowsOthers())) {
             return;
         }
         boolean isConfirmed = checks <= suspectUntil;
         suspectUntil = checks + CONFIRM_WITHIN;
-        if (!isConfirmed) {
-            congestedSince = nanoTime.getAsLong();
-        } else if (isWithdrawalDue()) {
-            nextWithdrawal = Deadline.in(WITHDRAWAL_INTERVAL, nanoTime);
-            withdrawal.run();
-        } else if (found == Link.SLOW && checks > restUntil) {
+        if (isConfirmed && checks > restUntil) {
             giveUpLeads();
         }
     }
 
     /** Looks at the link although own writes succeed: a leader needs one trip on its best route, and the others two on theirs. */
-    private Link linkOfOthersWrites() {
+    private boolean slowsOthers() {
         if (!hasSlowRoute.getAsBoolean()) {
-            return Link.USUAL;
+            return false;
         }
         Deadline limit = Deadline.in(MAX_SURVEY, nanoTime);
-        Link found = link.get();
-        return limit.hasPassed() ? found : Link.USUAL;
-    }
-
-    private boolean isWithdrawalDue() {
-        return nanoTime.getAsLong() - congestedSince >= PATIENCE.toNanos()
-                && !formerLeader.hasPassed()
-                && nextWithdrawal.hasPassed();
+        return isOutlier.getAsBoolean() && limit.hasPassed();
     }
 
     private void giveUpLeads() throws InterruptedException {

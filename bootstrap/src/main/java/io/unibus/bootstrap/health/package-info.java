@@ -1,15 +1,15 @@
 /**
- * Monitors a running cluster: exchanges heartbeats, keeps the number of replicas, stops the server of an isolated node,
- * and restarts a server that accepts no writes.
+ * Monitors a running cluster: exchanges heartbeats, keeps the number of replicas, reports the isolation of this node, and
+ * hands over the leaderships of a server with a slow link. Nothing here stops a server.
  *
- * <p>When a peer counts as reachable:
+ * <p>A node whose routes all stand is never isolated, since the other nodes can close its revoked connections. Without a
+ * confirmed write, the route ports of the others decide:
  *
  * <ul>
- *   <li>A refused connection means that the host is up and its server is not: that peer works nowhere. An accepted one
- *       without a greeting, a paused server or a load balancer, counts as unreachable after 5 s; 10 s later the node
- *       tries its server again.
- *   <li>For a name that does not resolve, the last address counts: a partition often cuts off the name server too.
- *   <li>The server stays up if the majority of one of its buckets is on its side.
+ *   <li>A refused connection means that the host is up and its server is not: that node is part of no majority.
+ *   <li>If a majority accepts no connection, the node is isolated at once. A busy host still accepts them.
+ *   <li>Any other missing route counts after 10 s: a paused server, a load balancer, a name that does not resolve, or a cut
+ *       of only some paths.
  * </ul>
  */
 @NullMarked

@@ -2,7 +2,6 @@ package io.unibus.bootstrap.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.bootstrap.ProbeResult;
 import io.unibus.bootstrap.ReplicaReport;
 import io.unibus.bootstrap.ServerReport;
 import io.unibus.bootstrap.StreamReport;
@@ -10,50 +9,13 @@ import io.unibus.store.records.Bucket;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class LastKnownTopologyTest {
-    private final LastKnownTopology five = new LastKnownTopology(5, Map.of(Bucket.ROOMS, Set.of("n1", "n2", "n3")));
-
-    private static List<KnownPeers.Server> unreachable(String names) {
-        return Arrays.stream(names.split(" "))
-                .filter(name -> !name.isEmpty())
-                .map(name -> new KnownPeers.Server(
-                        Optional.of(name).filter(n -> !n.equals("?")), ProbeResult.Status.UNREACHABLE))
-                .toList();
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "n3 n4 n5, '', true",
-        "n2 n3 n4, '', false",
-        "n2 n4 n5, '', true",
-        "n4 n5 ?, '', true", // n2 or n3 is reachable
-        "n4 ? ?, '', false",
-        "? ? ?, n2, true",
-        "n2 ?, n3, true" // an obsolete address
-    })
-    void isOfTheMajorityOfABucketUnlessItsReplicasAreUnreachable(
-            String unreachable, String connected, boolean expected) {
-        Set<String> others = connected.isEmpty() ? Set.of() : Set.of(connected);
-        assertThat(five.hasMajority("n1", unreachable(unreachable), others)).isEqualTo(expected);
-    }
-
-    @Test
-    void serverWithoutAReplicaIsInNoMajority() {
-        assertThat(five.hasMajority("n4", unreachable(""), Set.of())).isFalse();
-        assertThat(LastKnownTopology.UNKNOWN.hasMajority("n1", unreachable(""), Set.of()))
-                .isFalse();
-    }
-
     @Test
     void keepsTheReplicasOfABucketAfterItsQuorumIsLost() {
         LastKnownTopology whole = LastKnownTopology.UNKNOWN.seen(state(Duration.ofMillis(500), "n2", "n3"));

@@ -59,7 +59,6 @@ public final class BusChild {
 
     private static final Duration START_LIMIT = Duration.ofSeconds(30);
     private static final Duration OWN_LOGIN_LIMIT = Duration.ofSeconds(15);
-    private static final Duration SUSPEND_LIMIT = Duration.ofMillis(500);
 
     private final NodeConfig config;
     private final NodeTls tls;
@@ -396,19 +395,6 @@ public final class BusChild {
     /** Returns mistakes in the configuration of the cluster, of this node or another, as sentences. */
     public List<String> clusterTroubles() {
         return troubles.present();
-    }
-
-    /**
-     * Stops the child immediately, and keeps it stopped until {@link #resume}.
-     *
-     * @return whether it has ended for certain
-     */
-    public boolean suspend(String reason) {
-        return started().server().suspend(reason, SUSPEND_LIMIT);
-    }
-
-    public void resume() {
-        started().server().resume();
     }
 
     /** Restarts the child gracefully. Does not wait. */

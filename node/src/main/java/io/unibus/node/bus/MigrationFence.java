@@ -3,8 +3,6 @@ package io.unibus.node.bus;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.unibus.node.bus.login.LoginGate;
-import io.unibus.node.bus.system.ConnectionId;
-import io.unibus.node.bus.system.ServerRequests;
 import io.unibus.store.thread.DaemonWorker;
 import io.unibus.store.transfer.MigrationMarker;
 import java.nio.charset.StandardCharsets;
@@ -12,12 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,22 +26,16 @@ final class MigrationFence implements AutoCloseable {
     private static final long PERIOD_MILLIS = 250;
     private static final Duration PROBE_LIMIT = Duration.ofSeconds(1);
 
-    /** Limits the lists of connections that one sweep reads. Two in a row must be empty, since one can miss some. */
-    private static final int MAX_LISTS = 20;
-
     private final Path database;
     private final LoginGate gate;
-    private final ServerRequests servers;
-    private final Supplier<Optional<String>> serverId;
+    private final PeerSweep sweep;
     private final DaemonWorker worker = new DaemonWorker("bus-migration-fence");
     private volatile Optional<Connection> control = Optional.empty();
 
-    /** @param serverId returns the id of the child, once the node can send it system requests */
-    MigrationFence(Path database, LoginGate gate, ServerRequests servers, Supplier<Optional<String>> serverId) {
+    MigrationFence(Path database, LoginGate gate, PeerSweep sweep) {
         this.database = database;
         this.gate = gate;
-        this.servers = servers;
-        this.serverId = serverId;
+        this.sweep = sweep;
     }
 
     /** Begins to watch for the end of a pause and of the migration. */
@@ -76,7 +65,7 @@ final class MigrationFence implements AutoCloseable {
             log.info("a migration takes its last step: closing the connections of peers");
             gate.set(LoginGate.State.PAUSED);
         }
-        return sweep();
+        return sweep.run();
     }
 
     private void watch() {
@@ -92,7 +81,7 @@ final class MigrationFence implements AutoCloseable {
             gate.set(LoginGate.State.OPEN);
         }
         if (gate.state() != LoginGate.State.OPEN) {
-            sweep().ifPresent(error -> log.debug("peers may still be connected: {}", error));
+            sweep.run().ifPresent(error -> log.debug("peers may still be connected: {}", error));
         }
         worker.after(PERIOD_MILLIS, this::watch);
     }
@@ -111,31 +100,6 @@ final class MigrationFence implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
-        }
-    }
-
-    /** Closes the connections of all peers. Returns the reason if some may be left. */
-    private Optional<String> sweep() {
-        Optional<String> server = serverId.get();
-        if (server.isEmpty()) {
-            return Optional.of("its nats-server is not ready");
-        }
-        try {
-            int emptyInARow = 0;
-            for (int lists = 0; lists < MAX_LISTS && emptyInARow < 2; lists++) {
-                Set<Long> peers = servers.connections(server.get(), BusAccounts.PEERS);
-                emptyInARow = peers.isEmpty() ? emptyInARow + 1 : 0;
-                CompletableFuture.allOf(peers.stream()
-                                .map(number -> servers.kick(new ConnectionId(server.get(), number)))
-                                .toArray(CompletableFuture<?>[]::new))
-                        .get();
-            }
-            return emptyInARow < 2 ? Optional.of("some stay connected") : Optional.empty();
-        } catch (ExecutionException | IllegalStateException e) {
-            return Optional.of("its nats-server does not answer");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Optional.of("it is stopping");
         }
     }
 

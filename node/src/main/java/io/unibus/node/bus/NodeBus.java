@@ -3,6 +3,7 @@ package io.unibus.node.bus;
 import io.nats.client.Connection;
 import io.unibus.cli.program.FatalException;
 import io.unibus.embeddednats.StateListener;
+import io.unibus.node.bus.access.AllowlistLoginPolicy;
 import io.unibus.node.bus.access.EnforcedAccess;
 import io.unibus.node.bus.access.LoginObserver;
 import io.unibus.node.bus.access.SubscriptionObserver;
@@ -63,6 +64,7 @@ public final class NodeBus implements AutoCloseable {
     private final PeerRoster roster;
 
     private final LoginGate gate;
+    private final PeerSweep sweep;
     /** Present for a node with a database. */
     private final Optional<MigrationFence> fence;
 
@@ -103,11 +105,12 @@ public final class NodeBus implements AutoCloseable {
         this.roster = new PeerRoster(
                 new LocalPeers(config.name(), servers, child::askableServer, BusAccounts.PEERS, enforced.isPresent()),
                 child::controlConnection);
-        this.gate = new LoginGate(loginPolicy());
+        this.gate = new LoginGate(loginPolicy(), AllowlistLoginPolicy.HOLD_LIMIT, nanoTime);
+        this.sweep = new PeerSweep(servers, child::askableServer);
         this.fence = config.store() == StoreKind.KV
                 ? Optional.empty()
                 : Optional.of(
-                        new MigrationFence(config.dataDir().resolve("unibus.db"), gate, servers, child::askableServer));
+                        new MigrationFence(config.dataDir().resolve("unibus.db"), gate, sweep));
         this.clock = clock;
     }
 
@@ -157,6 +160,17 @@ public final class NodeBus implements AutoCloseable {
         revocations.follow(store);
     }
 
+    /**
+     * Disconnects the peers of an isolated node and holds their logins, so that they move to nodes that learn of revocations.
+     * Call it repeatedly while the isolation lasts, since a busy server can leave some connected.
+     */
+    public void setIsolated(boolean isIsolated) {
+        gate.set(isIsolated ? LoginGate.State.PAUSED : LoginGate.State.OPEN);
+        if (isIsolated) {
+            var unused = sweep.run();
+        }
+    }
+
     /** Begins to pass on the receipts of servers that do not forward them, whenever the cluster has such a server. */
     public void relayReceiptsWhile(BooleanSupplier hasOlderNode) {
         child.receipts().watchWhile(hasOlderNode);
@@ -189,7 +203,7 @@ public final class NodeBus implements AutoCloseable {
 
     /** Returns the number of logins that wait for a decision; empty unless bus-auth is {@code enforce}. */
     public OptionalLong waitingLogins() {
-        return enforced.map(access -> OptionalLong.of(access.waitingLogins())).orElse(OptionalLong.empty());
+        return enforced.map(access -> OptionalLong.of((long) access.waitingLogins() + gate.waiting())).orElse(OptionalLong.empty());
     }
 
     /**
@@ -211,6 +225,6 @@ public final class NodeBus implements AutoCloseable {
 
     /** Returns whether a migration keeps peers out, for its last step or for good. */
     public boolean isMigrating() {
-        return gate.state() != LoginGate.State.OPEN;
+        return fence.isPresent() && gate.state() != LoginGate.State.OPEN;
     }
 }

@@ -6,17 +6,18 @@ import io.unibus.bootstrap.BootstrapException;
 import io.unibus.bootstrap.ClusterAdmission;
 import io.unibus.bootstrap.DiskRecord;
 import io.unibus.bootstrap.DiskRecordFile;
+import io.unibus.bootstrap.JetStreamBucketAdmin;
 import io.unibus.bootstrap.JoinNegotiation;
 import io.unibus.bootstrap.JoinRefusedException;
 import io.unibus.bootstrap.PeerAddress;
 import io.unibus.bootstrap.PeerProbes;
 import io.unibus.bootstrap.StoreWarmUp;
 import io.unibus.bootstrap.SystemAccountMonitor;
-import io.unibus.bootstrap.health.ChildControl;
+import io.unibus.bootstrap.TimeSource;
 import io.unibus.bootstrap.health.ClusterState;
 import io.unibus.bootstrap.health.Heartbeat;
 import io.unibus.bootstrap.health.HeartbeatExchange;
-import io.unibus.bootstrap.health.IsolationGuard;
+import io.unibus.bootstrap.health.IsolationWatch;
 import io.unibus.bootstrap.health.JoinResponder;
 import io.unibus.bootstrap.health.Leaderships;
 import io.unibus.bootstrap.health.RecordGate;
@@ -24,7 +25,6 @@ import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.bootstrap.health.ReplicaKeeper;
 import io.unibus.bootstrap.health.ServerRemoval;
 import io.unibus.bootstrap.health.SlowLeaderGuard;
-import io.unibus.bootstrap.health.WriteStallDetector;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.embeddednats.HostPort;
@@ -37,11 +37,11 @@ import io.unibus.node.host.ServiceManager;
 import io.unibus.store.Outcome;
 import io.unibus.store.Store;
 import io.unibus.store.errors.StoreUnusableException;
+import io.unibus.streams.damage.StreamDamage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -57,8 +57,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the replicated store over this node's bus, and then monitors its replicas, the other nodes, the quorum, and
- * whether the own server can write. Thread-safe; opened once, closed by whoever opened it.
+ * Opens the replicated store over this node's bus, and then monitors its replicas, the other nodes, and the quorum.
+ * Thread-safe; opened once, closed by whoever opened it.
  */
 public final class ClusterKeeper implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterKeeper.class);
@@ -69,8 +69,7 @@ public final class ClusterKeeper implements AutoCloseable {
     private final PeerProbes probes;
     private final HeartbeatExchange heartbeats;
     private final ReplicaKeeper replicas;
-    private final IsolationGuard guard;
-    private final WriteStallDetector writeStalls;
+    private final IsolationWatch quorum;
     private final SlowLeaderGuard slowLeader;
     private final JoinResponder responder;
     private final ServerRemoval removal;
@@ -84,7 +83,7 @@ public final class ClusterKeeper implements AutoCloseable {
     private boolean closed;
 
     /** Creates the keeper. Call {@link #join}, {@link #open} and {@link #watch}, in this order. */
-    public ClusterKeeper(NodeConfig config, NodeInfo info, NodeBus bus, InstantSource clock) {
+    public ClusterKeeper(NodeConfig config, NodeInfo info, NodeBus bus, StreamDamage damage, InstantSource clock) {
         this.config = config;
         this.bus = bus;
         this.probes = new PeerProbes(bus.child()::routeTls);
@@ -97,7 +96,6 @@ public final class ClusterKeeper implements AutoCloseable {
                 .map(NodeConfig.ClusterConfig::listen)
                 .map(ClusterKeeper::peer)
                 .orElse(peer(config.nats()));
-        ChildControl child = new BusChildControl(bus);
         SystemAccountMonitor servers = new SystemAccountMonitor(bus.child()::systemConnection, NodeBus.CONTROL);
         String instance = UUID.randomUUID().toString();
         this.bootstrap = new Bootstrap(config.name(), bus.child()::controlConnection, servers, probes, peers, clock);
@@ -119,13 +117,18 @@ public final class ClusterKeeper implements AutoCloseable {
                 clock);
         this.replicas = new ReplicaKeeper(
                 config.name(), config.replicas(), servers, bus.child()::controlConnection, heartbeats, clock);
-        this.guard = new IsolationGuard(
-                config.name(), listen, peers, bus.child()::controlConnection, probes, servers, replicas, child);
+        this.quorum = new IsolationWatch(
+                new JetStreamBucketAdmin(bus.child()::controlConnection, config.name(), servers::roundTrip),
+                servers,
+                () -> probes.probe(peers.stream().distinct().filter(peer -> !peer.equals(listen)).toList()),
+                () -> replicas.clusterSizeOr(disk().record().nodes()),
+                bus::setIsolated,
+                TimeSource.system());
         List<Leaderships.Account> accounts = List.of(
                 new Leaderships.Account(NodeBus.CONTROL, bus.child()::controlConnection),
                 new Leaderships.Account(NodeBus.HISTORY, bus.child()::historyConnection));
         this.slowLeader = new SlowLeaderGuard(
-                config.name(), servers, replicas, guard, new Leaderships(bus.child()::systemConnection, accounts));
+                config.name(), servers, replicas, quorum, new Leaderships(bus.child()::systemConnection, accounts, damage::damagedNodes));
         this.responder = new JoinResponder(
                 config.name(),
                 listen,
@@ -138,15 +141,6 @@ public final class ClusterKeeper implements AutoCloseable {
         this.removal = new ServerRemoval(bus.child()::systemConnection, servers);
         this.listen = listen;
         this.peers = peers;
-        this.writeStalls = new WriteStallDetector(
-                bus.child()::controlConnection,
-                servers,
-                peers.contains(listen) ? peers.size() : peers.size() + 1,
-                replicas,
-                guard,
-                this::usableBytes,
-                () -> bus.child().readyFor().orElse(Duration.ZERO),
-                child);
     }
 
     /**
@@ -261,9 +255,7 @@ public final class ClusterKeeper implements AutoCloseable {
         if (config.cluster().isPresent()) {
             startPart(responder, responder::start);
         }
-        if (mayHaveServed()) {
-            startPart(guard, guard::startOpening);
-        }
+        startPart(quorum, quorum::start);
         try {
             Bootstrap.Opened opened =
                     bootstrap.open(config.replicas(), admission(), config.bootstrapTimeout(), conversion);
@@ -277,7 +269,6 @@ public final class ClusterKeeper implements AutoCloseable {
                     opened.took().toMillis());
         } catch (BootstrapException e) {
             List<String> reasons = new ArrayList<>(List.of(e.getMessage()));
-            guard.suspended().ifPresent(reason -> reasons.add("this node's nats-server is suspended: " + reason));
             reasons.addAll(bus.child().clusterTroubles());
             reasons.addAll(heartbeats.problems());
             throw new FatalException(ExitCode.UNAVAILABLE, String.join("; ", reasons), e);
@@ -329,14 +320,13 @@ public final class ClusterKeeper implements AutoCloseable {
     /** Begins to monitor the cluster. Call it when the store is open. */
     public void watch() {
         startPart(replicas, replicas::start);
-        startPart(guard, guard::start);
-        startPart(writeStalls, writeStalls::start);
+        quorum.opened();
         startPart(slowLeader, slowLeader::start);
     }
 
-    /** Records an acknowledged write of the store; see {@link IsolationGuard#recordStoreWrite}. */
+    /** Records an acknowledged write of the store; see {@link IsolationWatch#recordWrite}. */
     public void recordStoreWrite(long begunNanos) {
-        guard.recordStoreWrite(begunNanos);
+        quorum.recordWrite(begunNanos);
     }
 
     /** Publishes the URLs of this node in its heartbeats. */
@@ -399,7 +389,7 @@ public final class ClusterKeeper implements AutoCloseable {
     /** Returns the problems of the cluster as sentences for an operator; empty when there are none. */
     public List<String> problems() {
         List<String> problems = new ArrayList<>();
-        guard.suspended().ifPresent(reason -> problems.add("this node's nats-server is suspended: " + reason));
+        quorum.isolation().ifPresent(reason -> problems.add("this node is isolated: " + reason));
         problems.addAll(bus.child().clusterTroubles());
         problems.addAll(heartbeats.problems());
         problems.addAll(responder.problems());
@@ -413,9 +403,9 @@ public final class ClusterKeeper implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns why the own server is suspended, if it is. */
-    public Optional<String> suspension() {
-        return guard.suspended();
+    /** Returns why this node is isolated, if it is. */
+    public Optional<String> isolation() {
+        return quorum.isolation();
     }
 
     public HeartbeatExchange heartbeats() {
@@ -426,19 +416,8 @@ public final class ClusterKeeper implements AutoCloseable {
         return new ClusterSurvey(bus);
     }
 
-    /** Returns how often the own server was suspended because this node was isolated from the quorum. */
-    public long suspensions() {
-        return guard.suspensions();
-    }
-
-    /** Returns how often the own server was restarted because it could not write. */
-    public long writeRestarts() {
-        return writeStalls.restarts();
-    }
-
     private synchronized void startPart(AutoCloseable part, Runnable start) {
         if (!closed) {
-            startedParts.remove(part);
             startedParts.add(0, part);
             start.run();
         }
@@ -450,37 +429,8 @@ public final class ClusterKeeper implements AutoCloseable {
         return !isEmpty(streams);
     }
 
-    private long usableBytes() {
-        Path directory = config.dataDir();
-        try {
-            return Files.getFileStore(directory).getUsableSpace();
-        } catch (IOException e) {
-            log.debug("cannot read the free space of {}", directory, e);
-            return 0;
-        }
-    }
-
     private static PeerAddress peer(HostPort address) {
         return new PeerAddress(address.host(), address.port());
-    }
-
-    private record BusChildControl(NodeBus bus) implements ChildControl {
-        @Override
-        public void suspend(String reason) {
-            if (!bus.child().suspend(reason)) {
-                log.warn("nats-server was killed for its suspension and has not ended yet");
-            }
-        }
-
-        @Override
-        public void resume(String reason) {
-            bus.child().resume();
-        }
-
-        @Override
-        public void restart(String reason) {
-            bus.child().restart(reason);
-        }
     }
 
     /** Stops all parts, the last started first, even if some fail to stop. */

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param nodes the nodes with a recent heartbeat, including this one
  * @param conflicts the conflicts between nodes, by a key whose first word is their kind
  * @param troubles the mistakes in the set-up of the cluster, each with what to do
- * @param suspension why this node has suspended its nats-server, if it has
+ * @param isolation why this node is isolated, if it is
  */
 record ClusterFacts(
         ClusterState state,
@@ -23,11 +23,11 @@ record ClusterFacts(
         List<Heartbeat> nodes,
         Map<String, String> conflicts,
         List<String> troubles,
-        Optional<String> suspension) {
+        Optional<String> isolation) {
 
     /** Returns whether the reports show that the quorum is lost. They show nothing while the own server is down. */
     boolean showsNoQuorum() {
-        return suspension.isPresent()
+        return isolation.isPresent()
                 || (state.clusterSize() > 1
                         && (state.servers().size() < Quorum.majority(state.clusterSize())
                                 || !state.buckets().stream().allMatch(BucketState::quorum)));

@@ -59,9 +59,9 @@ final class ClusterFindings {
         int answering = state.servers().size();
         int needed = Quorum.majority(state.clusterSize());
         String text;
-        if (facts.suspension().isPresent()) {
-            text = "This node has suspended its nats-server: "
-                    + facts.suspension().get() + ".";
+        if (facts.isolation().isPresent()) {
+            text = "This node has disconnected its peers, since "
+                    + facts.isolation().get() + ".";
         } else if (answering < needed) {
             text = "Only " + answering + " of " + state.clusterSize() + " nodes "
                     + byNumber(answering, "answers", "answer") + " (" + listed(state.servers())

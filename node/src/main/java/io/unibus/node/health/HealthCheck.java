@@ -95,6 +95,6 @@ public final class HealthCheck {
                 keeper.nodes(),
                 keeper.heartbeats().conflicts(),
                 keeper.troubles(),
-                keeper.suspension());
+                keeper.isolation());
     }
 }

@@ -1,7 +1,10 @@
 package io.unibus.node.bus.login;
 
+import io.unibus.store.kv.Deadline;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /** Lets logins through to another policy, unless the node has stopped serving peers. Thread-safe. */
 public final class LoginGate implements LoginPolicy {
@@ -17,25 +20,39 @@ public final class LoginGate implements LoginPolicy {
     /** Limits the held logins. Further ones get no answer, and their clients try again. */
     private static final int MAX_HELD = 10_000;
 
-    private record Login(AuthRequest request, AuthReply reply) {}
+    private record Login(AuthRequest request, AuthReply reply, Deadline end) {}
 
     private final LoginPolicy policy;
+    private final Duration holdLimit;
+    private final LongSupplier nanoTime;
     private final List<Login> held = new ArrayList<>();
     private State state = State.OPEN;
 
-    public LoginGate(LoginPolicy policy) {
+    /** @param holdLimit the time after which the server has given up a login */
+    public LoginGate(LoginPolicy policy, Duration holdLimit, LongSupplier nanoTime) {
         this.policy = policy;
+        this.holdLimit = holdLimit;
+        this.nanoTime = nanoTime;
     }
 
-    /** Changes the state. When this returns, no login is being admitted in the earlier one. */
+    /** Sets the state, and forgets expired logins. When this returns, no login is being admitted in the earlier one. */
     public void set(State next) {
         List<Login> waiting;
         synchronized (this) {
+            held.removeIf(login -> login.end().hasPassed());
+            if (state == next) {
+                return;
+            }
             state = next;
             waiting = List.copyOf(held);
             held.clear();
         }
         waiting.forEach(login -> decide(login.request(), login.reply()));
+    }
+
+    /** Returns the number of held logins. */
+    public synchronized int waiting() {
+        return held.size();
     }
 
     public synchronized State state() {
@@ -44,7 +61,7 @@ public final class LoginGate implements LoginPolicy {
 
     @Override
     public void decide(AuthRequest request, AuthReply reply) {
-        Login login = new Login(request, reply);
+        Login login = new Login(request, reply, Deadline.in(holdLimit, nanoTime));
         if (passes(login)) {
             policy.decide(request, new GatedReply(login));
         }
@@ -61,7 +78,7 @@ public final class LoginGate implements LoginPolicy {
             return true;
         }
         if (state == State.CLOSED || login.request().mayBeReauthentication()) { // the server blocks on the latter
-            login.reply().refuse("this node is migrated to a cluster");
+            login.reply().refuse(state == State.CLOSED ? "this node is migrated to a cluster" : "this node serves no peers now");
         } else if (held.size() < MAX_HELD) {
             held.add(login);
         }

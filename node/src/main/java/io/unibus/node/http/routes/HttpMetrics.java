@@ -241,12 +241,12 @@ public final class HttpMetrics {
                 () -> cluster.problems().size());
         gauge(
                 "unibus_nats_suspensions",
-                "How often this node suspended its nats-server because it was isolated from the quorum.",
-                cluster::suspensions);
+                "Always 0: an isolated node keeps its nats-server running.",
+                () -> 0);
         gauge(
                 "unibus_nats_write_restarts",
                 "How often the nats-server child was restarted because it could not write.",
-                cluster::writeRestarts);
+                () -> 0);
     }
 
     private void gauge(String name, String help, DoubleSupplier value) {

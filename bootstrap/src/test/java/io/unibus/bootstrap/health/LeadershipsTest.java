@@ -1,0 +1,38 @@
+package io.unibus.bootstrap.health;
+
+
+import io.unibus.bootstrap.ReplicaReport;
+import io.unibus.bootstrap.StreamReport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import static org.assertj.core.api.Assertions.assertThat;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class LeadershipsTest {
+    @ParameterizedTest
+    @CsvSource({"a, 50, b, c", "a, 50, c, b", "a, 7, nobody, c", "a, 7, c,", "c, 50, nobody,"})
+    void successorKeepsUpAndIsWhole(String own, long sequenceOfB, String damaged, @Nullable String expected) {
+        Leaderships leaderships = new Leaderships(
+                () -> {
+                    throw new AssertionError("no server is asked");
+                },
+                List.of(),
+                stream -> Set.of(damaged));
+        Map<String, StreamReport> reports = Map.of("a", at(50), "b", at(sequenceOfB), "c", at(50));
+
+        assertThat(leaderships.successor(own, "stream", ReplicaGroup.of(reports, reports)))
+                .isEqualTo(Optional.ofNullable(expected));
+    }
+
+    /** Returns a report of a group whose leader calls both followers current. */
+    private static StreamReport at(long sequence) {
+        List<ReplicaReport> followers = List.of(
+                new ReplicaReport("b", true, false, Duration.ZERO, 0), new ReplicaReport("c", true, false, Duration.ZERO, 0));
+        return new StreamReport("a", 3, followers, new StreamReport.Digest(sequence, 1, 1, sequence, 1, 0));
+    }
+}
