@@ -36,7 +36,9 @@ enum FaultKind {
     /** No other node hears it any more; it hears them. */
     MUTE,
     /** The packets from and to the node are late, and some are lost. */
-    CONGEST;
+    CONGEST,
+    /** Each round trip between any two nodes takes 600 ms, whichever node is the victim. No packet is lost. */
+    SLOW_LINKS;
 
     static final List<String> AN_HOUR_AHEAD = withFakeTime("FAKETIME=+1h");
 
@@ -56,7 +58,12 @@ enum FaultKind {
 
     /** Returns whether it is a fault of the paths between the nodes. */
     boolean isOfNetwork() {
-        return this == ISOLATE || this == MUTE || this == CONGEST;
+        return this == ISOLATE || this == MUTE || slowsLinks();
+    }
+
+    /** Returns whether packets still pass, but too slowly for the usual work. */
+    boolean slowsLinks() {
+        return this == CONGEST || this == SLOW_LINKS;
     }
 
     /** Returns whether two nodes can have it at once without the loss of an acknowledged change. */
@@ -99,6 +106,7 @@ enum FaultKind {
             case ISOLATE -> cluster.isolate(node.number());
             case MUTE -> cluster.mute(node.number());
             case CONGEST -> cluster.congest(node.number());
+            case SLOW_LINKS -> cluster.slowAll();
         }
     }
 
@@ -122,7 +130,7 @@ enum FaultKind {
                 node.through(List.of()).start();
             }
             case PAUSE_JVM, PAUSE_CHILD, PAUSE_LEADER, PAUSE_HOST -> node.resume();
-            case ISOLATE, MUTE, CONGEST -> cluster.heal();
+            case ISOLATE, MUTE, CONGEST, SLOW_LINKS -> cluster.heal();
             case KILL_CHILD -> {
                 // the node starts it again by itself
             }

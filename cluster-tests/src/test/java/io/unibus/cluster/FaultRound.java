@@ -7,15 +7,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** One fault from its beginning until all nodes serve again. No node may take it for damage to its disk. */
+/**
+ * One fault from its beginning until all nodes serve again. No node may take it for damage to its disk, and no fault of
+ * the network may end a server.
+ */
 final class FaultRound {
     /** The faults during which the nats-servers of the victims still count for the quorum. */
     private static final Set<FaultKind> LEAVES_SERVERS = Set.of(
-            FaultKind.KILL_CHILD, FaultKind.PAUSE_JVM, FaultKind.UNREAD_LOG, FaultKind.WRONG_CLOCK, FaultKind.CONGEST);
+            FaultKind.KILL_CHILD, FaultKind.PAUSE_JVM, FaultKind.UNREAD_LOG, FaultKind.WRONG_CLOCK, FaultKind.CONGEST, FaultKind.SLOW_LINKS);
 
     /** The faults that leave the victims running without a quorum. */
     private static final Set<FaultKind> CUTS_OFF =
             Set.of(FaultKind.ISOLATE, FaultKind.MUTE, FaultKind.PAUSE_CHILD, FaultKind.PAUSE_LEADER);
+
+    /** The silence after which a node replaces its server, which ends a pause of that server. */
+    private static final Duration SILENCE_LIMIT = Duration.ofSeconds(60);
 
     private final Cluster cluster;
     private final FaultKind kind;
@@ -34,6 +40,7 @@ final class FaultRound {
      */
     Fault run(Runnable meanwhile) {
         Timeline.print("causing " + kind + " of " + victims);
+        List<Proc> spared = kind.isOfNetwork() ? servers() : List.of();
         long begin = System.nanoTime();
         victims.forEach(victim -> kind.strike(cluster, victim));
         long struck = System.nanoTime();
@@ -43,13 +50,14 @@ final class FaultRound {
                     .as("false alarms of %s", victim)
                     .isZero());
         }
-        long healing = System.nanoTime();
+        long healing = endOfFault(begin);
         victims.forEach(victim -> kind.undo(cluster, victim));
         victims.forEach(ClusterNode::awaitReady);
         cluster.awaitRecovered();
         if (!kind.sparesData()) {
             cluster.awaitReplicas(cluster.size());
         }
+        assertThat(spared).as("the servers from before %s", kind).allMatch(Proc::isRunning, "still runs");
         DamageReports.requireNoneLogged(cluster);
         Timeline.print("recovered from " + kind);
         return new Fault(kind.toString(), numbers(victims), withoutQuorum(), begin, struck, healing, System.nanoTime());
@@ -57,6 +65,17 @@ final class FaultRound {
 
     Fault run(Duration hold) {
         return run(() -> Await.pause(hold));
+    }
+
+    private List<Proc> servers() {
+        return cluster.nodes().stream().map(node -> node.process().child()).toList();
+    }
+
+    /** Returns the time until which the fault has surely lasted. */
+    private long endOfFault(long begin) {
+        long lasted = System.nanoTime() - begin;
+        boolean pausesServer = kind == FaultKind.PAUSE_CHILD || kind == FaultKind.PAUSE_LEADER;
+        return begin + (pausesServer ? Math.min(lasted, SILENCE_LIMIT.toNanos()) : lasted);
     }
 
     private Set<Integer> withoutQuorum() {

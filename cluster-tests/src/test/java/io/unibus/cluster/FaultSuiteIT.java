@@ -18,11 +18,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * Causes each of {@link Settings#chaosKinds} once on a cluster with {@code --bus-auth enforce} and {@code --tls auto}, under writes to the control
  * plane and a {@link PeerWorkload}. A fault lasts until all of that work has gone on in spite of it. Nothing acknowledged may be lost.
- * Then one {@link DiskHarm} must be found and repaired.
+ * Then one {@link DiskHarm} must be found and repaired, and in the full tier another while the other nodes are away in turn.
  *
  * <p>The random choices are the same in each run, unless {@code -Dunibus.seed=N} picks others. Long variant: {@code
  * -Dunibus.rounds=20}. {@code -Dunibus.chaos.kinds=STOP,KILL_HOST} runs only those kinds. {@code -Dunibus.harms=30} causes
- * so many harms of all kinds, and no other fault.
+ * so many harms of all kinds, and no other fault. {@code -Dunibus.phases=ABSENCE} runs only that {@link SuitePhase}.
  */
 @Tag("alone")
 final class FaultSuiteIT {
@@ -55,10 +55,15 @@ final class FaultSuiteIT {
                 if (Settings.harms() > 0) {
                     harms.causeRandom(Settings.harms());
                 } else {
-                    for (int round = 0; round < Settings.rounds(); round++) {
+                    for (int round = 0; Settings.runs(SuitePhase.FAULTS) && round < Settings.rounds(); round++) {
                         strikeEachKind(stage, workload, peers, worker);
                     }
-                    harms.causeLasting();
+                    if (Settings.runs(SuitePhase.HARM)) {
+                        harms.causeLasting();
+                    }
+                    if (Settings.runs(SuitePhase.ABSENCE)) {
+                        harms.causeDuringAbsence();
+                    }
                 }
                 Timeline.print("in all " + harms.counts());
                 reportsOfHarms = DamageReports.logged(cluster);
@@ -67,7 +72,9 @@ final class FaultSuiteIT {
                 Timeline.print(peers.stopAndJudge());
                 workload.judge();
             }
-            peers.judgeAfter(() -> restoreOnEmptyDisks(cluster));
+            if (Settings.runs(SuitePhase.RESTORE)) {
+                peers.judgeAfter(() -> restoreOnEmptyDisks(cluster));
+            }
         }
         assertThat(DamageReports.logged(cluster)).as("reports of damage").isEqualTo(reportsOfHarms);
         stage.assumeAllKinds();
@@ -82,7 +89,7 @@ final class FaultSuiteIT {
             PeerFault ofWorker = PEER_FAULTS.get(kind);
             if (ofWorker != null && stage.canFakeTime()) {
                 worker.suffer(ofWorker, fault);
-            } else if (kind == FaultKind.CONGEST) {
+            } else if (kind.slowsLinks()) {
                 peers.withSmallWork(() -> fault.accept(victim(kind, stage.cluster(), peers)));
             } else {
                 fault.accept(victim(kind, stage.cluster(), peers));
@@ -108,8 +115,12 @@ final class FaultSuiteIT {
         Await.pause(Duration.ofMillis(random.nextInt(LATEST_STRIKE_MILLIS)));
         String when = "during " + kind + " of " + victim.name();
         Fault fault = new FaultRound(cluster, kind, List.of(victim)).run(() -> {
-            peers.awaitProgress(when);
-            workload.awaitWrites(cluster.others(victim), when);
+            if (kind.slowsLinks()) {
+                peers.awaitProgressOnSlowLinks(when);
+            } else {
+                peers.awaitProgress(when);
+            }
+            workload.awaitWrites(kind == FaultKind.SLOW_LINKS ? cluster.nodes() : cluster.others(victim), when);
         });
         workload.history().add(fault);
         workload.awaitWrites(cluster.nodes(), "after " + kind);

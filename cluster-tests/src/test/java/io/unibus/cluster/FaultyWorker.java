@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  * Closed by whoever made it.
  */
 final class FaultyWorker implements AutoCloseable {
-    private static final Duration LIMIT = PeerWorkload.LIMIT;
+    private static final Duration LIMIT = TierLimit.ofSeconds(90);
     private static final String RIGHT_CLOCK = "+0";
 
     /** The time for which the fault lasts before the node has one too. */

@@ -67,6 +67,7 @@ final class FlowTraffic implements PeerTraffic {
     private static JobHandle submit(BusRoom room, String text) {
         return Retries.value(
                 "parent " + text + " to be accepted",
+                PeerWorkload.LIMIT,
                 () -> room.jobs().submit(request(PARENT, text).key(text)));
     }
 
@@ -104,9 +105,9 @@ final class FlowTraffic implements PeerTraffic {
     }
 
     private void finish(BusRoom room, JobHandle parent, String text) {
-        int number = Retries.value("a number for " + text, () -> draw(room.values(), text));
+        int number = Retries.value("a number for " + text, PeerWorkload.LIMIT, () -> draw(room.values(), text));
         numbers.put(text, number);
-        Retries.change("the signal for " + text, "job-ended", () -> parent.signal(SIGNAL, "#" + number));
+        Retries.change("the signal for " + text, "job-ended", PeerWorkload.LIMIT, () -> parent.signal(SIGNAL, "#" + number));
         assertThat(parent.await(PeerWorkload.LIMIT).text()).isEqualTo(childrenOf(text) + "#" + number);
     }
 

@@ -3,10 +3,15 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.SortedMap;
 
 /**
  * Causes one {@link DiskHarm} after the other under traffic, and requires after each that the cluster becomes whole by itself. Traffic can
@@ -15,6 +20,9 @@ import java.util.Set;
 final class HarmRounds {
     private static final Duration REPAIR_LIMIT = Duration.ofMinutes(3);
     private static final Duration POLL = Duration.ofMillis(200);
+
+    /** The time that a history gets for an election, while it may also stay without a leader. */
+    private static final Duration ELECTION_TIME = Duration.ofSeconds(15);
 
     /** The time of a check besides its reading: it asks servers, and confirms a doubt. */
     private static final Duration CHECK_OVERHEAD = Duration.ofSeconds(3);
@@ -64,6 +72,77 @@ final class HarmRounds {
             assertThat(harms).as("harms that were done").isGreaterThan(before);
         }
         cluster.nodes().forEach(this::verify);
+    }
+
+    /**
+     * Cuts a history on one node while a second is away. Then the third is away and the second is back, so that the victim has
+     * the newest Raft log. The history may refuse writes until all are back, but the hole must not reach the whole replicas.
+     */
+    void causeDuringAbsence() throws IOException {
+        Random random = new Random(seeds.nextLong());
+        List<ClusterNode> nodes = new ArrayList<>(cluster.nodes());
+        Collections.shuffle(nodes, random);
+        ClusterNode victim = nodes.get(0);
+        List<Long> repairsOfOthers = repairsBeside(victim);
+        int logged = victim.log().length();
+        cluster.nodes().forEach(cluster::awaitSafeToStop);
+        peers.wakeAll();
+        long begin = System.nanoTime();
+
+        nodes.get(1).stop();
+        victim.stop();
+        SortedMap<Long, Integer> original = StoredRecord.hashesIn(history(victim));
+        StoredRecord cut = StoredRecord.nearest(history(victim), original.lastKey() / 2).orElseThrow();
+        assertThat(cut.damage(DiskHarm.Way.CUT, random)).isTrue();
+        harms++;
+        long struck = System.nanoTime();
+        Timeline.print("CUT while " + nodes.get(1) + " is away: " + cut);
+        victim.restart();
+        awaitFinding(victim, 0, REPAIR_LIMIT);
+        writeWithout(nodes.get(1));
+        nodes.get(2).stop();
+        nodes.get(1).restart();
+        writeWithout(nodes.get(2));
+        long healing = System.nanoTime();
+        nodes.get(2).restart();
+
+        awaitWhole();
+        workload.history()
+                .add(new Fault("disk harm in an absence", Set.of(1, 2, 3), Set.of(), begin, struck, healing, System.nanoTime()));
+        assertThat(victim.log().substring(logged)).as("the log of %s", victim).contains(DamageReports.FINDING);
+        assertThat(repairsBeside(victim)).as("repairs of whole replicas").isEqualTo(repairsOfOthers);
+        requireEqualHistories(original);
+        cluster.nodes().forEach(this::verify);
+        expectErrors(victim.log().substring(logged));
+        workload.awaitWrites(cluster.nodes(), "after the absences");
+        Timeline.print("all is whole after " + counts());
+    }
+
+    private List<Long> repairsBeside(ClusterNode victim) {
+        return cluster.others(victim).stream().map(DamageReports::loggedRepairs).toList();
+    }
+
+    private Path history(ClusterNode node) {
+        return node.dataDirectory().resolve("jetstream/jetstream/HISTORY/streams/" + peers.messages().stream());
+    }
+
+    private void writeWithout(ClusterNode absent) {
+        String when = "while " + absent + " is away";
+        workload.awaitWrites(cluster.others(absent), when);
+        boolean isFilled = peers.messages().fill(when, ELECTION_TIME);
+        Timeline.print("the damaged history " + (isFilled ? "stores" : "refuses") + " messages " + when);
+    }
+
+    /** Requires the original records on each disk, and the same later ones without a gap. */
+    private void requireEqualHistories(SortedMap<Long, Integer> original) {
+        SortedMap<Long, Integer> first = StoredRecord.hashesIn(history(cluster.node(1)));
+        assertThat(first).as("the records of node1").containsAllEntriesOf(original).hasSize(first.lastKey().intValue());
+        for (ClusterNode node : cluster.others(cluster.node(1))) {
+            Await.until(node + " to have the records of node1", Cluster.RECOVERY_LIMIT, () -> {
+                Await.pause(POLL);
+                return StoredRecord.hashesIn(history(node)).entrySet().containsAll(first.entrySet());
+            });
+        }
     }
 
     /** Returns the counts in words, which {@code dev/soak} reads. */

@@ -30,10 +30,19 @@ final class MessageTraffic implements PeerTraffic {
 
     private static final int MAX_WAITING = 30;
 
+    /** More than the 8 MiB after which a server replaces the Raft log of a stream by a snapshot. */
+    private static final int FILL_BYTES = 9 << 20;
+
+    private static final int LARGE_BYTES = 512 << 10;
+
     private record Speaker(BusRoom room, Queue<String> said, Queue<String> heard) {
         CompletableFuture<Receipt> say(String text) {
+            return say(text, 0);
+        }
+
+        synchronized CompletableFuture<Receipt> say(String text, int padding) {
             said.add(text);
-            return room.publish(text);
+            return room.publish(text + " ".repeat(padding));
         }
     }
 
@@ -49,7 +58,7 @@ final class MessageTraffic implements PeerTraffic {
         for (BusRoom room : rooms) {
             Queue<String> heard = new ConcurrentLinkedQueue<>();
             room.subscribe(
-                    speakers.size() % 2 == 0 ? From.beginning() : From.now(), message -> heard.add(message.text()));
+                    speakers.size() % 2 == 0 ? From.beginning() : From.now(), message -> heard.add(message.text().strip()));
             speakers.add(new Speaker(room, new ConcurrentLinkedQueue<>(), heard));
         }
         return new MessageTraffic(speakers);
@@ -72,6 +81,28 @@ final class MessageTraffic implements PeerTraffic {
         }
     }
 
+    String stream() {
+        return "ROOM_" + speakers.get(0).room().id();
+    }
+
+    /**
+     * Stores so much that a replica which is away will need a snapshot. Returns false if a message is not stored within
+     * that time. The peer then goes on sending it, so {@link #judge} requires it too.
+     */
+    boolean fill(String text, Duration patience) {
+        for (int i = 0; i < FILL_BYTES / LARGE_BYTES; i++) {
+            boolean isStored = speakers.get(0)
+                    .say(text + "." + i, LARGE_BYTES)
+                    .thenApply(Receipt::isStored)
+                    .completeOnTimeout(false, patience.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+            if (!isStored) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private static boolean isDoneSoon(CompletableFuture<Receipt> receipt)
             throws ExecutionException, InterruptedException {
         try {
@@ -87,7 +118,7 @@ final class MessageTraffic implements PeerTraffic {
         RoomId room = speakers.get(0).room().id();
         List<String> stored = new ArrayList<>();
         try (MessageHistory history = latecomer.room(room).history(From.beginning())) {
-            history.forEach(message -> stored.add(message.text()));
+            history.forEach(message -> stored.add(message.text().strip()));
         }
         storedIds = RawHistory.messageIds(latecomer.controlPlane(), room);
         assertThat(RawHistory.positions(latecomer.controlPlane(), room))

@@ -35,8 +35,11 @@ import java.util.stream.Stream;
  * <p>A new kind of work is a {@link PeerTraffic}, listed in {@link #prepare}.
  */
 final class PeerWorkload implements AutoCloseable {
-    /** The time within which work must succeed while a majority of the nodes is healthy. */
-    static final Duration LIMIT = TierLimit.ofSeconds(90);
+    /** The time within which work must succeed on slow or congested links, and so the limit of each wait within a piece of work. */
+    static final Duration LIMIT = Duration.ofSeconds(150);
+
+    /** The time within which work must succeed during other faults, while a majority of the nodes is healthy. */
+    private static final Duration PROGRESS_LIMIT = TierLimit.ofSeconds(90);
 
     static final int PEERS = 4;
 
@@ -110,7 +113,7 @@ final class PeerWorkload implements AutoCloseable {
             loops.add(ofKind);
             long now = System.nanoTime();
             ofKind.forEach(workers::begin);
-            awaitSuccess(ofKind, now, "before any fault");
+            awaitSuccess(ofKind, now, PROGRESS_LIMIT, "before any fault");
         });
         Timeline.print("all work has begun");
     }
@@ -151,6 +154,11 @@ final class PeerWorkload implements AutoCloseable {
         return client(node, 0).stateless().connect();
     }
 
+    /** Returns the messages whose history has a stream of its own. */
+    MessageTraffic messages() {
+        return (MessageTraffic) Objects.requireNonNull(kinds.get("messages"));
+    }
+
     /** Returns the node to which a peer has connected last. The first peer is 0. */
     ClusterNode nodeOf(int peer) {
         return cluster.nodeAt(URI.create(Objects.requireNonNull(servers.get(peer))));
@@ -181,18 +189,18 @@ final class PeerWorkload implements AutoCloseable {
 
     /** Creates a room of the first member with all others in it, and returns it as each of them has it. */
     static List<BusRoom> roomOf(List<UnibusClient> members, RoomPolicy policy) {
-        BusRoom room = Retries.value("a new room", () -> members.get(0).createRoom(Optional.empty(), policy));
+        BusRoom room = Retries.value("a new room", LIMIT, () -> members.get(0).createRoom(Optional.empty(), policy));
         for (UnibusClient guest : members.subList(1, members.size())) {
             invite(room, guest.endpoint());
         }
         long invited = System.nanoTime();
         return members.stream()
-                .map(member -> Retries.value("room " + room.id() + " to open", () -> open(member, room.id(), invited)))
+                .map(member -> Retries.value("room " + room.id() + " to open", LIMIT, () -> open(member, room.id(), invited)))
                 .toList();
     }
 
     private static void invite(BusRoom room, Endpoint guest) {
-        Retries.change("an invitation to room " + room.id(), "member-exists", () -> room.invite(guest));
+        Retries.change("an invitation to room " + room.id(), "member-exists", LIMIT, () -> room.invite(guest));
     }
 
     /** Opens a room. The member's node may not list it yet, but only for as long as its view may be stale. */
@@ -228,15 +236,23 @@ final class PeerWorkload implements AutoCloseable {
         List<Long> waits = new ArrayList<>();
         for (List<TrafficLoop> ofKind : loops) {
             ofKind.stream().filter(loop -> !loop.hasSucceededSince(now)).forEach(TrafficLoop::wake);
-            waits.add(awaitSuccess(ofKind, now, when).toMillis());
+            waits.add(awaitSuccess(ofKind, now, PROGRESS_LIMIT, when).toMillis());
         }
         Timeline.print("all work went on " + when + "; its kinds took " + waits + " ms");
     }
 
-    private Duration awaitSuccess(List<TrafficLoop> ofKind, long since, String when) {
+    /** Waits like {@link #awaitProgress}, but for all kinds at once, since they wait for the links and not for a processor. */
+    void awaitProgressOnSlowLinks(String when) {
+        long now = System.nanoTime();
+        wakeAll();
+        Duration took = awaitSuccess(loops.stream().flatMap(List::stream).toList(), now, LIMIT, when);
+        Timeline.print("all work went on " + when + " after " + took.toMillis() + " ms");
+    }
+
+    private Duration awaitSuccess(List<TrafficLoop> ofKind, long since, Duration limit, String when) {
         List<TrafficLoop> waiting = new ArrayList<>(ofKind);
         try {
-            return Await.until("work to succeed", LIMIT, () -> {
+            return Await.until("work to succeed", limit, () -> {
                 workers.requireNoFailure();
                 waiting.removeIf(loop -> loop.hasSucceededSince(since));
                 return waiting.isEmpty();
@@ -253,7 +269,7 @@ final class PeerWorkload implements AutoCloseable {
     String stopAndJudge() {
         stopped = true;
         wakeAll();
-        workers.awaitEnd(LIMIT);
+        workers.awaitEnd(PROGRESS_LIMIT);
         try (UnibusClient latecomer = latecomer()) {
             return kinds.values().stream().map(kind -> kind.judge(latecomer)).collect(Collectors.joining(", "));
         }

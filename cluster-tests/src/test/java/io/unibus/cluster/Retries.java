@@ -17,6 +17,10 @@ final class Retries {
 
     /** Returns the result of a request that may be carried out twice. A {@link SetbackException} also repeats it. */
     static <T> T value(String what, Supplier<T> request) {
+        return value(what, LIMIT, request);
+    }
+
+    static <T> T value(String what, Duration limit, Supplier<T> request) {
         long begin = System.nanoTime();
         while (true) {
             try {
@@ -25,8 +29,8 @@ final class Retries {
                 if (e instanceof ProblemException problem && problem.status() != UNAVAILABLE) {
                     throw e;
                 }
-                if (System.nanoTime() - begin > LIMIT.toNanos()) {
-                    throw new AssertionError("waited " + LIMIT.toSeconds() + " s in vain for " + what + ": " + e, e);
+                if (System.nanoTime() - begin > limit.toNanos()) {
+                    throw new AssertionError("waited " + limit.toSeconds() + " s in vain for " + what + ": " + e, e);
                 }
             }
             Await.pause(PAUSE);
@@ -39,8 +43,12 @@ final class Retries {
      * @param alreadyDone the code with which a node refuses a repetition if an earlier attempt was carried out
      */
     static void change(String what, String alreadyDone, Runnable request) {
+        change(what, alreadyDone, LIMIT, request);
+    }
+
+    static void change(String what, String alreadyDone, Duration limit, Runnable request) {
         AtomicInteger attempts = new AtomicInteger();
-        value(what, () -> {
+        value(what, limit, () -> {
             int attempt = attempts.incrementAndGet();
             try {
                 request.run();

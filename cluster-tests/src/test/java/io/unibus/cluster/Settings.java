@@ -35,6 +35,14 @@ final class Settings {
                 : Stream.of(names.split(",", -1)).map(FaultKind::valueOf).toList();
     }
 
+    /** Returns whether the fault suite has a phase: one of a list with commas, or else any, but no absence in CI. */
+    static boolean runs(SuitePhase phase) {
+        String names = System.getProperty("unibus.phases", "");
+        return names.isEmpty()
+                ? phase != SuitePhase.ABSENCE || FullTier.isRunning()
+                : Stream.of(names.split(",", -1)).map(SuitePhase::valueOf).toList().contains(phase);
+    }
+
     /** Returns how long the clients of a {@link Workload} rest after each request: less loads the nodes more. */
     static Duration pause() {
         return Duration.ofMillis(Long.getLong("unibus.pause.millis", 50));

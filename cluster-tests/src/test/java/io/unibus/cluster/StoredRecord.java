@@ -2,6 +2,7 @@ package io.unibus.cluster;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -14,6 +15,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The place of a record in a block of nats-server, or of a whole snapshot. It is found without the node's own reader of blocks. */
@@ -21,18 +24,42 @@ record StoredRecord(Path file, long sequence, int offset, int length) {
     /** The length of 4 bytes, the sequence of 8, the time of 8 and the length of the subject of 2. */
     private static final int HEAD_BYTES = 22;
 
+    /** The checksum ends a record, and depends on the number of its block. */
+    private static final int CHECKSUM_BYTES = 8;
+
     /** The two top bits of a sequence mark an erased record and a tombstone. */
     private static final int SEQUENCE_BITS = 62;
 
     /** Returns the record with this sequence in the directory of a stream or Raft group, or else the one nearest to it. */
     static Optional<StoredRecord> nearest(Path directory, long sequence) throws IOException {
+        return allIn(directory).stream().min(Comparator.comparingLong(record -> Math.abs(record.sequence - sequence)));
+    }
+
+    /** Returns a hash of each record by its sequence, in a stream from which nothing is removed. Replicas have equal hashes. */
+    static SortedMap<Long, Integer> hashesIn(Path directory) {
+        SortedMap<Long, Integer> hashes = new TreeMap<>();
+        try {
+            for (StoredRecord record : allIn(directory)) {
+                try (FileChannel channel = FileChannel.open(record.file)) {
+                    ByteBuffer bytes = ByteBuffer.allocate(record.length - CHECKSUM_BYTES);
+                    channel.read(bytes, record.offset);
+                    hashes.put(record.sequence, bytes.flip().hashCode());
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return hashes;
+    }
+
+    private static List<StoredRecord> allIn(Path directory) throws IOException {
         List<StoredRecord> records = new ArrayList<>();
         for (File block : filesIn(directory.resolve("msgs"))) {
             if (block.getName().endsWith(".blk")) {
                 records.addAll(read(block.toPath()));
             }
         }
-        return records.stream().min(Comparator.comparingLong(record -> Math.abs(record.sequence - sequence)));
+        return records;
     }
 
     static Optional<StoredRecord> newestSnapshot(Path group) {

@@ -48,7 +48,7 @@ final class TaskRoomTraffic implements PeerTraffic {
                         .isEqualTo(message);
             }
         }
-        Retries.change("the deletion of room " + id, "room-deleted", room.get(0)::delete);
+        Retries.change("the deletion of room " + id, "room-deleted", PeerWorkload.LIMIT, room.get(0)::delete);
         deleted.add(id);
     }
 
