@@ -8,6 +8,8 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Reads the records of a block, and checks each. Used by one thread, which closes it.
@@ -28,11 +30,15 @@ final class BlockReader implements AutoCloseable {
         BAD,
         /** The rest of the block is no record. */
         UNREADABLE,
-        /** The block ends within a record, as after a kill or during a write. */
+        /** The block ends within a record, as after a kill or during a write, or a power cut has left zeros in it. */
         TORN,
         END
     }
 
+    /** A server's list of this many lost sequences takes 256 MiB. */
+    static final long MAX_LISTABLE_SEQUENCE = 1 << 25;
+
+    private static final int PAGE_BYTES = 4_096;
     private static final int HEAD_BYTES = 22;
     private static final int MIN_BYTES = HEAD_BYTES + Long.BYTES;
     private static final int MAX_BYTES = 32 << 20;
@@ -45,20 +51,30 @@ final class BlockReader implements AutoCloseable {
     /** True for a stream to which only nodes write, so that all headers are regular. */
     private final boolean hasKeys;
 
+    private final Path file;
+    private final String owner;
+    private final long number;
+    private final int size;
     private final InputStream in;
     private final HighwayHash hash;
     private long left;
     private ByteBuffer record = littleEndian(new byte[1024]);
     private int length;
     private long sequence;
+    private long highest;
+    private boolean hasDamage;
     private long time;
     private long subjectHash;
 
-    private BlockReader(InputStream in, long size, HighwayHash hash, boolean hasKeys) {
+    private BlockReader(InputStream in, int size, Path file, String owner, long number, boolean hasKeys) {
+        this.file = file;
+        this.owner = owner;
+        this.number = number;
+        this.size = size;
         this.hasKeys = hasKeys;
         this.in = in;
         this.left = size;
-        this.hash = hash;
+        this.hash = hashOf(owner, number);
     }
 
     /** Opens a block of a stream or a Raft log. What is appended later is not read. */
@@ -69,7 +85,9 @@ final class BlockReader implements AutoCloseable {
             return new BlockReader(
                     new BufferedInputStream(in, Math.max(1, Math.min(size, BUFFER_BYTES))),
                     size,
-                    hashOf(owner, number),
+                    file,
+                    owner,
+                    number,
                     hasKeys);
         } catch (IOException e) {
             in.close();
@@ -131,6 +149,69 @@ final class BlockReader implements AutoCloseable {
     }
 
     private Kind next(boolean trustsSuccessor) throws IOException {
+        int start = (int) (size - left);
+        Kind kind = read(trustsSuccessor);
+        if (kind == Kind.MESSAGE || kind == Kind.SKIP) {
+            highest = Math.max(highest, sequence);
+        } else if ((kind == Kind.BAD || kind == Kind.UNREADABLE) && !hasDamage) {
+            hasDamage = !isLastBlock() || !isTornAt(start);
+            return hasDamage ? kind : Kind.TORN;
+        }
+        return kind;
+    }
+
+    private boolean isLastBlock() throws IOException {
+        return StoreFiles.list(file.resolveSibling(".")).stream()
+                .noneMatch(other -> StoreFiles.blockNumber(other).orElse(0L) > number);
+    }
+
+    /** Returns whether the bad record just read is a write that was never completed, and that a server drops without harm. */
+    private boolean isTornAt(int start) throws IOException {
+        long expected = highest > 0 ? highest + 1 : sequence;
+        Optional<StreamIndex> index = StreamIndex.read(file.resolveSibling(StreamIndex.FILE), owner);
+        boolean wasStored = index.filter(it -> it.last() >= expected).isPresent();
+        boolean isRunaway = sequence - expected > MAX_HARMLESS_GAP
+                || index.filter(it -> it.last() > MAX_LISTABLE_SEQUENCE && highest < it.first()).isPresent();
+        byte[] block = StoreFiles.read(file);
+        return !wasStored
+                && !isRunaway
+                && block.length == size
+                && hasUnwrittenPart(block, start, start + length)
+                && !hasRecordAfter(block, start, expected);
+    }
+
+    /** Returns whether a record ends in zeros, or has a page of them. A few zeros do not count, since chance makes them too. */
+    private static boolean hasUnwrittenPart(byte[] block, int start, int end) {
+        for (int page = start - start % PAGE_BYTES; page < end; page += PAGE_BYTES) {
+            int from = Math.max(page, start);
+            int to = Math.min(page + PAGE_BYTES, block.length);
+            if (to - from >= HEAD_BYTES && isZero(block, from, to)) {
+                return true;
+            }
+        }
+        return isZero(block, end - Integer.BYTES, block.length);
+    }
+
+    private static boolean isZero(byte[] bytes, int from, int to) {
+        return IntStream.range(from, to).allMatch(at -> bytes[at] == 0);
+    }
+
+    private boolean hasRecordAfter(byte[] block, int start, long expected) {
+        ByteBuffer numbers = littleEndian(block);
+        long limit = expected == 0 ? Long.MAX_VALUE : expected + MAX_LISTABLE_SEQUENCE; // spares most checksums
+        for (int at = start + MIN_BYTES; at <= block.length - MIN_BYTES; at++) {
+            int bytes = numbers.getInt(at) & Integer.MAX_VALUE;
+            if (bytes >= MIN_BYTES
+                    && bytes <= block.length - at
+                    && (numbers.getLong(at + 4) & ~(SKIP_BIT | TOMBSTONE_BIT)) <= limit
+                    && isWhole(littleEndian(Arrays.copyOfRange(block, at, at + bytes)), bytes)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Kind read(boolean trustsSuccessor) throws IOException {
         length = 0;
         if (left == 0) {
             return Kind.END;
@@ -175,7 +256,7 @@ final class BlockReader implements AutoCloseable {
         readUpTo(MAX_BYTES);
         byte[] rest = Arrays.copyOf(record.array(), length);
         if (announced < MIN_BYTES || announced > MAX_BYTES) {
-            return Arrays.equals(rest, new byte[rest.length]) ? Kind.TORN : Kind.UNREADABLE; // zeros follow a power cut
+            return isZero(rest, 0, rest.length) ? Kind.TORN : Kind.UNREADABLE; // zeros follow a power cut
         }
         return endsWithRecord(rest) || (rest.length >= MIN_BYTES && isWhole(littleEndian(rest), rest.length))
                 ? Kind.UNREADABLE

@@ -29,13 +29,9 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
     /** The minor version of nats-server whose files these classes were tested with. {@code dev/fetch-nats-server} names it too. */
     public static final String TESTED_MINOR = "2.15";
 
-    private static final Pattern BLOCK = Pattern.compile("(\\d{1,10})\\.blk");
     private static final Pattern SNAPSHOT = Pattern.compile("snap\\.\\d+\\.\\d+");
     private static final Pattern STREAM_OF_GROUP = Pattern.compile("\"stream\":\"([-\\w]+)\"");
     private static final String DESCRIPTION = "meta.inf";
-
-    /** A server's list of this many lost sequences takes 256 MiB. */
-    private static final long MAX_LISTABLE_SEQUENCE = 1 << 25;
 
     /** Returns whether these classes can read the files of a version. The server's formats change with its minor version. */
     public static boolean isTestedVersion(String version) {
@@ -102,14 +98,9 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
     NavigableMap<Long, Path> blocks() throws IOException {
         NavigableMap<Long, Path> blocks = new TreeMap<>();
         for (Path file : StoreFiles.list(path.resolve("msgs"))) {
-            blockNumber(file).ifPresent(number -> blocks.put(number, file));
+            StoreFiles.blockNumber(file).ifPresent(number -> blocks.put(number, file));
         }
         return blocks;
-    }
-
-    static Optional<Long> blockNumber(Path file) {
-        Matcher block = BLOCK.matcher(StoreFiles.nameOf(file));
-        return block.matches() ? Optional.of(Long.parseLong(block.group(1))) : Optional.empty();
     }
 
     static boolean isSnapshot(Path file) {
@@ -163,7 +154,7 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
      * there lists all sequences from 1 on as lost.
      */
     public boolean hasRunawayFirstRecord() throws IOException {
-        Optional<StreamIndex> high = index().filter(index -> index.last() > MAX_LISTABLE_SEQUENCE);
+        Optional<StreamIndex> high = index().filter(index -> index.last() > BlockReader.MAX_LISTABLE_SEQUENCE);
         return high.isPresent()
                 && anyBlock(block -> Set.of(Kind.BAD, Kind.UNREADABLE)
                         .contains(block.nextLive(high.get().first())));
@@ -174,7 +165,7 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
      * A whole stream can have such a block too.
      */
     public boolean mayHaveRunawayCut(long first, long last) throws IOException {
-        return !isRaft && last > MAX_LISTABLE_SEQUENCE && anyBlock(block -> block.nextLive(first) == Kind.END);
+        return !isRaft && last > BlockReader.MAX_LISTABLE_SEQUENCE && anyBlock(block -> block.nextLive(first) == Kind.END);
     }
 
     @FunctionalInterface

@@ -105,7 +105,7 @@ public final class StopRecord {
             for (String part : List.of("", "msgs", "snapshots")) {
                 for (Path file : StoreFiles.list(folder.path().resolve(part))) {
                     String name = store.relativize(file).toString();
-                    if (ReplicaFolder.blockNumber(file).isPresent() || ReplicaFolder.isSnapshot(file)) {
+                    if (StoreFiles.blockNumber(file).isPresent() || ReplicaFolder.isSnapshot(file)) {
                         files.put(name, Files.size(file));
                     } else if (name.endsWith(".idx") || name.endsWith(StreamIndex.FILE)) {
                         files.put(name, checksum(StoreFiles.tail(file, TAIL_BYTES)));
@@ -126,7 +126,7 @@ public final class StopRecord {
     public Map<Long, String> shortenedBlocks(ReplicaFolder folder) {
         Map<Long, String> faults = new HashMap<>();
         for (Path file : changedIn(folder)) {
-            ReplicaFolder.blockNumber(file)
+            StoreFiles.blockNumber(file)
                     .ifPresent(number ->
                             faults.put(number, "block " + number + (Files.exists(file) ? " was cut" : " is gone")));
         }
@@ -136,7 +136,7 @@ public final class StopRecord {
     /** Returns the faults of the other files. The server builds a lost index again. */
     public List<FileFault> otherFaults(ReplicaFolder folder) {
         return changedIn(folder).stream()
-                .filter(file -> ReplicaFolder.blockNumber(file).isEmpty() && !file.endsWith(StreamIndex.FILE))
+                .filter(file -> StoreFiles.blockNumber(file).isEmpty() && !file.endsWith(StreamIndex.FILE))
                 .map(file -> FileFault.withoutRecords(
                         StoreFiles.nameOf(file) + (Files.exists(file) ? " has changed" : " is gone")))
                 .toList();

@@ -10,11 +10,21 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Reads files that a server may remove at any moment. One that is missing counts as empty. */
 final class StoreFiles {
+    private static final Pattern BLOCK = Pattern.compile("(\\d{1,10})\\.blk");
+
     private StoreFiles() {}
+
+    static Optional<Long> blockNumber(Path file) {
+        Matcher block = BLOCK.matcher(StoreFiles.nameOf(file));
+        return block.matches() ? Optional.of(Long.parseLong(block.group(1))) : Optional.empty();
+    }
 
     static List<Path> list(Path directory) throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
