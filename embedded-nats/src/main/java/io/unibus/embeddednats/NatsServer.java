@@ -44,7 +44,8 @@ public final class NatsServer implements AutoCloseable {
      * Locks the directories, ends servers of earlier runs, starts the child, and returns when it is ready. When it
      * throws, everything has been stopped again.
      *
-     * @param timeout the time limit, to which the time is added that a slow disk needs to read the store
+     * @param timeout the time limit, to which the time is added that a slow disk needs to read the store. On Linux, it
+     *     begins anew while the child is still reading
      * @throws NatsServerException with its {@link Reason}. An address in use or a refused configuration is reported at
      *     once, not after the timeout
      * @throws IllegalStateException at a second call, or after {@link #expectStop} or {@link #stop}
@@ -52,11 +53,25 @@ public final class NatsServer implements AutoCloseable {
     public void start(Duration timeout) {
         launch();
         try {
-            awaitReady(
-                    timeout.plus(StoreSize.of(settings.config.storeDirectory()).readingTime()));
+            awaitLoaded(timeout);
         } catch (NatsServerException e) {
             stop(STOP_LIMIT);
             throw e;
+        }
+    }
+
+    private void awaitLoaded(Duration timeout) {
+        StoreSize store = StoreSize.of(settings.config.storeDirectory());
+        LoadProgress loading = new LoadProgress(store);
+        for (Duration limit = timeout.plus(store.readingTime()); ; limit = timeout) {
+            try {
+                awaitReady(limit);
+                return;
+            } catch (NatsServerException e) {
+                if (e.reason() != Reason.TIMED_OUT || pid().stream().noneMatch(loading::hasAdvanced)) {
+                    throw e;
+                }
+            }
         }
     }
 

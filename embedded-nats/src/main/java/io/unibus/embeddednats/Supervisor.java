@@ -255,7 +255,7 @@ final class Supervisor implements Runnable {
         child.onExit(lifecycle::wake);
         boolean wasReady = false;
         try {
-            Optional<Failure> notReady = awaitReady(child, startLimit.plus(store.readingTime()));
+            Optional<Failure> notReady = awaitReady(child, store);
             if (notReady.isPresent()) {
                 termination.terminate(child);
                 return notReady;
@@ -315,8 +315,10 @@ final class Supervisor implements Runnable {
      * Waits until the child is ready. Returns the failure if it is not; nothing when it is ready, or when its end is
      * requested.
      */
-    private Optional<Failure> awaitReady(ChildProcess child, Duration limit) throws InterruptedException {
-        long deadline = timing.nanoTime().getAsLong() + limit.toNanos();
+    private Optional<Failure> awaitReady(ChildProcess child, StoreSize store) throws InterruptedException {
+        long begun = timing.nanoTime().getAsLong();
+        Duration limit = startLimit.plus(store.readingTime());
+        LoadProgress loading = new LoadProgress(store);
         String problem = "it has not opened its ports";
         lifecycle.problem(problem);
         while (!lifecycle.endRequested()) {
@@ -344,7 +346,11 @@ final class Supervisor implements Runnable {
                     case NOT_YET -> lifecycle.problem(problem);
                 }
             }
-            if (timing.nanoTime().getAsLong() - deadline > 0) {
+            Duration waited = Duration.ofNanos(timing.nanoTime().getAsLong() - begun);
+            if (waited.compareTo(limit) > 0 && loading.hasAdvanced(child.pid())) {
+                log.info("nats-server is still reading its store after {} s", waited.toSeconds());
+                limit = waited.plus(startLimit);
+            } else if (waited.compareTo(limit) > 0) {
                 String message = "nats-server (pid " + child.pid() + ") was not ready within " + limit.toMillis()
                         + " ms: " + problem;
                 return Optional.of(new Failure(Reason.TIMED_OUT, message, false, lines(child)));
