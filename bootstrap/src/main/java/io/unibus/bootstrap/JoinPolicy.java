@@ -166,12 +166,18 @@ final class JoinPolicy {
                     "a running node lacks data of this one, and may have a majority with nodes that have not answered yet"
                             + missing(silent)));
         }
-        if (haveQuorum) {
-            return Optional.empty();
-        }
         boolean someAreOlder = members.stream()
                 .anyMatch(member ->
                         own.isOlderThan(member.disk()) || member.disk().isOlderThan(own));
+        // A server that has just started cannot tell until it has a leader, so that alone must not delay a restart.
+        boolean isInDoubt = isUnconfirmed && running > 0 && (haveQuorum || someAreOlder);
+        if (isInDoubt && mayHaveMajority && unchangedMillis < ELECTION_MILLIS) {
+            return Optional.of(new Decision.Wait(
+                    "a running node cannot tell yet whether it has all data of this one" + missing(silent)));
+        }
+        if (haveQuorum) {
+            return Optional.empty();
+        }
         if (running < needed && (running == 0 || someAreOlder) && !silent.isEmpty() && unchangedMillis < HEARD_MILLIS) {
             return Optional.of(
                     new Decision.Wait("a node that has not answered yet may have newer data" + missing(silent)));

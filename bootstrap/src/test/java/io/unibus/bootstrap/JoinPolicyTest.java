@@ -262,6 +262,21 @@ class JoinPolicyTest {
                 .isTrue();
     }
 
+    @Test
+    void nodeWaitsIfItsOnlyPeerCannotTellAndHasAQuorumOrADiskOfAnotherAge() {
+        DiskRecord own = served("n1", "x");
+        List<String> late = List.of("n3:6222");
+        for (JoinClaim peer : List.of(cannotTell(hourOld("n2"), false), cannotTell(served("n2", "x"), true))) {
+            assertThat(waitsFor(decide("n1", own, List.of(peer), late, 9_000))).contains("cannot tell yet");
+            admission(decide("n1", own, List.of(peer), late, 10_000));
+        }
+        admission(decide("n1", own, List.of(cannotTell(served("n2", "x"), false)), late, 0));
+    }
+
+    private static JoinClaim cannotTell(DiskRecord disk, boolean quorum) {
+        return new JoinClaim("n2", "server-n2", "n2:6222", disk, true, quorum, Optional.empty(), Set.of(), 0);
+    }
+
     private static JoinClaim forgets(String name, boolean quorum) {
         return new JoinClaim(
                 name,
