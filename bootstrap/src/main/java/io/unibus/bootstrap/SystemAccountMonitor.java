@@ -43,6 +43,7 @@ public final class SystemAccountMonitor implements ServerMonitor {
     private static final byte[] NOTHING = new byte[0];
 
     private final ConnectionSource system;
+    private final String account;
     private final byte[] streamsOfAccount;
     private volatile Duration roundTrip = Duration.ZERO;
     private volatile Deadline roundTripExpiry = Deadline.in(Duration.ZERO, System::nanoTime);
@@ -55,7 +56,8 @@ public final class SystemAccountMonitor implements ServerMonitor {
      */
     public SystemAccountMonitor(ConnectionSource system, String account) {
         this.system = system;
-        this.streamsOfAccount = ("{\"account\":\"" + account + "\",\"streams\":true,\"config\":true}")
+        this.account = account;
+        this.streamsOfAccount = ("{\"account\":\"" + account + "\",\"streams\":true,\"config\":true,\"raft\":true}")
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
@@ -127,6 +129,37 @@ public final class SystemAccountMonitor implements ServerMonitor {
 
     public Optional<ServerReport> ownReport(Duration limit) {
         return ownAnswer("JSZ", streamsOfAccount, limit).map(SystemAccountMonitor::report);
+    }
+
+    /** The reports of two replicas. The other one had applied every entry of Raft's log that this node's had. */
+    public record OrderedReports(StreamReport own, StreamReport other) {}
+
+    /** Asks this node's server about a stream, and then another. Returns empty if that may be behind, or one is silent. */
+    public Optional<OrderedReports> inLogOrder(String stream, String other, Duration limit) {
+        JsonValue own = ownAnswer("JSZ", streamsOfAccount, limit).orElse(JsonValue.EMPTY_MAP);
+        @Nullable JsonValue detail = streamDetails(data(own)).get(stream);
+        if (detail == null) {
+            return Optional.empty();
+        }
+        StreamReport earlier = stream(detail);
+        boolean hasApplied = hasApplied(JsonValueUtils.readString(detail, "stream_raft_group", ""), sender(own), other);
+        return reportsOf(List.of(other), limit).stream()
+                .filter(report -> report.name().equals(other))
+                .flatMap(report -> Optional.ofNullable(report.streams().get(stream)).stream())
+                .filter(later -> hasApplied || later.digest().lastSequence() > earlier.digest().lastSequence())
+                .map(later -> new OrderedReports(earlier, later))
+                .findFirst();
+    }
+
+    /** Returns whether the other server has applied all that the own one knows to be committed in a Raft group. */
+    private boolean hasApplied(String group, String own, String other) {
+        byte[] filter = ("{\"account\":\"" + account + "\",\"group\":\"" + group + "\"}").getBytes(StandardCharsets.US_ASCII);
+        Map<String, JsonValue> states = new HashMap<>();
+        for (JsonValue answer : all("RAFTZ", filter, LIMIT, areFrom(List.of(own, other)))) {
+            states.put(sender(answer), JsonValueUtils.readObject(JsonValueUtils.readObject(data(answer), account), group));
+        }
+        return JsonValueUtils.readLong(states.getOrDefault(other, JsonValue.EMPTY_MAP), "applied", 0)
+                >= JsonValueUtils.readLong(states.getOrDefault(own, JsonValue.EMPTY_MAP), "committed", Long.MAX_VALUE);
     }
 
     private static Predicate<List<JsonValue>> areFrom(Collection<String> servers) {
@@ -259,11 +292,7 @@ public final class SystemAccountMonitor implements ServerMonitor {
         JsonValue data = data(answer);
         JsonValue meta = JsonValueUtils.readObject(data, "meta_cluster");
         Map<String, StreamReport> streams = new HashMap<>();
-        for (JsonValue account : JsonValueUtils.readArray(data, "account_details")) {
-            for (JsonValue stream : JsonValueUtils.readArray(account, "stream_detail")) {
-                streams.put(JsonValueUtils.readString(stream, "name", ""), stream(stream));
-            }
-        }
+        streamDetails(data).forEach((name, detail) -> streams.put(name, stream(detail)));
         return new ServerReport(
                 JsonValueUtils.readString(server, "name", ""),
                 JsonValueUtils.readString(server, "id", ""),
@@ -272,6 +301,16 @@ public final class SystemAccountMonitor implements ServerMonitor {
                 JsonValueUtils.readInteger(meta, "cluster_size", 0),
                 followers(meta),
                 streams);
+    }
+
+    private static Map<String, JsonValue> streamDetails(JsonValue data) {
+        Map<String, JsonValue> streams = new HashMap<>();
+        for (JsonValue account : JsonValueUtils.readArray(data, "account_details")) {
+            for (JsonValue stream : JsonValueUtils.readArray(account, "stream_detail")) {
+                streams.put(JsonValueUtils.readString(stream, "name", ""), stream);
+            }
+        }
+        return streams;
     }
 
     private static StreamReport stream(JsonValue stream) {

@@ -170,6 +170,12 @@ class PeriodicTaskIT {
         TestCluster.await("reports", HangLimit.DURATION, () -> queries.reports().size() == 3);
         assertThat(queries.connectedPeers()).contains(Set.of("n2", "n3"));
         assertThat(queries.ownId()).contains(cluster.serverId(0));
+        String users = Bucket.USERS.stream();
+        TestCluster.await(
+                "equal applied indexes",
+                HangLimit.DURATION,
+                () -> queries.inLogOrder(users, "n2", HangLimit.DURATION).isPresent());
+        assertThat(queries.inLogOrder("unknown", "n2", HangLimit.DURATION)).isEmpty();
 
         cluster.stop(0);
         assertThat(queries.reports()).isEmpty();

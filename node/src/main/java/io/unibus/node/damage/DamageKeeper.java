@@ -87,7 +87,7 @@ public final class DamageKeeper implements AutoCloseable {
                 servers,
                 config.cluster()
                         .map(it -> new ReplicaComparison(
-                                ownName, servers::all, known::imperfectNodes, this::isWholeOn, clock)),
+                                ownName, servers::all, servers::inLogOrder, known::imperfectNodes, this::isWholeOn, clock)),
                 truncations,
                 Optional.of(config.dataDir().resolve(DamageEntry.DATABASE))
                         .filter(file -> config.store() != StoreKind.KV));

@@ -3,6 +3,7 @@ package io.unibus.node.damage;
 import io.unibus.bootstrap.ServerReport;
 import io.unibus.bootstrap.StreamReport;
 import io.unibus.bootstrap.StreamReport.Digest;
+import io.unibus.bootstrap.SystemAccountMonitor.OrderedReports;
 import io.unibus.bootstrap.health.ClusterState.ReplicaState;
 import io.unibus.bootstrap.health.ReplicaGroup;
 import io.unibus.embeddednats.internal.FileFault;
@@ -15,16 +16,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Finds the replicas of this node that lack records which another replica has. That shows a hole which was copied, or which the server
  * has tidied up. The replica with more records is right, even against a majority, once its node has read it and found it
- * whole. A damaged replica can have more records too, since the server cannot delete one that it cannot read. Thread-safe.
+ * whole. A damaged replica can have more records too, since the server cannot delete one that it cannot read. So can one that has
+ * not applied a purge yet. Thread-safe.
  */
 final class ReplicaComparison {
     /** A difference must last this many looks, since replicas apply a purge at different moments. */
@@ -38,6 +42,7 @@ final class ReplicaComparison {
 
     private final String ownName;
     private final Supplier<List<ServerReport>> servers;
+    private final BiFunction<String, String, Optional<OrderedReports>> inLogOrder;
     private final Function<String, Set<String>> imperfectNodes;
     private final RemoteCheck remote;
     private final InstantSource clock;
@@ -51,16 +56,21 @@ final class ReplicaComparison {
     /** @param witness the node whose replica has more records */
     record Difference(String witness, FileFault fault) {}
 
-    /** @param imperfectNodes returns the nodes whose replica of a stream is no measure */
+    /**
+     * @param inLogOrder takes a stream and another node
+     * @param imperfectNodes returns the nodes whose replica of a stream is no measure
+     */
     ReplicaComparison(
             String ownName,
             Supplier<List<ServerReport>> servers,
+            BiFunction<String, String, Optional<OrderedReports>> inLogOrder,
             Function<String, Set<String>> imperfectNodes,
             RemoteCheck remote,
             InstantSource clock) {
         this.remote = remote;
         this.ownName = ownName;
         this.servers = servers;
+        this.inLogOrder = inLogOrder;
         this.imperfectNodes = imperfectNodes;
         this.clock = clock;
     }
@@ -79,7 +89,9 @@ final class ReplicaComparison {
             String witness = lasting.getValue().witness();
             String doubt = stream + " has more records on " + witness + ", whose replica is not verified";
             try {
-                if (remote.isWhole(witness, stream)) {
+                if (!differsInLogOrder(stream, witness)) {
+                    unchecked.accept(stream + " has more records on " + witness + ", which may be behind with its purges");
+                } else if (remote.isWhole(witness, stream)) {
                     faults.put(stream, lasting.getValue().fault());
                 } else {
                     unchecked.accept(doubt);
@@ -89,6 +101,19 @@ final class ReplicaComparison {
             }
         }
         return faults;
+    }
+
+    /** Returns whether the difference also shows at a moment when the witness has applied all that this replica has. */
+    private boolean differsInLogOrder(String stream, String witness) {
+        return IntStream.range(0, LOOKS).anyMatch(look -> inLogOrder
+                .apply(stream, witness)
+                .filter(both -> lacks(stream, both.own().digest(), both.other()) || gone(both.own()) > gone(both.other()))
+                .isPresent());
+    }
+
+    /** Returns how many sequences have no record. That number never falls along Raft's log. */
+    private static long gone(StreamReport replica) {
+        return replica.digest().lastSequence() - replica.digest().messages();
     }
 
     private Map<String, Difference> lastingDifferences(Predicate<String> streams, List<ServerReport> first)

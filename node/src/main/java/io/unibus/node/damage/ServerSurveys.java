@@ -3,8 +3,10 @@ package io.unibus.node.damage;
 import io.unibus.bootstrap.ServerReport;
 import io.unibus.bootstrap.StreamReport;
 import io.unibus.bootstrap.SystemAccountMonitor;
+import io.unibus.bootstrap.SystemAccountMonitor.OrderedReports;
 import io.unibus.bootstrap.health.ReplicaSurvey;
 import io.unibus.node.bus.NodeBus;
+import io.unibus.node.disk.StreamKinds;
 import io.unibus.store.kv.ConnectionSource;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,6 +43,10 @@ final class ServerSurveys {
             buckets.forEach(report -> merge(report, histories).ifPresent(merged::add));
         }
         return merged;
+    }
+
+    Optional<OrderedReports> inLogOrder(String stream, String other) {
+        return (StreamKinds.isBucket(stream) ? control : history).inLogOrder(stream, other, LIMIT);
     }
 
     /** Returns the names of the servers to which this node's has a route. */

@@ -4,7 +4,9 @@ import static io.unibus.node.damage.Replicas.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.bootstrap.ServerReport;
+import io.unibus.bootstrap.StreamReport;
 import io.unibus.bootstrap.StreamReport.Digest;
+import io.unibus.bootstrap.SystemAccountMonitor.OrderedReports;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -70,17 +72,32 @@ final class ReplicaComparisonTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void replicaWithMoreRecordsCountsOnlyIfItsNodeFindsItWhole(boolean isWhole) throws InterruptedException {
+        assertVerdict(isWhole, range(1, 120, 0), isWhole);
+    }
+
+    @Test
+    void replicaThatAppliesItsPurgeLateCondemnsNobody() throws InterruptedException {
+        assertVerdict(true, range(1, 100, 1), false);
+    }
+
+    /** @param later the replica of n3 once it has applied all that n1 has */
+    private void assertVerdict(boolean isWhole, Digest later, boolean isFault) throws InterruptedException {
         List<ServerReport> reports = Replicas.of(SHARD, firstExpiry, range(1, 100, 1), range(1, 100, 1), WHOLE);
         ReplicaComparison comparison = new ReplicaComparison(
                 "n1",
                 () -> reports,
+                (stream, other) -> Optional.of(new OrderedReports(report(range(1, 100, 1)), report(later))),
                 any -> imperfect,
                 (node, stream) -> isWhole && node.equals("n3"),
                 InstantSource.fixed(Instant.EPOCH));
         List<String> unchecked = new ArrayList<>();
 
-        assertThat(comparison.faultsOf(any -> true, reports, unchecked::add)).hasSize(isWhole ? 1 : 0);
-        assertThat(unchecked).hasSize(isWhole ? 0 : 1);
+        assertThat(comparison.faultsOf(any -> true, reports, unchecked::add)).hasSize(isFault ? 1 : 0);
+        assertThat(unchecked).hasSize(isFault ? 0 : 1);
+    }
+
+    private static StreamReport report(Digest digest) {
+        return new StreamReport("n1", 3, List.of(), digest, 0, Optional.empty());
     }
 
     private List<String> lacking(String stream, Digest... replicas) {
@@ -88,6 +105,7 @@ final class ReplicaComparisonTest {
                 .filter(node -> new ReplicaComparison(
                                 node,
                                 List::of,
+(name, other) -> Optional.empty(),
                                 any -> imperfect,
                                 (other, name) -> true,
                                 InstantSource.fixed(Instant.EPOCH))
