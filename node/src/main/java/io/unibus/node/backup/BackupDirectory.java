@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * The backups of one node in a directory, named like {@code a-20261121T085000Z.unibus}. A file has such a name only once
- * it was verified. The name of a backup that lacks a history ends with {@code .unibus.partial}.
+ * it was verified. The name of a backup that lacks a history or a record ends with {@code .unibus.partial}.
  * Other files, such as the backups of other nodes, are never touched. Not thread-safe.
  */
 final class BackupDirectory {
@@ -46,7 +46,7 @@ final class BackupDirectory {
         this.unverified = path.resolve("." + node + ".unverified");
     }
 
-    /** A verified backup, which is partial if any history has failed. */
+    /** A verified backup, which is partial if any history or record has failed. */
     record Added(Path file, List<HistoryFailure> failures) {}
 
     /** Returns the times of the complete backups, the latest first. */

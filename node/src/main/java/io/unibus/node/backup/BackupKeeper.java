@@ -112,10 +112,10 @@ public final class BackupKeeper implements AutoCloseable {
 
     private static String describePartial(BackupDirectory.Added backup) {
         return backup.file() + " is partial. It has everything but "
-                + backup.failures().size() + " histories, among them "
+                + backup.failures().size() + " parts, among them "
                 + backup.failures().stream()
                         .limit(MAX_NAMED)
-                        .map(failure -> "room " + failure.room() + " (" + failure.reason() + ")")
+                        .map(failure -> (failure.isOfRecords() ? "damaged records" : "room " + failure.room()) + " (" + failure.reason() + ")")
                         .collect(Collectors.joining(", "));
     }
 

@@ -45,6 +45,13 @@ public final class SnapshotStores {
         return SqliteSnapshotSource.open(database, TIMEOUT);
     }
 
+    /** Opens a database for a backup, which passes over damaged rows. */
+    public static SnapshotSource salvageDatabase(Path database) {
+        NodeStore.requireOfRunningNode(database);
+        useLibraryBeside(database);
+        return SqliteSnapshotSource.salvage(database, TIMEOUT);
+    }
+
     /**
      * Imports a snapshot into a database, which is created if it does not exist.
      *

@@ -5,8 +5,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
 
 /** Writes the histories of a snapshot and their manifest. Not thread-safe; use it only once. */
 final class HistoryLineWriter {
@@ -19,7 +22,7 @@ final class HistoryLineWriter {
         this.out = out;
     }
 
-    SnapshotSummary write(SnapshotManifest records, HistorySource source, ProgressListener progress)
+    SnapshotSummary write(SnapshotManifest records, Optional<String> damage, HistorySource source, ProgressListener progress)
             throws IOException {
         long done = 0;
         long oversized = 0;
@@ -50,13 +53,15 @@ final class HistoryLineWriter {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
-        for (HistoryFailure failure : source.failures()) {
+        List<HistoryFailure> failures = new ArrayList<>(source.failures());
+        damage.ifPresent(reason -> failures.add(0, new HistoryFailure(HistoryFailure.RECORDS, reason)));
+        for (HistoryFailure failure : failures) {
             writeLine(HistoryLine.FAILURE.with(failure::writeFields));
         }
         HistoryManifest manifest = new HistoryManifest(
                 source.histories().size(), done, HexFormat.of().formatHex(digest.digest()));
         writeLine(HistoryLine.MANIFEST.with(manifest::writeFields));
-        return new SnapshotSummary(records, manifest, source.failures(), oversized, wholeFiles);
+        return new SnapshotSummary(records, manifest, failures, oversized, wholeFiles);
     }
 
     private void writeFile(FileEntry file, FileSource.Chunks chunks, ProgressListener progress) {

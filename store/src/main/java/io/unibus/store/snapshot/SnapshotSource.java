@@ -1,5 +1,6 @@
 package io.unibus.store.snapshot;
 
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -14,6 +15,11 @@ public interface SnapshotSource extends AutoCloseable {
      * Returns the records of {@code first} and of all later sections, in the order of {@link SnapshotRecord#BY_KEY}.
      */
     SnapshotCursor from(SnapshotSection first);
+
+    /** Returns which damaged records are left out or replaced. A snapshot that is written from such a source is partial. */
+    default Optional<String> damage() {
+        return Optional.empty();
+    }
 
     /** Returns all records. */
     default SnapshotCursor all() {

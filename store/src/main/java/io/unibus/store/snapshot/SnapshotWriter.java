@@ -49,7 +49,7 @@ final class SnapshotWriter {
         writeLine(JsonWriter.object(json -> json.field(VERSION_FIELD, version)));
         SnapshotManifest records = writeRecords(source, progress);
         SnapshotSummary summary = hasHistories
-                ? new HistoryLineWriter(out).write(records, histories, progress)
+                ? new HistoryLineWriter(out).write(records, source.damage(), histories, progress)
                 : new SnapshotSummary(records, HistoryManifest.EMPTY, List.of(), 0, 0);
         out.flush();
         return summary;
@@ -69,7 +69,7 @@ final class SnapshotWriter {
                 return VERSION_WITHOUT_QUEUES;
             }
         }
-        return histories.histories().isEmpty() && histories.failures().isEmpty()
+        return histories.histories().isEmpty() && histories.failures().isEmpty() && source.damage().isEmpty()
                 ? VERSION_WITHOUT_HISTORIES
                 : VERSION_WITHOUT_INVITATIONS;
     }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.JDBC;
 import org.sqlite.SQLiteConnection;
@@ -31,6 +32,8 @@ final class DatabaseFile {
     static final long MAX_CHECKED_BYTES = 64L << 20;
 
     private static final Set<PosixFilePermission> PRIVATE = PosixFilePermissions.fromString("rw-------");
+    private static final Pattern FINDING_IN_ROW =
+            Pattern.compile("(CHECK constraint failed in|\\S+ value in|row not in PRIMARY KEY order for) \\S+");
     private static final long MAX_IDLE_LOG_BYTES = 16L << 20;
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(5);
 
@@ -82,6 +85,19 @@ final class DatabaseFile {
         return open(session -> {
             SqliteSchema.requireStore(session, errors);
             requireUndamaged(session);
+        });
+    }
+
+    /** Opens an existing store like {@link #openExisting}, but accepts wrong values in rows whose pages are whole. */
+    SqliteSession openForSalvage() {
+        requireOwnLog();
+        return open(session -> {
+            SqliteSchema.requireStore(session, errors);
+            for (String finding : session.list("PRAGMA quick_check(1000000)", row -> row.getString(1))) {
+                if (!finding.equals("ok") && !FINDING_IN_ROW.matcher(finding).matches()) {
+                    throw errors.damaged(finding, null);
+                }
+            }
         });
     }
 

@@ -24,12 +24,14 @@ public final class SqliteSnapshotSource implements SnapshotSource {
     private final SqliteSession session;
     private final String asCurrent;
     private final long count;
+    private final Optional<String> damage;
 
-    private SqliteSnapshotSource(SqliteErrors errors, SqliteSession session, String asCurrent, long count) {
+    private SqliteSnapshotSource(SqliteErrors errors, SqliteSession session, String asCurrent, long count, Optional<String> damage) {
         this.errors = errors;
         this.session = session;
         this.asCurrent = asCurrent;
         this.count = count;
+        this.damage = damage;
     }
 
     /**
@@ -55,6 +57,28 @@ public final class SqliteSnapshotSource implements SnapshotSource {
         });
     }
 
+    /**
+     * Takes a snapshot like {@link #open}, but passes over rows that fail their checksums, and tells them as its {@link #damage}.
+     * The snapshot admits nobody whom those rows kept out. Where that cannot be ensured, this fails like {@link #open}.
+     */
+    public static SqliteSnapshotSource salvage(Path file, Duration timeout) {
+        Path path = file.toAbsolutePath().normalize();
+        SqliteErrors errors = new SqliteErrors(path);
+        requireFile(path, errors);
+        SqliteSnapshotSource all = begin(new DatabaseFile(path, errors, timeout).openForSalvage(), errors, READING);
+        try {
+            RowSalvage rows = RowSalvage.of(all.session);
+            if (rows.isNeeded()) {
+                return new SqliteSnapshotSource(errors, all.session, rows.tables(), all.count, Optional.of(rows.describe()));
+            }
+        } catch (SQLException e) {
+            all.close();
+            throw errors.notCommitted(e);
+        }
+        all.close();
+        return open(file, timeout); // which refuses a wrong value that no checksum shows
+    }
+
     private static SqliteSnapshotSource open(Path file, Duration timeout, Begin begin) {
         Path path = file.toAbsolutePath().normalize();
         SqliteErrors errors = new SqliteErrors(path);
@@ -73,7 +97,7 @@ public final class SqliteSnapshotSource implements SnapshotSource {
             begin.run(session);
             // The first read of the transaction fixes the state that the snapshot shows.
             String asCurrent = SqliteSchema.asCurrent(session);
-            return new SqliteSnapshotSource(errors, session, asCurrent, count(session, asCurrent));
+            return new SqliteSnapshotSource(errors, session, asCurrent, count(session, asCurrent), Optional.empty());
         } catch (SQLException e) {
             session.close();
             throw errors.notCommitted(e);
@@ -112,6 +136,11 @@ public final class SqliteSnapshotSource implements SnapshotSource {
     @Override
     public long count() {
         return count;
+    }
+
+    @Override
+    public Optional<String> damage() {
+        return damage;
     }
 
     @Override

@@ -11,6 +11,7 @@ import static io.unibus.store.StoreFixtures.invitation;
 import static io.unibus.store.StoreFixtures.invitationId;
 import static io.unibus.store.StoreFixtures.member;
 import static io.unibus.store.StoreFixtures.openRoom;
+import static io.unibus.store.StoreFixtures.redeem;
 import static io.unibus.store.StoreFixtures.registered;
 import static io.unibus.store.StoreFixtures.rekey;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -23,13 +24,21 @@ import io.unibus.protocol.Handle;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.User;
+import io.unibus.protocol.UserRole;
+import io.unibus.protocol.invitation.InvitationStatus;
+import io.unibus.protocol.invitation.InvitationTerms;
+import io.unibus.protocol.invitation.RegisteredInvitation;
 import io.unibus.store.Outcome;
 import io.unibus.store.RoomState;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.errors.StoreUnusableException;
+import io.unibus.store.snapshot.Integrity;
 import io.unibus.store.snapshot.ProgressListener;
+import io.unibus.store.snapshot.SnapshotCursor;
+import io.unibus.store.snapshot.SnapshotFile;
 import io.unibus.store.snapshot.SnapshotManifest;
+import io.unibus.store.snapshot.SnapshotRecord;
 import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,6 +48,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -53,6 +63,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Damages a small database that has a record of each kind.
@@ -100,6 +112,7 @@ final class DamagedDatabaseTest {
         byte[] whole = Files.readAllBytes(file);
         SnapshotManifest export = export();
         Set<Object> facts = facts();
+        List<SnapshotRecord> records = salvage();
         int[] used = IntStream.range(0, whole.length)
                 .filter(place -> whole[place] != 0)
                 .toArray();
@@ -120,6 +133,7 @@ final class DamagedDatabaseTest {
 
             assertThat(exported.orElse(export)).as(which).isEqualTo(export);
             assertThat(found).as(which).isSubsetOf(facts);
+            unlessRefused(this::salvage).ifPresent(saved -> assertGrantsNoMore(saved, records, which));
             if (faults.isEmpty()) {
                 assertThat(exported).as(which).isPresent();
                 assertThat(found).as(which).isEqualTo(facts);
@@ -142,6 +156,67 @@ final class DamagedDatabaseTest {
             assertThat(store.findRoom(ROOM)).isPresent();
         }
         assertDamaged(this::export);
+    }
+
+    @Test
+    void backupWithADamagedUserIsPartialAndItsImportKeepsThatUserOut() throws Exception {
+        flipAllCopiesOf("Renamed");
+        Path backup = directory.resolve("backup");
+        try (SqliteSnapshotSource source = SqliteSnapshotSource.salvage(file, HangLimit.DURATION)) {
+            SnapshotFile.write(backup, SnapshotFile.Coding.PLAIN, source, ProgressListener.NONE);
+        }
+
+        file = directory.resolve("imported.db");
+        try (SnapshotFile source = SnapshotFile.open(backup, SnapshotFile.Coding.PLAIN, ProgressListener.NONE);
+                SqliteSnapshotTarget target = SqliteSnapshotTarget.open(file, HangLimit.DURATION)) {
+            assertThat(source.summary().failures())
+                    .singleElement()
+                    .matches(it -> it.isOfRecords() && it.reason().endsWith("saved as revoked: " + MEMBER.nkey()));
+            target.importFrom(source, ProgressListener.NONE, () -> {});
+        }
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
+            assertThat(store.findUser(MEMBER).map(User::isActive)).contains(false);
+            assertThat(store.findUser(OWNER)).contains(admin(OWNER));
+            assertThat(store.findRoom(ROOM)).isPresent();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rooms", "members", "sealed_keys", "links"})
+    void backupHasARoomWithDamagedRowsAsDeleted(String table) throws SQLException {
+        List<SnapshotRecord> expected = salvage();
+        expected.removeIf(record -> record.first().equals(ROOM.value()));
+        expected.add(new SnapshotRecord.OfDeletedRoom(ROOM, Instant.EPOCH));
+        sql("DROP TRIGGER IF EXISTS " + table + "_never_change");
+        sql("UPDATE " + table + " SET checksum = checksum + 1 WHERE room_id = 'team'");
+
+        assertThat(salvage()).containsExactlyInAnyOrderElementsOf(expected);
+    }
+
+    @Test
+    void backupRevokesTheGuestsOfADamagedInvitationOrFailsIfItCannotTellThem() throws Exception {
+        try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
+            InvitationTerms terms = new InvitationTerms(invitationId(2), Optional.empty(), Optional.of(new Handle("guest")), UserRole.MEMBER, 1, NOW.plusSeconds(1), true);
+            add(store, new RegisteredInvitation(terms, Optional.empty(), InvitationStatus.ACTIVE, NOW, List.of()));
+            done(redeem(store, 1, OWNER));
+            done(redeem(store, 2, MEMBER));
+        }
+        sql("UPDATE invitations SET checksum = checksum + 1");
+
+        assertThat(salvage())
+                .noneMatch(SnapshotRecord.OfInvitation.class::isInstance)
+                .filteredOn(DamagedDatabaseTest::isRevocation)
+                .extracting(SnapshotRecord::first)
+                .containsExactlyInAnyOrder(MEMBER.nkey(), REVOKED.nkey());
+        flipAllCopiesOf("redemptions");
+        assertDamaged(this::salvage);
+    }
+
+    @Test
+    void backupFailsIfItCannotTellWhoWasRevoked() throws IOException {
+        flipAllCopiesOf(REVOKED.nkey());
+
+        assertDamaged(this::salvage);
     }
 
     @Test
@@ -303,6 +378,31 @@ final class DamagedDatabaseTest {
         try (SqliteSnapshotSource source = SqliteSnapshotSource.open(file, HangLimit.DURATION)) {
             return SnapshotManifest.of(source, ProgressListener.NONE, ProgressListener.Step.CHECK_SOURCE);
         }
+    }
+
+    private List<SnapshotRecord> salvage() {
+        try (SqliteSnapshotSource source = SqliteSnapshotSource.salvage(file, HangLimit.DURATION);
+                SnapshotCursor cursor = source.all()) {
+            List<SnapshotRecord> records = new ArrayList<>();
+            for (var record = cursor.next(); record.isPresent(); record = cursor.next()) {
+                records.add(record.get());
+            }
+            Integrity.require(source);
+            return records;
+        }
+    }
+
+    private static void assertGrantsNoMore(List<SnapshotRecord> saved, List<SnapshotRecord> whole, String which) {
+        assertThat(saved)
+                .as(which)
+                .isSortedAccordingTo(SnapshotRecord.BY_KEY)
+                .anyMatch(record -> isRevocation(record) && record.first().equals(REVOKED.nkey()))
+                .filteredOn(record -> !isRevocation(record) && !(record instanceof SnapshotRecord.OfDeletedRoom))
+                .isSubsetOf(whole);
+    }
+
+    private static boolean isRevocation(SnapshotRecord record) {
+        return record instanceof SnapshotRecord.OfUser user && !user.user().isActive();
     }
 
     private static void assertDamaged(ThrowingCallable call) {

@@ -81,7 +81,7 @@ record MessageReport(
         for (HistoryFailure failure : failures) {
             String what = StreamNames.OF_FILES.contains(failure.room().value())
                     ? "the stored files are"
-                    : "the history of room " + failure.room() + " is";
+                    : failure.isOfRecords() ? "the records are" : "the history of room " + failure.room() + " is";
             err.println("unibus: " + what + " incomplete: " + PrintableText.of(failure.reason()));
         }
         err.println("unibus: " + advice);

@@ -72,7 +72,7 @@ import picocli.CommandLine.Parameters;
 public final class SnapshotCommand extends BaseCommand {
     private static final String PARTIAL =
             "the snapshot is partial: an import restores everything else. To do: keep your"
-                    + " last complete snapshot, and take another when all histories can be read";
+                    + " last complete snapshot, and take another when everything can be read";
 
     @Command(
             name = "export",
@@ -186,7 +186,7 @@ public final class SnapshotCommand extends BaseCommand {
             HistorySource source = snapshot.histories();
             int count = source.histories().size();
             messages = MessageReport.left(count, OptionalLong.of(source.count()));
-            List<HistoryFailure> unread = histories.isLeftOut() ? List.of() : lackedBy(source);
+            List<HistoryFailure> unread = lackedBy(source);
             boolean hasFiles = source.files().count() > 0;
             messages = messages.with(unread).with(hasFiles ? FileReport.ALL_LEFT : FileReport.NONE);
             // The check for queues covers files too.
@@ -214,8 +214,9 @@ public final class SnapshotCommand extends BaseCommand {
                     progress);
         }
 
-        private static List<HistoryFailure> lackedBy(HistorySource snapshot) {
+        private List<HistoryFailure> lackedBy(HistorySource snapshot) {
             return snapshot.failures().stream()
+                    .filter(failure -> failure.isOfRecords() || !histories.isLeftOut())
                     .map(failure ->
                             new HistoryFailure(failure.room(), "the snapshot is partial (" + failure.reason() + ")"))
                     .toList();

@@ -42,6 +42,7 @@ record SnapshotOutput(Path file, SnapshotFile.Coding coding, HistoryOption optio
                 summary.records(),
                 option.isLeftOut()
                         ? MessageReport.left(rooms.size(), messages.count(rooms))
+                                .with(summary.failures())
                                 .with(messages.mayHaveFiles() ? FileReport.ALL_LEFT : FileReport.NONE)
                         : MessageReport.of(
                                         "copied",

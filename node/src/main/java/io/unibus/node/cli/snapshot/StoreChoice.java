@@ -107,7 +107,7 @@ public final class StoreChoice {
     public <T> T read(Function<SnapshotSource, T> work) {
         Optional<ControlAccount> bus = logIn();
         if (bus.isEmpty()) {
-            try (SnapshotSource source = SnapshotStores.ofDatabase(database())) {
+            try (SnapshotSource source = SnapshotStores.salvageDatabase(database())) {
                 return work.apply(source);
             }
         }
