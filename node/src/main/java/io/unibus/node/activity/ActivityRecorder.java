@@ -4,13 +4,17 @@ import io.unibus.node.bus.NodeBus;
 import io.unibus.node.config.BusAuth;
 import io.unibus.node.control.DenialCounter;
 import io.unibus.protocol.JsonWriter;
-import io.unibus.store.thread.DaemonWorker;
+import io.unibus.store.thread.PeriodicService;
 import java.time.InstantSource;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads the counters of a node every few seconds, on a thread of its own. Thread-safe; closed by the node. */
 public final class ActivityRecorder implements AutoCloseable {
-    private final DaemonWorker worker = new DaemonWorker("activity");
+    private static final Logger log = LoggerFactory.getLogger(ActivityRecorder.class);
+
+    private final PeriodicService worker = new PeriodicService("activity", log);
     private final NodeBus bus;
     private final RequestCounter http;
     private final LongSupplier busRefusals;
@@ -36,11 +40,10 @@ public final class ActivityRecorder implements AutoCloseable {
 
     /** Begins to sample. Returns at once. */
     public void start() {
-        worker.after(ActivityWindow.INTERVAL.toMillis(), this::sample);
+        worker.repeat("the activity", ActivityWindow.INTERVAL, () -> ActivityWindow.INTERVAL, this::sample);
     }
 
     private void sample() {
-        start();
         window.add(new ActivityWindow.Reading(
                 nanoTime.getAsLong(),
                 http.requests(),
@@ -55,6 +58,6 @@ public final class ActivityRecorder implements AutoCloseable {
 
     @Override
     public void close() {
-        worker.end();
+        worker.close();
     }
 }

@@ -3,7 +3,7 @@ package io.unibus.node.bus;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.unibus.node.bus.login.LoginGate;
-import io.unibus.store.thread.DaemonWorker;
+import io.unibus.store.thread.PeriodicService;
 import io.unibus.store.transfer.MigrationMarker;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,13 +23,13 @@ import org.slf4j.LoggerFactory;
  */
 final class MigrationFence implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(MigrationFence.class);
-    private static final long PERIOD_MILLIS = 250;
+    private static final Duration PERIOD = Duration.ofMillis(250);
     private static final Duration PROBE_LIMIT = Duration.ofSeconds(1);
 
     private final Path database;
     private final LoginGate gate;
     private final PeerSweep sweep;
-    private final DaemonWorker worker = new DaemonWorker("bus-migration-fence");
+    private final PeriodicService worker = new PeriodicService("bus-migration-fence", log);
     private volatile Optional<Connection> control = Optional.empty();
 
     MigrationFence(Path database, LoginGate gate, PeerSweep sweep) {
@@ -40,7 +40,7 @@ final class MigrationFence implements AutoCloseable {
 
     /** Begins to watch for the end of a pause and of the migration. */
     void start() {
-        worker.after(PERIOD_MILLIS, this::watch);
+        worker.repeat("the migration", PERIOD, () -> PERIOD, this::watch);
     }
 
     /** Answers requests on a connection to the account {@code CONTROL}, until it is closed. */
@@ -83,7 +83,6 @@ final class MigrationFence implements AutoCloseable {
         if (gate.state() != LoginGate.State.OPEN) {
             sweep.run().ifPresent(error -> log.debug("peers may still be connected: {}", error));
         }
-        worker.after(PERIOD_MILLIS, this::watch);
     }
 
     /** Returns true only if the server says so: a command that is merely slow may still complete the migration. */
@@ -105,6 +104,6 @@ final class MigrationFence implements AutoCloseable {
 
     @Override
     public void close() {
-        worker.end();
+        worker.close();
     }
 }

@@ -2,17 +2,20 @@ package io.unibus.node.host;
 
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
-import io.unibus.store.thread.DaemonWorker;
+import io.unibus.store.thread.PeriodicService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks every second that the data directory still has the lock file and the streams that its node opened. Writes to
@@ -20,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * the jar. Closed by the node.
  */
 public final class DirectoryWatch implements AutoCloseable {
-    private static final long INTERVAL_MILLIS = 1_000;
+    private static final Logger log = LoggerFactory.getLogger(DirectoryWatch.class);
+    private static final Duration INTERVAL = Duration.ofMillis(1_000);
     private static final List<String> WATCHED = List.of("lock", "jetstream");
 
-    private final DaemonWorker worker = new DaemonWorker("data-directory-watch");
+    private final PeriodicService worker = new PeriodicService("data-directory-watch", log);
     private final Path directory;
     private final Consumer<FatalException> onLoss;
     private final Map<Path, Object> opened = new LinkedHashMap<>();
@@ -47,7 +51,7 @@ public final class DirectoryWatch implements AutoCloseable {
             }
         }
         jar = OwnJar.find();
-        worker.after(INTERVAL_MILLIS, this::check);
+        worker.repeat("the data directory", INTERVAL, () -> INTERVAL, this::check);
     }
 
     private void check() {
@@ -70,7 +74,6 @@ public final class DirectoryWatch implements AutoCloseable {
                 return;
             }
         }
-        worker.after(INTERVAL_MILLIS, this::check);
     }
 
     /** Returns the device and inode; null when the file does not exist or cannot be read. */
@@ -84,6 +87,6 @@ public final class DirectoryWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        worker.end();
+        worker.close();
     }
 }

@@ -4,7 +4,7 @@ import io.unibus.cli.program.FatalException;
 import io.unibus.cli.trust.PinnedTrust;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.TlsMode;
-import io.unibus.store.thread.DaemonWorker;
+import io.unibus.store.thread.PeriodicService;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +49,7 @@ public final class NodeTls implements AutoCloseable {
      */
     private final Set<String> fingerprints = new CopyOnWriteArraySet<>();
 
-    private final DaemonWorker worker = new DaemonWorker("certificate-watch");
+    private final PeriodicService worker = new PeriodicService("certificate-watch", log);
     private volatile Runnable check = () -> {};
 
     private volatile @Nullable TlsPair present;
@@ -113,20 +113,13 @@ public final class NodeTls implements AutoCloseable {
     public void watch(Runnable onRenewal) {
         renewal.ifPresent(files -> {
             check = () -> checkFiles(files, onRenewal);
-            scheduleCheck();
+            worker.repeat("the certificate", CHECK_INTERVAL, () -> CHECK_INTERVAL, check::run);
         });
     }
 
     /** Checks the files now, or after the check that is under way. */
     public void checkNow() {
         worker.execute(check);
-    }
-
-    private void scheduleCheck() {
-        worker.after(CHECK_INTERVAL.toMillis(), () -> {
-            check.run();
-            scheduleCheck();
-        });
     }
 
     /** Checks the files once. Logs exceptions, so that they do not end the watch. */
@@ -224,6 +217,6 @@ public final class NodeTls implements AutoCloseable {
 
     @Override
     public void close() {
-        worker.end();
+        worker.close();
     }
 }

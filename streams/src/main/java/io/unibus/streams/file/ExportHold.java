@@ -1,6 +1,6 @@
 package io.unibus.streams.file;
 
-import io.unibus.store.thread.DaemonWorker;
+import io.unibus.store.thread.PeriodicService;
 import io.unibus.streams.jetstream.Freshness;
 import io.unibus.streams.jetstream.StreamUnavailableException;
 import io.unibus.streams.keeper.IdleWatch;
@@ -25,12 +25,12 @@ final class ExportHold implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ExportHold.class);
     private static final String PREFIX = "hold.";
     private static final Duration LIFETIME = Duration.ofMinutes(2);
-    private static final long PERIOD_MILLIS = 20_000;
+    private static final Duration PERIOD = Duration.ofSeconds(20);
 
     private record Renewal(String key, long sequence) {}
 
     private final String key = PREFIX + UUID.randomUUID();
-    private final DaemonWorker worker = new DaemonWorker("file-hold");
+    private final PeriodicService worker = new PeriodicService("file-hold", log);
     private final FileStreams storage;
     private final InstantSource clock;
     private volatile Instant renewedAt;
@@ -45,7 +45,8 @@ final class ExportHold implements AutoCloseable {
 
     static ExportHold take(FileStreams storage, InstantSource clock) {
         ExportHold hold = new ExportHold(storage, clock);
-        hold.renewRepeatedly();
+        hold.renew();
+        hold.worker.repeat("the hold on the files", PERIOD, () -> PERIOD, hold::renew);
         return hold;
     }
 
@@ -78,7 +79,7 @@ final class ExportHold implements AutoCloseable {
         return renewedAt.plus(LIFETIME).isBefore(clock.instant()) || hadGap;
     }
 
-    private void renewRepeatedly() {
+    private void renew() {
         try {
             if (storage.exists()) {
                 wasWritten = true;
@@ -89,12 +90,11 @@ final class ExportHold implements AutoCloseable {
         } catch (StreamUnavailableException e) {
             log.debug("the hold on the files was not renewed: {}", e.getMessage());
         }
-        worker.after(PERIOD_MILLIS, this::renewRepeatedly);
     }
 
     @Override
     public void close() {
-        worker.end();
+        worker.close();
         try {
             if (wasWritten) {
                 storage.records().purge(List.of(key), storage.records().list(key, Freshness.ANY, found -> {}));

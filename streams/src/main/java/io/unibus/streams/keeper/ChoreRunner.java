@@ -57,6 +57,7 @@ public final class ChoreRunner implements AutoCloseable {
         AtomicBoolean isUnavailable = new AtomicBoolean();
         Supplier<Duration> next = () -> Collections.min(List.of(isUnavailable.get() ? afterFailure : pause, period));
         worker.repeat(chore.subject(), Duration.ZERO, next, () -> {
+            isUnavailable.set(false); // a bug is not tried again sooner
             isUnavailable.set(!attempt(chore, pass));
             if (!isUnavailable.get() && !failures.isAnyFailing()) {
                 succeededAt = OptionalLong.of(nanoTime.getAsLong());

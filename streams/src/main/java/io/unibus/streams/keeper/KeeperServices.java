@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
-/** Creates the periodic services of a node's keepers, and tells when each last succeeded. Thread-safe. */
+/** Creates the chore runners of a node's keepers, and tells when each last succeeded. Thread-safe. */
 public final class KeeperServices {
     public static final Duration DEFAULT_PERIOD = Duration.ofSeconds(5);
 

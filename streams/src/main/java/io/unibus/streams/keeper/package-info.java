@@ -1,4 +1,4 @@
-/** The periodic service on which the keepers of histories, queues, shards and files run, with their one rule for warnings. */
+/** The runner of the chores of the keepers of histories, queues, shards and files, with their one rule for warnings. */
 @NullMarked
 package io.unibus.streams.keeper;
 

@@ -10,7 +10,7 @@ import io.nats.client.support.JsonValueUtils;
 import io.unibus.node.bus.system.ConnectionId;
 import io.unibus.node.bus.system.ServerRequests;
 import io.unibus.protocol.Endpoint;
-import io.unibus.store.thread.DaemonWorker;
+import io.unibus.store.thread.PeriodicService;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +42,7 @@ final class ConnectionTracker implements AutoCloseable {
     private final String account;
     private final LongSupplier nanoTime;
     private final Consumer<Endpoint> remoteEstablished;
-    private final DaemonWorker worker = new DaemonWorker("bus-connections");
+    private final PeriodicService worker = new PeriodicService("bus-connections", log);
     /** The time of the latest event of each server, by server id. */
     private final Map<String, Long> lastHeard = new ConcurrentHashMap<>();
 
@@ -71,7 +71,7 @@ final class ConnectionTracker implements AutoCloseable {
     /** Begins to list the connections of the servers periodically. */
     void start() {
         started = true;
-        worker.after(0, this::reconcileRepeatedly);
+        worker.repeat("the connections", RECONCILE_INTERVAL, this::reconcileAll);
     }
 
     /** Subscribes to the events of connections, on a new login to the system account. */
@@ -116,14 +116,6 @@ final class ConnectionTracker implements AutoCloseable {
         connection.establish();
         if (!connection.isLocal()) { // its permissions may be out of date
             remoteEstablished.accept(connection.endpoint());
-        }
-    }
-
-    private void reconcileRepeatedly() {
-        try {
-            reconcileAll();
-        } finally {
-            worker.after(RECONCILE_INTERVAL.toMillis(), this::reconcileRepeatedly);
         }
     }
 
@@ -189,6 +181,6 @@ final class ConnectionTracker implements AutoCloseable {
 
     @Override
     public void close() {
-        worker.end();
+        worker.close();
     }
 }

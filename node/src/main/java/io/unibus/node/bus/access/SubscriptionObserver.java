@@ -10,7 +10,7 @@ import io.unibus.node.control.DenialCounter;
 import io.unibus.node.control.DenialReason;
 import io.unibus.protocol.Endpoint;
 import io.unibus.store.errors.StoreException;
-import io.unibus.store.thread.DaemonWorker;
+import io.unibus.store.thread.PeriodicService;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -66,7 +66,7 @@ public final class SubscriptionObserver implements AutoCloseable {
     private final Supplier<Optional<String>> ownServer;
     private final String account;
     private final LongSupplier nanoTime;
-    private final DaemonWorker worker = new DaemonWorker("bus-subscription-observer");
+    private final PeriodicService worker = new PeriodicService("bus-subscription-observer", log);
     private final Map<ConnectionId, Observed> connections = new ConcurrentHashMap<>();
 
     private volatile Optional<ControlPlane> control = Optional.empty();
@@ -110,7 +110,7 @@ public final class SubscriptionObserver implements AutoCloseable {
     /** Begins to check subscriptions. */
     void open(ControlPlane present) {
         control = Optional.of(present);
-        worker.after(AFTER_LOGIN.toMillis(), this::checkRepeatedly);
+        worker.repeat("the subscriptions", AFTER_LOGIN, () -> Duration.ofMillis(Math.max(INTERVAL.toMillis(), pauseMillis())), this::check);
     }
 
     /** Observes a connection from now on. Its first check is soon. */
@@ -138,14 +138,6 @@ public final class SubscriptionObserver implements AutoCloseable {
             isCheckScheduled = false;
         }
         check();
-    }
-
-    private void checkRepeatedly() {
-        try {
-            check();
-        } finally {
-            worker.after(Math.max(INTERVAL.toMillis(), pauseMillis()), this::checkRepeatedly);
-        }
     }
 
     private synchronized long pauseMillis() {
@@ -283,6 +275,6 @@ public final class SubscriptionObserver implements AutoCloseable {
 
     @Override
     public void close() {
-        worker.end();
+        worker.close();
     }
 }

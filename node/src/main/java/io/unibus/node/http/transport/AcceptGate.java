@@ -1,10 +1,11 @@
 package io.unibus.node.http.transport;
 
 import io.undertow.Undertow.ListenerInfo;
-import io.unibus.store.thread.DaemonWorker;
+import io.unibus.store.thread.PeriodicService;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
+import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,9 +19,9 @@ import org.xnio.conduits.Conduits;
  */
 public final class AcceptGate implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AcceptGate.class);
-    private static final long INTERVAL_MILLIS = 250;
+    private static final Duration INTERVAL = Duration.ofMillis(250);
 
-    private final DaemonWorker worker = new DaemonWorker("http-accept-gate");
+    private final PeriodicService worker = new PeriodicService("http-accept-gate", log);
     private final List<ListenerInfo> listeners;
     private boolean suspended;
 
@@ -31,7 +32,7 @@ public final class AcceptGate implements AutoCloseable {
     public void start() {
         initialize(Channels.class);
         initialize(Conduits.class);
-        worker.after(INTERVAL_MILLIS, this::check);
+        worker.repeat("the file descriptors", INTERVAL, () -> INTERVAL, this::check);
     }
 
     /**
@@ -58,7 +59,6 @@ public final class AcceptGate implements AutoCloseable {
                 log.info("file descriptors are free again, and new HTTP connections are accepted");
             }
         }
-        worker.after(INTERVAL_MILLIS, this::check);
     }
 
     private static boolean canOpen() {
@@ -71,6 +71,6 @@ public final class AcceptGate implements AutoCloseable {
 
     @Override
     public void close() {
-        worker.end();
+        worker.close();
     }
 }
