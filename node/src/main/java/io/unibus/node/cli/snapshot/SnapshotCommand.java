@@ -177,7 +177,9 @@ public final class SnapshotCommand extends BaseCommand {
                         comparison.missing() + " records written, " + comparison.equal() + " were there already");
                 return messages.conclude(
                         spec.commandLine().getErr(),
-                        "everything else was restored. To do: remove the cause and import again before members send to"
+                        messages.failures().stream().allMatch(HistoryFailure::isOfRecords)
+                                ? "everything else was restored. To do: replace these users and rooms, or restore a complete backup"
+                                : "everything else was restored. To do: remove the cause and import again before members send to"
                                 + " these rooms, or do without their messages (--no-histories)");
             }
         }
