@@ -16,7 +16,7 @@ info:
 
     **Levels.** Clients should ignore unknown fields of answers. For those that do not, a field marked `x-api-level: N` is sent only
     if the request has the header `Unibus-Api-Level` with N or more. This holds for every route, and for problems. Level 1, the
-    default, has the fields of unibus 0.1, level 2 those of 0.2, level 3 those of 0.3, and level 4 those of 0.4.
+    default, has the fields of unibus 0.1, level 2 those of 0.2, level 3 those of 0.3, level 4 those of 0.4, and level 5 those of 0.5.
     A node answers a level above its own with the fields that it
     has, and a value that is not a whole number from 1 on with 400 `http-400`.
 
@@ -1640,6 +1640,11 @@ paths:
       tags: [operations]
       summary: Whether every bucket and history keeps its quorum without a node
       description: For this host and admins, like `/status`. The servers are asked anew; a replica that is missing or behind does not count.
+      parameters:
+        - name: lease
+          in: query
+          description: With `true`, a yes also keeps the other nodes from beginning a repair for a minute. Nodes before 0.5 ignore it.
+          schema: { type: boolean, default: false }
       security: [{}, { callerByName: [] }]
       responses:
         "200":
@@ -2625,6 +2630,18 @@ components:
         address: { type: string, format: uri }
         version: { type: string }
         restarts: { type: integer, minimum: 0 }
+        actions:
+          type: array
+          x-api-level: 5
+          description: The last ten restarts that this node has decided on since its start, the oldest first.
+          items:
+            title: StatusNatsAction
+            type: object
+            additionalProperties: false
+            required: [at, reason]
+            properties:
+              at: { $ref: "#/components/schemas/Time" }
+              reason: { type: string, description: A clause for people. }
         peers: { type: integer, minimum: 0, description: Connections of peers to this node; with bus-auth `enforce`. }
         waiting_logins:
           type: integer

@@ -93,6 +93,13 @@
     </dependency>
     <dependency>
       <groupId>io.unibus</groupId>
+      <artifactId>unibus-protocol</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.unibus</groupId>
       <artifactId>unibus-client</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

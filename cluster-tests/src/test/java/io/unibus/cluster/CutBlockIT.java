@@ -180,7 +180,7 @@ final class CutBlockIT {
     }
 
     @Test
-    void badFirstRecordOfHighPositionsIsTakenOutBeforeTheStart() throws Exception {
+    void badFirstRecordOfHighPositionsIsSetAsideBeforeTheStart() throws Exception {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         cluster.awaitReplicas(3);
         ClusterNode victim = cluster.node(3);
@@ -201,7 +201,7 @@ final class CutBlockIT {
             Await.until("the repair", HangLimit.DURATION, () -> victim.log().contains("is whole again"));
             assertAllAreRead(room);
         }
-        assertThat(victim.log()).contains("are taken out");
+        assertThat(victim.log()).contains("is set aside").doesNotContain("restarts its nats-server");
         assertThat(losses).isEmpty();
     }
 

@@ -17,6 +17,7 @@ import io.unibus.node.host.DirectoryWatch;
 import io.unibus.node.host.NodeInfo;
 import io.unibus.node.host.ServiceManager;
 import io.unibus.node.http.HttpServer;
+import io.unibus.node.restart.ServerWatch;
 import io.unibus.node.snapshot.SnapshotStores;
 import io.unibus.node.storage.NodeStore;
 import io.unibus.node.tls.NodeTls;
@@ -97,15 +98,18 @@ public final class Node {
 
         NodeBus bus = components.bus();
         shutdown.add("nats-server", LONG_STEP_LIMIT, bus::close);
-        Optional<ClusterKeeper> cluster = components.clusterKeeper();
+        DamageKeeper damage = components.damageKeeper();
+Optional<ClusterKeeper> cluster = components.clusterKeeper();
         cluster.ifPresent(keeper -> {
             directory.reserveForBuckets();
             shutdown.add("bootstrap", STEP_LIMIT, keeper::close);
-            times.measure("join", keeper::join);
+            times.measure("join", () -> keeper.join(damage::join));
         });
         CompletableFuture<Void> busStarted = inBackground("bus-start", () -> times.measure("nats-server", bus::start));
-        DamageKeeper damage = components.damageKeeper();
-        if (cluster.isPresent()) { // the store is on the bus
+        ServerWatch server = components.serverWatch();
+ shutdown.add("server monitor", STEP_LIMIT, server::close);
+ server.start();
+if (cluster.isPresent()) { // the store is on the bus
             shutdown.add("disk repair", STEP_LIMIT, damage::close);
             await(busStarted);
             damage.start();

@@ -18,6 +18,7 @@ import io.unibus.node.health.HistoryCensus;
 import io.unibus.node.host.NodeInfo;
 import io.unibus.node.http.HttpModule;
 import io.unibus.node.http.HttpServer;
+import io.unibus.node.restart.ServerWatch;
 import io.unibus.node.tls.NodeTls;
 import io.unibus.store.Store;
 import io.unibus.streams.file.NodeFiles;
@@ -69,6 +70,8 @@ interface NodeComponent {
     HistoryCensus historyCensus();
 
     DamageKeeper damageKeeper();
+
+    ServerWatch serverWatch();
 
     AffectedRooms affectedRooms();
 

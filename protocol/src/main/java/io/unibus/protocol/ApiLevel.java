@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
  * The set of fields in answers that a client understands, which it names in the header {@value Headers#API_LEVEL}. A
  * node leaves out the fields of higher levels, since clients of 0.1 refuse fields that they do not know.
  *
- * <p>To add a field to a response, write it inside {@code json.since(ApiLevel.V4, ...)}, with the level of the coming
+ * <p>To add a field to a response, write it inside {@code json.since(ApiLevel.V5, ...)}, with the level of the coming
  * release; the first new field after a release adds a constant. In {@code docs/openapi.yaml}, give it that
  * {@code x-api-level} and do not list it as {@code required}. Read it as optional, after
  * {@code JsonObject.parseAnswer}: older nodes do not send it. {@code AnswerFieldsIT} must meet it once;
@@ -22,7 +22,9 @@ public enum ApiLevel {
     /** The fields of 0.3. */
     V3(3),
     /** The fields of 0.4. */
-    V4(4);
+    V4(4),
+    /** The fields of 0.5. */
+    V5(5);
 
     private static final Pattern FORM = Pattern.compile("[1-9][0-9]{0,8}");
 
@@ -34,7 +36,7 @@ public enum ApiLevel {
 
     /** Returns the highest level of this version. */
     public static ApiLevel latest() {
-        return V4;
+        return V5;
     }
 
     /**

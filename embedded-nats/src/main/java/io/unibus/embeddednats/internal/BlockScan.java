@@ -16,6 +16,7 @@ import java.util.stream.LongStream;
 public final class BlockScan {
     private static final int PAGE = 4_096;
     private static final int MAX_FAULTS = 64;
+    private static final String GAP = "records before ";
 
     private final String owner;
     private final boolean hasKeys;
@@ -26,6 +27,7 @@ public final class BlockScan {
     private long keys;
     private long previous;
     private long highest;
+    private long lastErased;
 
     /** The fault whose end the next whole record will show. */
     private Optional<String> open = Optional.empty();
@@ -67,6 +69,7 @@ public final class BlockScan {
                     accept(block, kind == BlockReader.Kind.MESSAGE);
                 }
                 case TOMBSTONE -> {
+ lastErased = Math.max(lastErased, block.sequence());
                     highest = Math.max(highest, block.sequence());
                     pageOf(block.sequence()).clear((int) (block.sequence() % PAGE));
                 }
@@ -84,7 +87,7 @@ public final class BlockScan {
     /** Notes a gap between two blocks. One within a block is the server's own work, when it has compacted the block. */
     private void noteGap(String block, long sequence) {
         if (sequence > previous + 1) {
-            gaps.add(new FileFault("records before " + block + " are missing", previous + 1, sequence - 1));
+            gaps.add(new FileFault(GAP + block + " are missing", previous + 1, sequence - 1));
         }
     }
 
@@ -144,6 +147,16 @@ public final class BlockScan {
         return List.copyOf(gaps);
     }
 
+    /** Returns whether a fault is one of {@link #gaps}, which remain after a server has noticed them. */
+    public static boolean isGap(FileFault fault) {
+        return fault.text().startsWith(GAP);
+    }
+
+    /** Returns the highest sequence that a tombstone deletes; 0 if there is none. */
+    public long lastErased() {
+        return lastErased;
+    }
+
     /** Returns the highest sequence in the blocks, which a server keeps even if its message is gone. */
     public long highest() {
         return highest;
@@ -151,12 +164,17 @@ public final class BlockScan {
 
     /** Returns an upper limit for the number of live messages in a range of sequences. */
     public long mostMessagesIn(long first, long last) {
-        long count = messages.entrySet().stream()
+        return Math.min(messagesIn(first, last), hasKeys ? keys : Long.MAX_VALUE);
+    }
+
+    /** Returns the number of whole messages in a range of sequences, including replaced and trimmed ones that are still there. */
+    public long messagesIn(long first, long last) {
+        return messages.entrySet().stream()
                 .mapToLong(page -> page.getValue().stream()
                         .mapToLong(bit -> page.getKey() * PAGE + bit)
                         .filter(sequence -> sequence >= first && sequence <= last)
                         .count())
                 .sum();
-        return hasKeys ? Math.min(count, keys) : count;
+        
     }
 }

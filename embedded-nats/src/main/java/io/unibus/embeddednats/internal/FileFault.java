@@ -11,6 +11,11 @@ import java.util.stream.Stream;
  * @param last no record after this sequence is affected; less than {@code first} if none is
  */
 public record FileFault(String text, long first, long last) {
+    /** Returns whether the disk has refused a read, which it may not do the next time. */
+    public boolean isReadError() {
+        return text.contains("cannot be read (");
+    }
+
     /** Returns damage that takes no record of the stream. */
     public static FileFault withoutRecords(String text) {
         return new FileFault(text, 1, 0);

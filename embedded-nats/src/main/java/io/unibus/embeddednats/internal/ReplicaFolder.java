@@ -31,6 +31,7 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
 
     private static final Pattern SNAPSHOT = Pattern.compile("snap\\.\\d+\\.\\d+");
     private static final Pattern STREAM_OF_GROUP = Pattern.compile("\"stream\":\"([-\\w]+)\"");
+    private static final Pattern REPLICAS = Pattern.compile("\"num_replicas\":([1-5]),");
     private static final String DESCRIPTION = "meta.inf";
 
     /** Returns whether these classes can read the files of a version. The server's formats change with its minor version. */
@@ -50,6 +51,11 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
             }
         }
         return folders;
+    }
+
+    /** Returns the folder of one stream and that of its Raft group, as far as they exist. */
+    public static List<ReplicaFolder> of(String stream, Path store) throws IOException {
+        return in(store).stream().filter(folder -> folder.stream.equals(stream)).toList();
     }
 
     /** Leaves out what the server is deleting, or was when it was killed. It begins such a name with a dot. */
@@ -88,6 +94,32 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
 
     public boolean hasBlocks() throws IOException {
         return !blocks().isEmpty();
+    }
+
+    /** Returns the highest sequence that the index or the last block knows. */
+    public long lastSequence() throws IOException, InterruptedException {
+        BlockScan scan = new BlockScan(owner(), hasKeys());
+        for (Map.Entry<Long, Path> block : blocks().descendingMap().entrySet()) {
+            if (scan.highest() == 0) {
+                scan.add(block.getValue(), block.getKey(), true, ReadListener.NONE);
+            }
+        }
+        return Math.max(scan.highest(), index().map(StreamIndex::last).orElse(0L));
+    }
+
+    public boolean hasSnapshot() throws IOException {
+        return StoreFiles.list(path.resolve("snapshots")).stream().anyMatch(ReplicaFolder::isSnapshot);
+    }
+
+    /** Returns whether this is a Raft folder whose server has a full vote. */
+    public boolean hasRaftEntries() throws IOException {
+        return isRaft && (hasSnapshot() || bytes() > 0);
+    }
+
+    /** Returns the configured number of replicas of a stream; the usual one if its description is damaged. */
+    public int replicas() throws IOException {
+        Matcher number = REPLICAS.matcher(descriptionIn(path));
+        return number.find() && checkHeads().isEmpty() ? Integer.parseInt(number.group(1)) : 3;
     }
 
     /** Returns the name of the stream or the Raft group, from which the keys of its checksums are made. */

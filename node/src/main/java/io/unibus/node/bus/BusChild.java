@@ -70,8 +70,7 @@ public final class BusChild {
     private final ChildConfig childConfig;
     private final ClusterTroubles troubles;
     private final StoreGuard storeGuard;
-    /** Present for a single node. */
-    private final Optional<FullStoreRecovery> fullStore;
+    
 
     private volatile @Nullable Running running;
     private volatile @Nullable RouteMeeting meeting;
@@ -88,11 +87,9 @@ public final class BusChild {
                 this::historyConnection,
                 this::peersConnection,
                 SharedSubjects.ofNode(config.name()).receipts());
-        this.storeGuard = new StoreGuard(config.dataDir(), InstantSource.system());
+        this.storeGuard = new StoreGuard(config.dataDir(), InstantSource.system(), !config.repairsDisk());
         this.troubles = new ClusterTroubles(nanoTime);
-        this.fullStore = config.store() == StoreKind.KV
-                ? Optional.empty()
-                : Optional.of(new FullStoreRecovery(config.dataDir().resolve("jetstream"), nanoTime, this::restart));
+        
         this.config = config;
         this.tls = tls;
         this.childConfig = new ChildConfig(config, tls, random);
@@ -167,7 +164,7 @@ public final class BusChild {
     private void childSaid(LogLine line) {
         troubles.said(line);
         storeGuard.said(line);
-        fullStore.ifPresent(recovery -> recovery.said(line));
+        
     }
 
     /**
@@ -326,7 +323,7 @@ public final class BusChild {
         return started().version();
     }
 
-    /** Returns the number of unplanned restarts of the child; 0 before the start. */
+    /** Returns the number of restarts of the child; 0 before the start. */
     public int restarts() {
         return Optional.ofNullable(running).map(now -> now.server().restarts()).orElse(0);
     }
@@ -397,7 +394,7 @@ public final class BusChild {
         return troubles.present();
     }
 
-    /** Restarts the child gracefully. Does not wait. */
+    /** Restarts the child gracefully, and does not wait. Only {@code StopKeeper} may call it. */
     public void restart(String reason) {
         started().server().restart(reason);
     }
@@ -489,7 +486,6 @@ public final class BusChild {
             closed = true;
         }
         Optional.ofNullable(meeting).ifPresent(RouteMeeting::close);
-        fullStore.ifPresent(FullStoreRecovery::close);
         receipts.close();
         Optional.ofNullable(running).ifPresent(BusChild::close);
     }

@@ -51,6 +51,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -146,15 +147,16 @@ public final class ClusterKeeper implements AutoCloseable {
     /**
      * Waits until this node's server may join the cluster with its store. Call it before the bus starts.
      *
+     * @param whenAdmitted can reach the other nodes before the server starts
      * @throws FatalException when it may not join; the message says why and what to do
      */
-    public void join() {
+    public void join(Consumer<Connection> whenAdmitted) {
         try {
             DiskRecordFile file = DiskRecordFile.open(config.dataDir(), mayHaveServed());
             disk = file;
             requireStore(file.record());
             ClusterAdmission admitted =
-                    config.cluster().isPresent() ? negotiate(file.record()) : standaloneAdmission(file.record());
+                    config.cluster().isPresent() ? negotiate(file.record(), whenAdmitted) : standaloneAdmission(file.record());
             file.update(record -> record.joined(admitted.cluster()));
             admission = admitted;
         } catch (JoinRefusedException e) {
@@ -194,14 +196,15 @@ public final class ClusterKeeper implements AutoCloseable {
         }
     }
 
-    private ClusterAdmission negotiate(DiskRecord record) {
+    private ClusterAdmission negotiate(DiskRecord record, Consumer<Connection> whenAdmitted) {
         JoinNegotiation negotiation =
                 new JoinNegotiation(config.name(), listen, record, peers, config.newCluster(), probes);
         MetaRepair repair = MetaRepair.before(negotiation, bus.child().storeGuard(), config.repairsDisk());
         try (RouteMeeting meeting = bus.child().meet()) {
             ServiceManager.notifyReady(); // the other hosts may not even be set up yet
             ClusterAdmission admitted = negotiation.await(new RouteMeetingAdapter(meeting), config.bootstrapTimeout());
-            repair.approve();
+            whenAdmitted.accept(meeting.connection());
+repair.approve();
             return admitted;
         }
     }

@@ -37,7 +37,7 @@ record MetaRepair(StoreGuard guard, boolean isNeeded) {
 
     void approve() {
         if (isNeeded) {
-            guard.approveRepair(Set.of(ReplicaFolder.META));
+            guard.approveMove(Set.of(ReplicaFolder.META), /* isBack= */ false);
         }
     }
 }

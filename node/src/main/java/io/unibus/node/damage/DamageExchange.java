@@ -8,6 +8,7 @@ import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.kv.Deadline;
 import io.unibus.store.thread.DaemonWorker;
 import io.unibus.store.thread.PeriodicService;
 import java.time.DateTimeException;
@@ -30,6 +31,7 @@ final class DamageExchange implements AutoCloseable {
     private static final String REPORTS = "unibus.disk.report";
     private static final String TO_ALL = "unibus.disk.tell";
     private static final Duration PROGRESS_PAUSE = Duration.ofMillis(200);
+    private static final Duration CONFERENCE = Duration.ofSeconds(4);
 
     /** A check of the whole disk must leave threads to the checks that starts and repairs wait for. */
     private static final int CHECKS_AT_ONCE = 4;
@@ -84,10 +86,22 @@ final class DamageExchange implements AutoCloseable {
                 dispatcher.subscribe(TO_ALL, this::asked);
                 subscribed = connection;
             }
-            connection.publish(
-                    REPORTS, JsonWriter.object(new DiskReport(ownName, replicas, List.of(), 0, false)::writeFields));
+            publishOwn(replicas, connection);
         } catch (StoreException | IllegalStateException | IllegalArgumentException e) {
             log.debug("the state of the disk was not published", e);
+        }
+    }
+
+    private void publishOwn(List<DamagedReplica> replicas, Connection connection) {
+        connection.publish(REPORTS, JsonWriter.object(new DiskReport(ownName, replicas, List.of(), 0, false)::writeFields));
+    }
+
+    /** Exchanges reports over the server of the join, long enough for another node to move on to its real one. */
+    void confer(Connection meeting) throws InterruptedException {
+        meeting.createDispatcher().subscribe(REPORTS, this::heard);
+        for (Deadline end = Deadline.in(CONFERENCE, System::nanoTime); !end.hasPassed(); ) {
+            publishOwn(own.get(), meeting);
+            Thread.sleep(PROGRESS_PAUSE.toMillis());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.unibus.node.damage;
 
+import io.nats.client.Connection;
 import io.unibus.bootstrap.ServerReport;
 import io.unibus.embeddednats.internal.FileFault;
 import io.unibus.node.bus.BusChild;
@@ -11,6 +12,8 @@ import io.unibus.node.disk.DamageEntry;
 import io.unibus.node.disk.DamageEntry.Phase;
 import io.unibus.node.disk.StoreGuard;
 import io.unibus.node.disk.StreamKinds;
+import io.unibus.node.restart.StopCause;
+import io.unibus.node.restart.StopKeeper;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.records.Bucket;
@@ -34,7 +37,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the checks of this node's disk, the exchange with the other nodes, and the repairs. Thread-safe; closed by whoever started it.
- * Call {@link #start} when the bus runs, {@link #confirmBuckets} before a replicated store opens, and {@link #watch} afterwards.
+ * Call {@link #join} before the server of a cluster starts, {@link #start} when the bus runs, {@link #confirmBuckets}
+ * before a replicated store opens, and {@link #watch} afterwards.
  */
 @Singleton
 public final class DamageKeeper implements AutoCloseable {
@@ -63,13 +67,13 @@ public final class DamageKeeper implements AutoCloseable {
     private final RunawayWatch runaways;
     private final BackgroundCheck background;
     private final DamageExchange exchange;
-    private final CleaningRestart cleaning;
+    private final StopKeeper stops;
     private final PeriodicService service = new PeriodicService("disk-watch", log);
     private final Map<String, List<String>> rooms = new ConcurrentHashMap<>();
     private volatile Optional<AffectedRooms> roomNames = Optional.empty();
 
     @Inject
-    DamageKeeper(NodeConfig config, NodeBus bus, KnownDamage known, InstantSource clock) {
+    DamageKeeper(NodeConfig config, NodeBus bus, KnownDamage known, StopKeeper stops, InstantSource clock) {
         Optional<Duration> period =
                 Optional.ofNullable(Long.getLong("unibus.verify.period-millis")).map(Duration::ofMillis);
         this.ownName = config.name();
@@ -92,13 +96,13 @@ public final class DamageKeeper implements AutoCloseable {
                 Optional.of(config.dataDir().resolve(DamageEntry.DATABASE))
                         .filter(file -> config.store() != StoreKind.KV));
         this.repair = config.cluster()
-                .map(it -> new ReplicaRepair(ownName, config.repairsDisk(), child, servers, known, check));
-        this.cleaning = new CleaningRestart(child, this::lookForAllTruncations);
-        this.suspicions = new SuspicionCheck(guard, check, cleaning::hurry);
+                .map(it -> new ReplicaRepair(config, child, servers, known, new RepairCheck(guard, servers, known, check, this::isWholeOn), stops));
+        this.stops = stops;
+        this.suspicions = new SuspicionCheck(guard, check);
         this.stalls = new StallWatch(ownName);
         this.background = new BackgroundCheck(check, period);
         this.exchange = new DamageExchange(ownName, child::controlConnection, known, this::ownReplicas, this::answer);
-        this.runaways = new RunawayWatch(child);
+        this.runaways = new RunawayWatch(child, stops);
     }
 
     private void repeat(String what, PeriodicService.Pass work, long pauseMillis) {
@@ -111,6 +115,18 @@ public final class DamageKeeper implements AutoCloseable {
         });
     }
 
+    /** Learns of the others' damage if this node has any, since the last replica of a stream must not be set aside too. */
+    public void join(Connection meeting) {
+        guard.joinCluster(stream -> (int) known.imperfectNodes(stream).stream().filter(node -> !node.equals(ownName)).count());
+        try {
+            if (guard.damage().entries().stream().anyMatch(entry -> entry.phase() == Phase.DAMAGED)) {
+                exchange.confer(meeting);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     /** Begins to report the damage that is known, and to repair it. */
     public void start() {
         guard.untestedVersion().ifPresent(clause -> log.warn("{}", clause));
@@ -120,13 +136,13 @@ public final class DamageKeeper implements AutoCloseable {
         exchange.start();
         service.useThreads(repair.isPresent() ? 6 : 4); // one for each loop, since any of them can wait long
         repeat("the ends of the streams", this::checkEnds, ENDS_MILLIS);
-        repeat("the growth", new EmptiedBlockWatch(child, servers, truncations::latestReport)::look, GROWTH_MILLIS);
+        repeat("the growth", new EmptiedBlockWatch(child, servers, truncations::latestReport, stops)::look, GROWTH_MILLIS);
         if (repair.isPresent()) {
             repeat("the leads", repair.get()::yieldLeads, LEAD_MILLIS);
             repeat("the repairs", repair.get()::advance, REPAIR_MILLIS);
             repeat("the counts", this::compareCounts, COMPARISON_PAUSE.toMillis());
         } else {
-            repeat("the repairs", cleaning::step, REPAIR_MILLIS);
+            repeat("the repairs", this::reportBadRecords, REPAIR_MILLIS);
         }
     }
 
@@ -177,6 +193,14 @@ public final class DamageKeeper implements AutoCloseable {
         }
     }
 
+    /** Asks for the restart in which a single node takes bad records out. Its server would drop their whole blocks at a trim. */
+    private void reportBadRecords() {
+        StopKeeper.Observation observation = stops.observe();
+        observation.report(StopCause.STUCK_STREAM, guard.hasStuckStream(), this::lookForAllTruncations);
+        observation.report(StopCause.BAD_RECORDS, guard.hasFoundDamageSinceStart(), this::lookForAllTruncations);
+    }
+
+    /** Finds the damage of which only the running server knows. */
     private void lookForAllTruncations() {
         try {
             truncations.look(stream -> true);
@@ -263,7 +287,7 @@ public final class DamageKeeper implements AutoCloseable {
         Predicate<String> streams = request.streams().isEmpty() ? stream -> true : request.streams()::contains;
         DiskCheck.Result result = new DiskCheck.Result(List.of(), 0);
         switch (request.action()) {
-            case REPORT -> {}
+            case REPORT, LEASE -> {}
             case CHECK -> result = check.run(streams, progress);
             case SUSPECT -> request.streams().forEach(suspicions::add);
             case REPAIR -> repair.ifPresent(ReplicaRepair::request);
@@ -273,22 +297,17 @@ public final class DamageKeeper implements AutoCloseable {
             nameRooms();
         }
         exchange.announce();
-        return new DiskReport(
-                ownName,
-                known.all(),
-                result.unchecked(),
-                result.bytes(),
-                repair.filter(ReplicaRepair::isRepairing).isPresent());
+        boolean isRepairing = request.action() == Action.LEASE
+                ? !stops.grantLease()
+                : repair.filter(it -> stops.isLeaving() || it.isCopying()).isPresent();
+        return new DiskReport(ownName, known.all(), result.unchecked(), result.bytes(), isRepairing);
     }
 
     private void acceptLosses(Predicate<String> streams) {
-        for (DamageEntry entry : guard.damage().entries()) {
-            if (entry.phase() != Phase.ACCEPTED
-                    && isLost(entry)
-                    && streams.test(entry.stream())
-                    && !StreamKinds.decidesAccess(entry.stream())) {
-                guard.damage().change(entry.stream(), Phase.ACCEPTED);
-                log.warn("the operator has accepted the loss in {}", entry.stream());
+        for (DamagedReplica replica : ownReplicas()) {
+            if (replica.mayBeGivenUp() && streams.test(replica.stream())) {
+                guard.damage().change(replica.stream(), Phase.ACCEPTED);
+                log.warn("the operator has accepted the loss in {}", replica.stream());
             }
         }
     }

@@ -27,6 +27,8 @@ public record DamagedReplica(
         String obstacle) {
     static final int MAX_ROOMS = 10;
 
+    static final String STRANDED = "no node with a whole replica runs";
+
     public enum State {
         /** Another replica may be whole. */
         DAMAGED,
@@ -44,7 +46,8 @@ public record DamagedReplica(
         State state = switch (entry.phase()) {
             case DAMAGED -> isLost ? State.LOST : State.DAMAGED;
             case COPYING -> isLost ? State.LOST : State.COPYING;
-            case ACCEPTED -> State.ACCEPTED;
+            case LOST -> State.LOST;
+case ACCEPTED -> State.ACCEPTED;
         };
         return new DamagedReplica(
                 node,
@@ -54,12 +57,17 @@ public record DamagedReplica(
                 state,
                 rooms.stream().limit(MAX_ROOMS).toList(),
                 rooms.size(),
-                state == State.DAMAGED ? obstacle : "");
+                state == State.DAMAGED || state == State.COPYING ? obstacle : "");
     }
 
     /** Returns whether it still needs a repair, or the operator's decision. */
     public boolean isOpen() {
         return state != State.ACCEPTED;
+    }
+
+    /** Returns whether an operator can give up what it lacks: no copy is whole, or only one on a node that is away. */
+    public boolean mayBeGivenUp() {
+        return (state == State.LOST || obstacle.equals(STRANDED)) && !StreamKinds.decidesAccess(stream);
     }
 
     /** Returns what is damaged, such as "the history of room news (ID)". */
@@ -79,8 +87,9 @@ public record DamagedReplica(
                         + (obstacle.isEmpty()
                                 ? "The node copies the data again from a whole replica."
                                 : "The repair waits, because " + obstacle + ".");
-            case COPYING ->
-                "Check the disk of " + node + ", and stop no other node. The node is copying the data again.";
+            case COPYING -> "Check the disk of " + node + ", and stop no other node. "
+                + (obstacle.isEmpty() ? "The node is copying the data again." : "The copy waits, because " + obstacle + ".")
+                + (mayBeGivenUp() ? " Start those nodes. Only if their disks are lost, go on without the damaged data: unibus verify --accept-loss" : "");
             case LOST ->
                 StreamKinds.decidesAccess(stream)
                         ? "No whole copy is left, and the damaged records admit nobody. Replace the disk, and import"

@@ -60,6 +60,9 @@ final class DiskCheck {
                 checkFolders(streams, counter, unchecked);
                 truncations.look(streams);
                 if (comparison.isPresent()) {
+                    if (guard.hasWriteFailed()) {
+                        unchecked.add(StoreGuard.UNCOUNTED);
+                    }
                     List<ServerReport> reports = servers.all();
                     compare(streams, reports, unchecked::add);
                     truncations.doubted(reports).stream()
@@ -109,7 +112,7 @@ final class DiskCheck {
                 }
                 if (faults.isEmpty() && !folder.isRaft()) {
                     check.countsOf(folder.stream())
-                            .ifPresent(counts -> forgetTrimmedLoss(folder.stream(), counts.firstSequence()));
+                            .ifPresent(counts -> forgetPastDamage(folder.stream(), counts.firstSequence()));
                 }
             } catch (IOException e) {
                 unchecked.add(folder.stream() + " cannot be checked: " + e.getMessage());
@@ -120,11 +123,12 @@ final class DiskCheck {
         }
     }
 
-    private void forgetTrimmedLoss(String stream, long first) {
+    /** Forgets an accepted loss that is trimmed, and on a single node the read errors of a stream that has just read whole. */
+    private void forgetPastDamage(String stream, long first) {
         guard.damage()
                 .find(stream)
-                .filter(entry ->
-                        entry.phase() == Phase.ACCEPTED && entry.summary().last() < first)
+                .filter(entry -> (entry.phase() == Phase.ACCEPTED && entry.summary().last() < first)
+                        || (comparison.isEmpty() && guard.hasFoundSinceStart(stream) && entry.faults().stream().allMatch(FileFault::isReadError)))
                 .ifPresent(guard.damage()::remove);
     }
 

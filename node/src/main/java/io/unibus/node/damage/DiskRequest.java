@@ -5,6 +5,8 @@ import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
+import io.unibus.store.errors.StoreException;
+import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.kv.Deadline;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,6 +23,7 @@ import java.util.Optional;
  */
 public record DiskRequest(Action action, List<String> streams) {
     private static final Duration MAX_SILENCE = Duration.ofSeconds(10);
+    private static final Duration QUICK_ANSWER = Duration.ofSeconds(3);
 
     /** A disk that gives no byte for this long hangs. */
     private static final Duration MAX_STANDSTILL = Duration.ofMinutes(10);
@@ -33,7 +36,9 @@ public record DiskRequest(Action action, List<String> streams) {
         SUSPECT,
         /** Repairs the present damage, also without the automatic repair. */
         REPAIR,
-        ACCEPT_LOSS
+        ACCEPT_LOSS,
+        /** Begins no repair for a while, or else answers that it is repairing. Release 0.4 takes it for a {@link #REPORT}. */
+        LEASE
     }
 
     public DiskRequest {
@@ -83,6 +88,20 @@ public record DiskRequest(Action action, List<String> streams) {
         }
     }
 
+    /** Asks nodes, and returns the first that is repairing or does not answer. */
+    public Optional<String> busyAmong(Collection<String> nodes, ConnectionSource control) throws InterruptedException {
+        for (String node : nodes) {
+            try {
+                if (ask(control.connection(), node, QUICK_ANSWER, CheckProgress.NONE).filter(DiskReport::isRepairing).isPresent()) {
+                    return Optional.of(node);
+                }
+            } catch (IOException | StoreException e) {
+                return Optional.of(node);
+            }
+        }
+        return Optional.empty();
+    }
+
     private static Optional<DiskReport> await(
             Subscription replies, String node, Duration maxSilence, CheckProgress progress)
             throws IOException, InterruptedException {
@@ -117,7 +136,8 @@ public record DiskRequest(Action action, List<String> streams) {
 
     byte[] toJson() {
         return JsonWriter.object(json -> {
-            json.field("action", action.name().toLowerCase(Locale.ROOT));
+            json.field("action", (action == Action.LEASE ? Action.REPORT : action).name().toLowerCase(Locale.ROOT));
+ json.field("lease", action == Action.LEASE);
             json.strings("streams", streams);
         });
     }
@@ -125,6 +145,6 @@ public record DiskRequest(Action action, List<String> streams) {
     static DiskRequest parse(byte[] bytes) {
         JsonObject json = JsonObject.parse(bytes);
         return new DiskRequest(
-                Action.valueOf(json.requiredString("action").toUpperCase(Locale.ROOT)), json.strings("streams"));
+                json.bool("lease").orElse(false) ? Action.LEASE : Action.valueOf(json.requiredString("action").toUpperCase(Locale.ROOT)), json.strings("streams"));
     }
 }

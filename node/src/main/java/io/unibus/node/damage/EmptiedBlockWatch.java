@@ -4,13 +4,14 @@ import io.unibus.bootstrap.ServerReport;
 import io.unibus.bootstrap.StreamReport;
 import io.unibus.bootstrap.StreamReport.Digest;
 import io.unibus.embeddednats.internal.FileFault;
+import io.unibus.embeddednats.internal.ProcessCounters;
 import io.unibus.embeddednats.internal.ReadListener;
 import io.unibus.embeddednats.internal.ReplicaFolder;
 import io.unibus.node.bus.BusChild;
 import io.unibus.node.disk.StoreGuard;
+import io.unibus.node.restart.StopCause;
+import io.unibus.node.restart.StopKeeper;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -18,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restarts a server that has cut a block off at its first record, and now lists all sequences from 1 on as lost. In a history with high
+ * Reports a server that has cut a block off at its first record, and now lists all sequences from 1 on as lost. In a history with high
  * positions, these are more than any memory holds. Used by one thread.
  *
  * <p>The {@link RunawayWatch} misses this, since the bad record is gone. The signs are growing memory, and a block without messages in a
@@ -33,14 +34,16 @@ final class EmptiedBlockWatch {
     private static final long GROWTH_IN_SILENCE_KIB = 64 << 10;
 
     private final BusChild child;
+ private final StopKeeper stops;
     private final StoreGuard guard;
     private final ServerSurveys servers;
     private final Supplier<Optional<ServerReport>> latestReport;
     private long leastKib = Long.MAX_VALUE;
-    private Optional<String> restarted = Optional.empty();
+    
 
     /** @param latestReport returns the last report of this node's server, without waiting */
-    EmptiedBlockWatch(BusChild child, ServerSurveys servers, Supplier<Optional<ServerReport>> latestReport) {
+    EmptiedBlockWatch(BusChild child, ServerSurveys servers, Supplier<Optional<ServerReport>> latestReport, StopKeeper stops) {
+ this.stops = stops;
         this.child = child;
         this.guard = child.storeGuard();
         this.servers = servers;
@@ -48,30 +51,21 @@ final class EmptiedBlockWatch {
     }
 
     void look() throws InterruptedException {
-        Optional<String> server = child.serverId();
+        StopKeeper.Observation observation = stops.observe();
+Optional<String> server = child.serverId();
         Optional<ServerReport> report = latestReport.get().filter(it -> server.equals(Optional.of(it.id())));
-        if (report.isEmpty() || server.equals(restarted)) {
-            return;
-        }
         try {
-            if (hasGrown() && findEmptiedBlock(report.get()) && server.equals(child.serverId())) {
-                restarted = server;
-                child.restart("it hangs in a damaged block");
-            }
+ observation.report(StopCause.RUNAWAY, report.isPresent() && hasGrown() && findEmptiedBlock(report.get()));
         } catch (IOException e) {
             log.debug("the growth of the server cannot be checked: {}", e.getMessage());
         }
     }
 
-    private long residentKib() throws IOException {
-        return Files.readAllLines(Path.of("/proc/" + child.pid().orElse(0) + "/status")).stream()
-                .filter(line -> line.startsWith("VmRSS:"))
-                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
-                .findFirst()
-                .orElse(0);
-    }
+    private long residentKib() {
+ return ProcessCounters.residentKib(child.pid().orElse(0));
+}
 
-    private boolean hasGrown() throws IOException {
+ private boolean hasGrown() {
         long residentKib = residentKib();
         boolean hasGrown = residentKib - leastKib > GROWTH_BETWEEN_CHECKS_KIB;
         leastKib = hasGrown ? residentKib : Math.min(leastKib, residentKib);

@@ -112,6 +112,9 @@ final class FolderCheck {
             return faults;
         }
         List<FileFault> all = new ArrayList<>(faults);
+        if (StreamKinds.isLog(folder.stream()) && later.get().deleted() > 0 && scan.lastErased() > first) {
+            all.add(new FileFault("a leader with a hole has had records deleted", first, scan.lastErased()));
+        }
         if (scan.highest() < last && first <= last && faults.stream().noneMatch(fault -> fault.last() >= last)) {
             all.add(new FileFault("its last records are gone", Math.max(first, scan.highest() + 1), last));
         }

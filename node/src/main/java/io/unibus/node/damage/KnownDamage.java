@@ -85,7 +85,7 @@ public final class KnownDamage implements StreamDamage {
         return replicasOf(stream).stream().map(DamagedReplica::node).collect(Collectors.toSet());
     }
 
-    private List<DamagedReplica> replicasOf(String stream) {
+    List<DamagedReplica> replicasOf(String stream) {
         return byStream.getOrDefault(stream, List.of());
     }
 

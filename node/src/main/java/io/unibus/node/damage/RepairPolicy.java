@@ -4,6 +4,11 @@ import io.unibus.bootstrap.health.ClusterState.ReplicaState;
 import io.unibus.bootstrap.health.ReplicaGroup;
 import io.unibus.bootstrap.health.ReplicaSurvey;
 import io.unibus.embeddednats.internal.ReplicaFolder;
+import io.unibus.node.disk.DamageEntry;
+import io.unibus.node.disk.DamageEntry.Phase;
+import io.unibus.node.disk.StartRule;
+import io.unibus.node.restart.StopCause;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -15,6 +20,19 @@ import java.util.stream.Stream;
  * @param imperfectNodes returns the nodes whose replica of a stream is known not to be whole
  */
 record RepairPolicy(String ownName, ReplicaSurvey survey, Function<String, Set<String>> imperfectNodes) {
+    static final Set<StopCause> PUT_BACK = Set.of(StopCause.NO_WHOLE_COPY, StopCause.NO_LEADER, StopCause.STILL_NO_LEADER);
+
+    /** The causes that {@link #repair} and {@link #putBack} return. */
+    static final List<StopCause> CAUSES = Stream.concat(Stream.of(StopCause.ORDERED_REPAIR, StopCause.HOLE, StopCause.RAFT_DAMAGE), PUT_BACK.stream()).toList();
+
+    private Stream<ReplicaState> replicasOf(String stream) {
+        return groupOf(stream).stream().flatMap(group -> group.replicas().stream());
+    }
+
+    private boolean hasNoLeader(String stream) {
+        return groupOf(stream).filter(group -> group.leader().isEmpty()).isPresent();
+    }
+
     private Optional<ReplicaGroup> groupOf(String stream) {
         return stream.equals(ReplicaFolder.META)
                 ? survey.meta()
@@ -48,19 +66,89 @@ record RepairPolicy(String ownName, ReplicaSurvey survey, Function<String, Set<S
                 .isPresent();
     }
 
-    /** Returns whether every group keeps its quorum while this node's server restarts. */
-    boolean mayRestart() {
-        return survey.meta().isPresent()
-                && Stream.concat(survey.meta().stream(), survey.streams().values().stream())
-                        .allMatch(group -> group.leader().isPresent() && group.keepsQuorumWithout(ownName));
+    /** Returns whether a stream has no leader, and each replica that may be whole is away. */
+    boolean isStranded(String stream) {
+        return hasNoLeader(stream) && replicasOf(stream).noneMatch(replica -> isWhole(stream, replica.server()));
     }
 
-    /** Returns whether this node's new replica has caught up with a whole leader. */
-    boolean isCopied(String stream) {
-        return source(stream).isPresent()
-                && groupOf(stream).stream()
-                        .flatMap(group -> group.replicas().stream())
-                        .anyMatch(replica -> replica.server().equals(ownName) && replica.keepsUp());
+    /** Returns whether a hole could reach a whole replica, since none that is present can take the lead. */
+    boolean isExposed(DamageEntry entry) {
+        String stream = entry.stream();
+        int replicas = groupOf(stream).map(group -> group.fullest().configured()).orElse(0);
+        int imperfectOthers = (int) imperfectNodes.apply(stream).stream().filter(node -> !node.equals(ownName)).count();
+        return entry.hasHole() && StartRule.setsAside(entry.phase(), replicas, imperfectOthers)
+                && replicasOf(stream)
+                        .filter(replica -> isWhole(stream, replica.server()))
+                        .noneMatch(replica -> hasNoLeader(stream) ? replica.lastSequence().orElse(0L) >= endOf(stream) : replica.keepsUp());
+    }
+
+    /** Returns whether a hole is on a server that does not answer, which could be elected the moment that it does. */
+    boolean isUnwatched(DamageEntry entry) {
+        return entry.phase() == Phase.DAMAGED && entry.hasHole() && !survey.servers().contains(ownName);
+    }
+
+    /**
+     * Returns the phase that an entry should have. A loss is remembered while nodes are away, and ends when a whole replica leads.
+     *
+     * @param wasCopied whether a copy was tried, which shows more than a survey does
+     */
+    Phase phaseOf(DamageEntry entry, boolean wasCopied) {
+        if (wasCopied || entry.stream().equals(ReplicaFolder.META)) {
+            return entry.phase();
+        }
+        return switch (entry.phase()) {
+            case DAMAGED -> isLost(entry.stream()) ? Phase.LOST : Phase.DAMAGED;
+            case LOST -> source(entry.stream()).isPresent() ? Phase.DAMAGED : Phase.LOST;
+            case COPYING, ACCEPTED -> entry.phase();
+        };
+    }
+
+    /** Returns the cause for the repair of a replica whose leader is verified. */
+    static StopCause repair(DamageEntry entry, boolean isOrdered) {
+        return isOrdered ? StopCause.ORDERED_REPAIR : entry.hasHole() ? StopCause.HOLE : StopCause.RAFT_DAMAGE;
+    }
+
+    /**
+     * Returns why the original of a replica without a source must come back, if it must. One reason is that all replicas answer and
+     * none is elected: a server that fetches a stream cannot lead, and refuses its vote to a shorter log. Its kept Raft folder has no
+     * trace of the hole, so it can bring a whole replica up to date before it hands the lead over.
+     */
+    Optional<StopCause> putBack(DamageEntry entry, long originalEnd, boolean hasVote) {
+        String stream = entry.stream();
+        if (groupOf(stream).isEmpty() || endOf(stream) >= originalEnd) {
+            return Optional.empty();
+        }
+        if (entry.phase() == Phase.ACCEPTED || isLost(stream)) {
+            return Optional.of(StopCause.NO_WHOLE_COPY);
+        }
+        return groupOf(stream)
+                .filter(group -> group.leader().isEmpty() && group.replicas().size() >= group.fullest().configured())
+                .map(group -> hasVote ? StopCause.NO_LEADER : StopCause.STILL_NO_LEADER);
+    }
+
+    /** Returns whether every group keeps its quorum while this node's server restarts. A stream without a leader has none to lose. */
+    boolean keepsQuorum() {
+        return survey.meta().filter(meta -> meta.keepsQuorumWithout(ownName)).isPresent()
+                && survey.streams().values().stream()
+                        .allMatch(group -> group.leader().isEmpty() || group.keepsQuorumWithout(ownName));
+    }
+
+    /** Returns whether this node's replica leads, or has caught up with its leader. */
+    boolean keepsUp(String stream) {
+        return replicasOf(stream).anyMatch(replica -> replica.server().equals(ownName) && replica.keepsUp());
+    }
+
+    /** Returns the last sequence of this node's replica. */
+    long endOf(String stream) {
+        return replicasOf(stream)
+                .filter(replica -> replica.server().equals(ownName))
+                .findAny()
+                .flatMap(ReplicaState::lastSequence)
+                .orElse(0L);
+    }
+
+    long bytesOf(String stream) {
+        return groupOf(stream).map(group -> group.fullest().digest().bytes()).orElse(0L);
     }
 
     /** Returns whether all servers answer, and none has a stream. */

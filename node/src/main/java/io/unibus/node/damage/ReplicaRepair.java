@@ -3,36 +3,39 @@ package io.unibus.node.damage;
 import io.nats.client.Connection;
 import io.unibus.embeddednats.internal.ReplicaFolder;
 import io.unibus.node.bus.BusChild;
+import io.unibus.node.config.NodeConfig;
 import io.unibus.node.damage.DiskRequest.Action;
 import io.unibus.node.disk.DamageEntry;
 import io.unibus.node.disk.DamageEntry.Phase;
 import io.unibus.node.disk.StoreGuard;
 import io.unibus.node.disk.StreamKinds;
+import io.unibus.node.restart.StopCause;
+import io.unibus.node.restart.StopKeeper;
+import io.unibus.node.restart.StopPolicy.Decision;
 import io.unibus.protocol.JsonWriter;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repairs the damaged replicas of this node in a cluster. It has their leaders verified, restarts the server without them, and
- * verifies the copies that the server then fetches. Thread-safe, but only one thread may make the steps of each kind.
+ * Begins the repairs of this node's replicas in a cluster. It hands their leads over, has the leaders verified, and reports that the
+ * server needs a restart, before which the {@link StoreGuard} moves the files. Thread-safe, but only one thread may make the steps of
+ * each kind.
  */
 final class ReplicaRepair {
     private static final Logger log = LoggerFactory.getLogger(ReplicaRepair.class);
     private static final Duration STEP_DOWN_LIMIT = Duration.ofSeconds(1);
     private static final int MAX_ATTEMPTS = 3;
-    private static final long SPARE_BYTES = 64L << 20;
-    private static final int MAX_BACKOFF_MILLIS = 2_000;
+    private static final int MAX_JITTER_MILLIS = 2_000;
 
     private final String ownName;
     private final boolean isAutomatic;
@@ -40,26 +43,21 @@ final class ReplicaRepair {
     private final StoreGuard guard;
     private final ServerSurveys servers;
     private final KnownDamage known;
-    private final DiskCheck check;
+    private final RepairCheck check;
+    private final StopKeeper stops;
     private final Set<String> requested = ConcurrentHashMap.newKeySet();
     private final Map<String, String> obstacles = new ConcurrentHashMap<>();
-    private volatile Set<String> lost = Set.of();
-    private volatile boolean isClaiming;
+    private volatile Optional<RepairPolicy> latest = Optional.empty();
 
-    ReplicaRepair(
-            String ownName,
-            boolean isAutomatic,
-            BusChild child,
-            ServerSurveys servers,
-            KnownDamage known,
-            DiskCheck check) {
-        this.ownName = ownName;
-        this.isAutomatic = isAutomatic;
+    ReplicaRepair(NodeConfig config, BusChild child, ServerSurveys servers, KnownDamage known, RepairCheck check, StopKeeper stops) {
+        this.ownName = config.name();
+        this.isAutomatic = config.repairsDisk();
         this.child = child;
         this.guard = child.storeGuard();
         this.servers = servers;
         this.known = known;
         this.check = check;
+        this.stops = stops;
     }
 
     /** Permits the repair of the present damage, also where it is not automatic. */
@@ -69,15 +67,17 @@ final class ReplicaRepair {
     }
 
     boolean isLost(String stream) {
-        return lost.contains(stream);
+        return latest.filter(policy -> policy.isLost(stream)).isPresent();
     }
 
     String obstacleOf(String stream) {
         return obstacles.getOrDefault(stream, "");
     }
 
-    boolean isRepairing() {
-        return isClaiming || guard.hasApprovedRepair() || !lost.containsAll(streamsIn(Phase.COPYING));
+    /** Returns whether a copy is under way. One without a source may wait for ever, and must not hold up other nodes. */
+    boolean isCopying() {
+        return streamsIn(Phase.COPYING).stream()
+                .anyMatch(stream -> latest.map(it -> it.source(stream).isPresent()).orElse(true));
     }
 
     private List<String> streamsIn(Phase phase) {
@@ -91,24 +91,33 @@ final class ReplicaRepair {
         return new RepairPolicy(ownName, servers.replicas(), known::imperfectNodes);
     }
 
-    /** Gives up the lead of each damaged replica. It must not wait behind a check, since readers wait for it. */
+    /** Keeps each damaged replica from leading. It must not wait behind a check, since readers wait for it. */
     void yieldLeads() throws InterruptedException {
-        List<String> streams = new ArrayList<>(streamsIn(Phase.DAMAGED));
-        streams.addAll(streamsIn(Phase.COPYING));
-        if (streams.isEmpty()) {
-            lost = Set.of();
+        StopKeeper.Observation observation = stops.observe();
+        List<DamageEntry> open = guard.damage().entries().stream().filter(entry -> entry.phase() != Phase.ACCEPTED).toList();
+        if (open.isEmpty()) {
+            latest = Optional.empty();
+            observation.report(StopCause.EXPOSED_HOLE, false);
+observation.report(StopCause.SILENT_HOLE, false);
             return;
         }
         RepairPolicy policy = policy();
         if (policy.survey().meta().isPresent()) {
-            lost = Set.copyOf(streams.stream().filter(policy::isLost).toList());
+            latest = Optional.of(policy);
         }
-        for (String stream : streams) {
-            Optional<String> successor = policy.successor(stream);
+        for (DamageEntry entry : open) {
+            guard.damage().change(entry, policy.phaseOf(entry, attemptsAt(entry.stream()) > 0));
+            Optional<String> successor = policy.successor(entry.stream());
             if (successor.isPresent()) {
-                stepDown(stream, successor.get());
+                stepDown(entry.stream(), successor.get());
             }
         }
+        observation.report(StopCause.EXPOSED_HOLE, !guard.hasMoveFailed() && open.stream().anyMatch(policy::isExposed));
+observation.report(StopCause.SILENT_HOLE, open.stream().anyMatch(policy::isUnwatched) && servers.own().isEmpty());
+    }
+
+    private int attemptsAt(String stream) {
+        return guard.setAside().copiesOf(stream).size();
     }
 
     private void stepDown(String stream, String successor) throws InterruptedException {
@@ -123,129 +132,70 @@ final class ReplicaRepair {
                 STEP_DOWN_LIMIT);
     }
 
-    /** Verifies the copies that have arrived, and begins the repairs that are safe now. */
+    /** Ends the findings that no longer hold, and reports the restarts that the others need. */
     void advance() throws InterruptedException {
-        try {
-            if (!streamsIn(Phase.COPYING).isEmpty()) {
-                finishCopies();
+        StopKeeper.Observation observation = stops.observe();
+        requested.retainAll(streamsIn(Phase.DAMAGED));
+        Map<StopCause, Set<String>> needs = new EnumMap<>(StopCause.class);
+        List<DamageEntry> entries = guard.damage().entries().stream()
+                .filter(entry -> entry.phase() != Phase.ACCEPTED || attemptsAt(entry.stream()) > 0)
+                .toList();
+        if (!entries.isEmpty()) {
+            RepairPolicy policy = policy();
+            for (DamageEntry entry : entries) {
+                try {
+                    needOf(entry, policy).ifPresent(cause -> needs.computeIfAbsent(cause, first -> new HashSet<>()).add(entry.stream()));
+                } catch (IOException e) {
+                    obstacles.put(entry.stream(), String.valueOf(e.getMessage()));
+                }
             }
-            if (!streamsIn(Phase.DAMAGED).isEmpty()) {
-                beginRepairs();
+            for (Map.Entry<StopCause, Set<String>> need : needs.entrySet()) {
+                Decision decision = observation.claim(need.getKey(), policy.keepsQuorum());
+                String obstacle = (decision == Decision.CLAIMED ? confirm(observation, need.getKey(), need.getValue()) : decision).obstacle();
+                need.getValue().forEach(stream -> obstacles.put(stream, obstacle));
             }
-        } catch (IOException e) {
-            streamsIn(Phase.DAMAGED).forEach(stream -> obstacles.put(stream, String.valueOf(e.getMessage())));
         }
+        RepairPolicy.CAUSES.stream().filter(cause -> !needs.containsKey(cause)).forEach(cause -> observation.report(cause, false));
     }
 
-    private void finishCopies() throws IOException, InterruptedException {
-        RepairPolicy policy = policy();
-        for (DamageEntry entry : guard.damage().entries()) {
-            String stream = entry.stream();
-            boolean isDone = entry.phase() == Phase.COPYING
-                    && (policy.isDeleted(stream)
-                            || (policy.isCopied(stream)
-                                    && check.run(stream::equals, CheckProgress.NONE)
-                                            .unchecked()
-                                            .isEmpty()));
-            if (isDone && guard.damage().remove(entry)) { // a fault of the copy would have replaced the entry
-                guard.setAside().delete(stream);
-                log.info("the replica of {} is whole again", stream);
-            }
+    private Optional<StopCause> needOf(DamageEntry entry, RepairPolicy policy) throws IOException, InterruptedException {
+        String stream = entry.stream();
+        boolean isInPlace = entry.phase() == Phase.DAMAGED;
+        String obstacle = isInPlace ? obstacleTo(stream, policy) : policy.isStranded(stream) ? DamagedReplica.STRANDED : "";
+        if (isInPlace && obstacle.isEmpty()) {
+            return Optional.of(RepairPolicy.repair(entry, requested.contains(stream)));
         }
+        obstacles.put(stream, obstacle);
+        check.settle(entry, policy);
+        return policy.source(stream).isPresent() || attemptsAt(stream) == 0
+                ? Optional.empty()
+                : policy.putBack(entry, check.originalEnd(stream), check.hasVote(stream));
     }
 
-    private void beginRepairs() throws IOException, InterruptedException {
-        if (!child.isReady() || guard.hasApprovedRepair()) {
-            return;
-        }
-        RepairPolicy policy = policy();
-        Map<String, String> sources = new TreeMap<>();
-        long free = guard.store().toFile().getUsableSpace() - SPARE_BYTES;
-        for (String stream : streamsIn(Phase.DAMAGED)) {
-            long bytes = Optional.ofNullable(policy.survey().streams().get(stream))
-                    .map(group -> group.fullest().digest().bytes())
-                    .orElse(0L);
-            String obstacle = obstacleTo(stream, policy, bytes <= free);
-            obstacles.put(stream, obstacle);
-            if (obstacle.isEmpty()) {
-                sources.put(stream, policy.source(stream).orElseThrow());
-                free -= bytes;
-            }
-        }
-        if (!sources.isEmpty()) {
-            requireNoOtherRepair(policy);
-            verify(sources);
-            restartWithout(sources);
-        }
-    }
-
-    private String obstacleTo(String stream, RepairPolicy policy, boolean hasSpace) {
+    private String obstacleTo(String stream, RepairPolicy policy) throws IOException, InterruptedException {
         if (!isAutomatic && !requested.contains(stream)) {
             return "--disk-repair is manual: run `unibus verify --repair` on " + ownName;
         }
-        if (guard.setAside().copiesOf(stream) >= MAX_ATTEMPTS && !requested.contains(stream)) {
+        if (attemptsAt(stream) >= MAX_ATTEMPTS && !requested.contains(stream)) {
             return MAX_ATTEMPTS + " copies in a row were damaged again: replace the disk";
         }
-        if (policy.source(stream).isEmpty()) {
+        Optional<String> source = policy.source(stream);
+        if (source.isEmpty()) {
             return "no whole replica leads: start the nodes that do not run";
         }
-        if (!policy.mayRestart()) {
-            return "the cluster would lose a quorum while " + ownName + " restarts its server";
+        if (!check.hasSpace(policy.bytesOf(stream))) {
+            return "the disk has no space for a second copy";
         }
-        return hasSpace ? "" : "the disk has no space for a second copy";
+        return check.isVerified(source.get(), stream) ? "" : "its leader " + source.get() + " is not verified: upgrade or check that node";
     }
 
-    /** Has each leader read its replica, and drops the streams for which it does not vouch. */
-    private void verify(Map<String, String> sources) throws IOException, InterruptedException {
-        for (String leader : new HashSet<>(sources.values())) {
-            List<String> streams = sources.keySet().stream()
-                    .filter(stream -> leader.equals(sources.get(stream)))
-                    .toList();
-            Optional<DiskReport> report =
-                    DiskRequest.check(streams).ask(child.controlConnection(), leader, CheckProgress.NONE);
-            for (String stream : streams) {
-                if (report.filter(it -> it.vouchesFor(stream)).isEmpty()) {
-                    sources.remove(stream);
-                    obstacles.put(stream, "its leader " + leader + " is not verified: upgrade or check that node");
-                }
-            }
+    /** Asks the other nodes, and then the servers, so that a node which has left in between is missed by the survey. */
+    private Decision confirm(StopKeeper.Observation observation, StopCause cause, Set<String> streams) throws InterruptedException {
+        boolean isOtherRepairing = DiskRequest.of(Action.REPORT).busyAmong(servers.others(), child::controlConnection).isPresent();
+        Decision decision = observation.confirm(cause, policy().keepsQuorum(), isOtherRepairing, () -> guard.approveMove(streams, RepairPolicy.PUT_BACK.contains(cause)));
+        if (isOtherRepairing) {
+            Thread.sleep(ThreadLocalRandom.current().nextInt(MAX_JITTER_MILLIS));
         }
-    }
-
-    /**
-     * Restarts the server without the streams whose verified leaders still lead. A node makes its claim before it asks the others for
-     * theirs, so of two that begin together at least one sees the other.
-     */
-    private void restartWithout(Map<String, String> sources) throws IOException, InterruptedException {
-        isClaiming = true;
-        try {
-            RepairPolicy policy = policy();
-            sources.entrySet()
-                    .removeIf(source -> !policy.source(source.getKey()).equals(Optional.of(source.getValue())));
-            if (!sources.isEmpty() && policy.mayRestart()) {
-                requireNoOtherRepair(policy);
-                guard.approveRepair(sources.keySet());
-                requested.removeAll(sources.keySet());
-                child.restart("damaged replicas are copied again");
-            }
-        } catch (IOException e) {
-            isClaiming = false;
-            Thread.sleep(ThreadLocalRandom.current().nextInt(MAX_BACKOFF_MILLIS));
-            throw e;
-        } finally {
-            isClaiming = false;
-        }
-    }
-
-    private void requireNoOtherRepair(RepairPolicy policy) throws IOException, InterruptedException {
-        for (String node : policy.survey().servers()) {
-            if (!node.equals(ownName)
-                    && DiskRequest.of(Action.REPORT)
-                            .ask(child.controlConnection(), node, CheckProgress.NONE)
-                            .filter(DiskReport::isRepairing)
-                            .isPresent()) {
-                throw new IOException("node " + node + " is repairing its own disk");
-            }
-        }
+        return decision;
     }
 }

@@ -1,15 +1,16 @@
 package io.unibus.node.damage;
 
 import io.unibus.node.bus.BusChild;
+import io.unibus.node.restart.StopCause;
+import io.unibus.node.restart.StopKeeper;
 import io.unibus.store.kv.Deadline;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restarts a server that hangs in a damaged block. The other checks and the repair need its answers, so this one reads only the disk.
+ * Reports a server that hangs in a damaged block. The other checks and the repair need its answers, so this one reads only the disk.
  * Used by one thread.
  */
 final class RunawayWatch {
@@ -19,25 +20,24 @@ final class RunawayWatch {
     private static final int REST_FACTOR = 10;
 
     private final BusChild child;
+ private final StopKeeper stops;
     private Deadline rest = Deadline.in(Duration.ZERO, System::nanoTime);
 
-    RunawayWatch(BusChild child) {
+    RunawayWatch(BusChild child, StopKeeper stops) {
+ this.stops = stops;
         this.child = child;
     }
 
     /** Looks for the cause of an unanswered request. */
     void explainSilence() throws InterruptedException {
-        Optional<String> server = child.serverId();
-        if (server.isEmpty()
+        if (child.serverId().isEmpty()
                 || !rest.hasPassed()
                 || child.storeGuard().untestedVersion().isPresent()) {
             return;
         }
         long begun = System.nanoTime();
         try {
-            if (child.storeGuard().findRunawaySequence() && server.equals(child.serverId())) {
-                child.restart("it hangs in a damaged block");
-            }
+            stops.observe().report(StopCause.RUNAWAY, child.storeGuard().findRunawaySequence());
         } catch (IOException e) {
             log.debug("the blocks of the silent server cannot be read: {}", e.getMessage());
         }

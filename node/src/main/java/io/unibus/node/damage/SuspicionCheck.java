@@ -29,15 +29,13 @@ final class SuspicionCheck implements AutoCloseable {
 
     private final StoreGuard guard;
     private final DiskCheck check;
-    private final Runnable whenStuck;
     private final PeriodicService worker = new PeriodicService("disk-suspicions", log);
     private final Map<String, Deadline> resting = new ConcurrentHashMap<>();
 
-    /** @param whenStuck runs when a bad record keeps the server from writing to a stream that has no other replica */
-    SuspicionCheck(StoreGuard guard, DiskCheck check, Runnable whenStuck) {
+    SuspicionCheck(StoreGuard guard, DiskCheck check) {
         this.guard = guard;
         this.check = check;
-        this.whenStuck = whenStuck;
+        
     }
 
     void start() {
@@ -83,7 +81,7 @@ final class SuspicionCheck implements AutoCloseable {
                         guard.found(folder.stream(), StreamKinds.ofStream(folder, List.of(faultOf(folder))));
                     }
                     if (line.isStuck() && folder.isWrittenThrough()) {
-                        whenStuck.run();
+                        guard.foundStuckStream();
                     }
                 }
             }

@@ -3,8 +3,8 @@
  *
  * <p>Each node judges only its own disk. {@code DiskCheck} reads its files, and {@code ReplicaComparison} compares its counts with
  * those of the other replicas. What they find goes into the {@code DamageFile}. {@code DamageExchange} publishes that, and collects
- * the reports of all nodes in {@code KnownDamage}, which readers and the health check ask. {@code ReplicaRepair} acts on the rules of
- * {@code RepairPolicy}. {@code DamageKeeper} owns the threads.
+ * the reports of all nodes in {@code KnownDamage}, which readers and the health check ask. {@code ReplicaRepair} begins repairs by the rules of {@code RepairPolicy}, and {@code RepairCheck} ends them. Restarts are left to the
+ * package {@code restart}. {@code DamageKeeper} owns the threads.
  */
 @NullMarked
 package io.unibus.node.damage;

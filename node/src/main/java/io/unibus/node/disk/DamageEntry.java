@@ -1,6 +1,7 @@
 package io.unibus.node.disk;
 
 import io.unibus.embeddednats.internal.FileFault;
+import io.unibus.embeddednats.internal.ReplicaFolder;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import java.time.Instant;
@@ -20,10 +21,15 @@ public record DamageEntry(String stream, List<FileFault> faults, Instant foundAt
     /** The fault of which only a count tells, so that its range is that of the whole stream. */
     public static final String SHORTFALL = "its blocks lack records that the server counts";
 
+    /** Begins the text of a fault in a Raft folder. */
+    static final String IN_RAFT = "in Raft's files, ";
+
     public enum Phase {
         DAMAGED,
         /** The replica was set aside, and its new copy is not verified yet. */
         COPYING,
+        /** The replica is served as it is, since no whole one was found. */
+        LOST,
         ACCEPTED
     }
 
@@ -52,6 +58,15 @@ public record DamageEntry(String stream, List<FileFault> faults, Instant foundAt
                                 && fault.last() <= known.last());
     }
 
+    /** Returns whether the stream itself is damaged, and not only its Raft folder. */
+    public boolean hasHole() {
+        return !stream.equals(ReplicaFolder.META) && faults.stream().anyMatch(fault -> !fault.text().startsWith(IN_RAFT));
+    }
+
+    boolean hasRaftDamage() {
+        return faults.stream().anyMatch(fault -> fault.text().startsWith(IN_RAFT));
+    }
+
     DamageEntry in(Phase next) {
         return new DamageEntry(stream, faults, foundAt, next);
     }
@@ -59,7 +74,9 @@ public record DamageEntry(String stream, List<FileFault> faults, Instant foundAt
     void writeFields(JsonWriter json) {
         json.field("stream", stream);
         json.field("found_at", foundAt);
-        json.field("phase", phase.name().toLowerCase(Locale.ROOT));
+        // Release 0.4 would forget all entries for a phase that it does not know.
+        json.field("phase", (phase == Phase.LOST ? Phase.DAMAGED : phase).name().toLowerCase(Locale.ROOT));
+        json.field("lost", phase == Phase.LOST);
         json.array("faults", faults, (fault, object) -> {
             object.field("text", fault.text());
             object.field("first", fault.first());
@@ -75,6 +92,6 @@ public record DamageEntry(String stream, List<FileFault> faults, Instant foundAt
                                 fault.requiredString("text"), fault.requiredLong("first"), fault.requiredLong("last")))
                         .toList(),
                 json.requiredInstant("found_at"),
-                Phase.valueOf(json.requiredString("phase").toUpperCase(Locale.ROOT)));
+                json.bool("lost").orElse(false) ? Phase.LOST : Phase.valueOf(json.requiredString("phase").toUpperCase(Locale.ROOT)));
     }
 }

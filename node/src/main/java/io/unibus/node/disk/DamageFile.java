@@ -90,18 +90,22 @@ public final class DamageFile {
             return false;
         }
         known.ifPresent(entry -> all.addAll(entry.phase() == Phase.ACCEPTED ? all.size() : 0, entry.faults()));
-        DamageEntry entry = new DamageEntry(stream, all, clock.instant().truncatedTo(ChronoUnit.MILLIS), Phase.DAMAGED);
-        entries.put(
-                stream,
-                all.size() <= MAX_FAULTS
-                        ? entry
-                        : new DamageEntry(stream, List.of(entry.summary()), entry.foundAt(), Phase.DAMAGED));
+        Phase phase = known.map(DamageEntry::phase).filter(Phase.LOST::equals).orElse(Phase.DAMAGED);
+        DamageEntry entry = new DamageEntry(stream, all, clock.instant().truncatedTo(ChronoUnit.MILLIS), phase);
+        entries.put(stream, all.size() <= MAX_FAULTS ? entry : new DamageEntry(stream, List.of(entry.summary()), entry.foundAt(), phase));
         return true;
     }
 
     public synchronized void change(String stream, Phase phase) {
         entries.computeIfPresent(stream, (name, entry) -> entry.in(phase));
         save();
+    }
+
+    /** Changes the phase of an entry, unless that has changed meanwhile. */
+    public synchronized void change(DamageEntry entry, Phase phase) {
+        if (phase != entry.phase() && entries.replace(entry.stream(), entry, entry.in(phase))) {
+            save();
+        }
     }
 
     /** Forgets damage, unless more was found meanwhile. */

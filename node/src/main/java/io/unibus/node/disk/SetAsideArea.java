@@ -1,48 +1,101 @@
 package io.unibus.node.disk;
 
 import io.unibus.embeddednats.internal.ReplicaFolder;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The directory {@code damaged} in the store, which keeps each damaged replica until its new copy is verified. */
+/**
+ * The directory {@code damaged} in the store, which keeps each damaged replica until its new copy is verified. Replicas move in and out
+ * only while no server runs.
+ */
 public final class SetAsideArea {
     private final Path store;
+    private final boolean keepsOriginals;
 
-    SetAsideArea(Path store) {
+    SetAsideArea(Path store, boolean keepsOriginals) {
         this.store = store;
+        this.keepsOriginals = keepsOriginals;
     }
 
-    /** Returns how often a stream was set aside since it was last whole. */
-    public int copiesOf(String stream) {
-        String[] copies = directoryOf(stream).toFile().list((parent, name) -> !name.startsWith("blocks-"));
-        return copies == null ? 0 : copies.length;
-    }
-
-    /** Moves a replica here, its Raft state first: without that, the server counts as one that has never had the stream. */
-    Path add(String stream) throws IOException {
-        Path copy = Files.createTempDirectory(Files.createDirectories(directoryOf(stream)), "");
-        List<ReplicaFolder> folders = ReplicaFolder.in(store).stream()
-                .filter(folder -> folder.stream().equals(stream))
-                .sorted(Comparator.comparing(folder -> !folder.isRaft()))
+    /** Returns the directories in which a stream was set aside since it was last whole. */
+    public List<Path> copiesOf(String stream) {
+        return Stream.ofNullable(directoryOf(stream).toFile().listFiles((parent, name) -> name.matches("\\d+")))
+                .flatMap(Stream::of)
+                
+                .map(File::toPath)
                 .toList();
-        for (ReplicaFolder folder : folders) {
-            Files.move(folder.path(), copy.resolve(folder.path().getFileName()), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Returns the replicas that were set aside, by their last sequences. */
+    public NavigableMap<Long, Path> originalsOf(String stream) throws IOException, InterruptedException {
+        NavigableMap<Long, Path> originals = new TreeMap<>();
+        for (Path copy : copiesOf(stream)) {
+            originals.put(new ReplicaFolder(copy.resolve(stream), stream, false).lastSequence(), copy);
+        }
+        return originals;
+    }
+
+    /** Moves folders here, that of Raft first: if the node dies in between, the stream still shows its damage. */
+    Path add(String stream, List<ReplicaFolder> folders) throws IOException {
+        Path copy = Files.createTempDirectory(Files.createDirectories(directoryOf(stream)), "");
+        for (ReplicaFolder folder : folders.stream().sorted(Comparator.comparing(it -> !it.isRaft())).toList()) {
+            Files.move(folder.path(), copy.resolve(folder.owner()), StandardCopyOption.ATOMIC_MOVE);
         }
         return copy;
     }
 
-    public void delete(String stream) throws IOException {
-        if (Files.exists(directoryOf(stream))) {
-            try (Stream<Path> files = Files.walk(directoryOf(stream))) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
+    /** Exchanges the unfinished copy of a stream for its longest original, and so too a Raft folder that has remained empty. */
+    void putBack(String stream) throws IOException, InterruptedException {
+ Path original = originalsOf(stream).lastEntry().getValue();
+        Path unfinished = Files.createTempDirectory(directoryOf(stream), "unfinished-");
+        for (ReplicaFolder folder : ReplicaFolder.of(stream, store)) {
+            Path source = original.resolve(folder.owner());
+            if (Files.isDirectory(source) && !folder.hasRaftEntries()) {
+                Path moved = keepsOriginals ? copy(source, unfinished.resolve("copy")) : source;
+                Files.move(folder.path(), unfinished.resolve(folder.owner()), StandardCopyOption.ATOMIC_MOVE);
+                Files.move(moved, folder.path(), StandardCopyOption.ATOMIC_MOVE);
             }
+        }
+        retire(stream);
+    }
+
+    private static Path copy(Path source, Path target) throws IOException {
+        for (Path file : treeOf(source)) {
+            Files.copy(file, target.resolve(source.relativize(file)));
+        }
+        return target;
+    }
+
+    /** Deletes what was set aside of a stream, or leaves it to the operator if originals are kept. */
+    public void release(String stream) throws IOException {
+        if (keepsOriginals) {
+            retire(stream);
+        } else if (Files.exists(directoryOf(stream))) {
+            for (Path file : treeOf(directoryOf(stream)).descendingSet()) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    private void retire(String stream) throws IOException {
+        for (Path copy : copiesOf(stream)) {
+            Files.move(copy, copy.resolveSibling("kept-" + copy.getFileName()));
+        }
+    }
+
+    private static NavigableSet<Path> treeOf(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return new TreeSet<>(files.toList());
         }
     }
 

@@ -5,7 +5,6 @@ import io.unibus.embeddednats.LogListener;
 import io.unibus.embeddednats.NatsBinary;
 import io.unibus.embeddednats.ServerTrouble;
 import io.unibus.embeddednats.StoreListener;
-import io.unibus.embeddednats.internal.BlockCleaner;
 import io.unibus.embeddednats.internal.BlockScan;
 import io.unibus.embeddednats.internal.FileFault;
 import io.unibus.embeddednats.internal.ReadListener;
@@ -26,19 +25,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after the server's store between two children: it records the files at each end, checks them before each start, and sets
- * aside the replicas whose repair is approved. Thread-safe.
+ * Looks after the server's store between two children: it records the files at each end, checks them before each start, and has the
+ * {@link ReplicaMover} deal with the damaged ones. Thread-safe.
  */
 public final class StoreGuard implements StoreListener, LogListener {
     private static final Logger log = LoggerFactory.getLogger(StoreGuard.class);
 
     /** The end of the clause of {@link #untestedVersion}. */
     public static final String UNTESTED = "because unibus was not tested with that version";
+
+    /** Says why a node does not vouch for its replicas while {@link #hasWriteFailed}. */
+    public static final String UNCOUNTED = "the records cannot be counted, since nats-server has failed to write";
 
     /** After this time, the state of the other nodes on which an approval rests is too old. */
     private static final Duration APPROVAL_LIFETIME = Duration.ofSeconds(30);
@@ -52,21 +55,27 @@ public final class StoreGuard implements StoreListener, LogListener {
     private final AtomicLong repairs = new AtomicLong();
     private volatile Optional<Approval> approval = Optional.empty();
     private volatile boolean hasWriteFailed;
-    private volatile boolean hasFoundDamage;
-    private volatile boolean hasTruncated;
+ private volatile boolean hasMoveFailed;
+    private final Set<String> foundSinceStart = ConcurrentHashMap.newKeySet();
+    private volatile Optional<ToIntFunction<String>> imperfectOthers = Optional.empty();
+    private volatile boolean hasStuckStream;
     private final Set<BadRecordLine> badRecords = ConcurrentHashMap.newKeySet();
 
-    private record Approval(Set<String> streams, Deadline end) {}
+    private record Approval(Set<String> streams, boolean isBack, Deadline end) {}
 
     public StoreGuard(Path dataDir, InstantSource clock) {
-        this(dataDir, clock, () -> NatsBinary.bundled().version());
+        this(dataDir, clock, false);
     }
 
-    StoreGuard(Path dataDir, InstantSource clock, Supplier<String> serverVersion) {
+    public StoreGuard(Path dataDir, InstantSource clock, boolean keepsOriginals) {
+        this(dataDir, clock, keepsOriginals, () -> NatsBinary.bundled().version());
+    }
+
+    StoreGuard(Path dataDir, InstantSource clock, boolean keepsOriginals, Supplier<String> serverVersion) {
         this.store = dataDir.resolve("jetstream");
         this.serverVersion = serverVersion;
         this.damage = new DamageFile(store, clock);
-        this.setAside = new SetAsideArea(store);
+        this.setAside = new SetAsideArea(store, keepsOriginals);
     }
 
     public Path store() {
@@ -98,7 +107,7 @@ public final class StoreGuard implements StoreListener, LogListener {
         if (damage.add(stream, faults)) {
             findings.incrementAndGet();
             if (!stream.equals(DamageEntry.DATABASE)) {
-                hasFoundDamage = true;
+                foundSinceStart.add(stream);
             }
             log.error(
                     "{} is damaged on this node's disk: {}. To do: see `unibus status`",
@@ -126,18 +135,27 @@ public final class StoreGuard implements StoreListener, LogListener {
     public void foundTruncation(String stream, List<FileFault> faults) {
         found(stream, faults);
         if (!faults.isEmpty()) {
-            hasTruncated = true;
+            foundStuckStream();
         }
     }
 
-    public boolean hasTruncated() {
-        return hasTruncated;
+    /** Notes that the present child can no longer write a stream as it should. */
+ public void foundStuckStream() {
+ hasStuckStream = true;
+}
+
+public boolean hasStuckStream() {
+        return hasStuckStream;
     }
 
     /** Returns whether damage to a stream was found while the present child ran. */
     public boolean hasFoundDamageSinceStart() {
-        return hasFoundDamage;
+        return !foundSinceStart.isEmpty();
     }
+
+    public boolean hasFoundSinceStart(String stream) {
+ return foundSinceStart.contains(stream);
+}
 
     /** Returns how often this process has found damage. */
     public long findings() {
@@ -189,27 +207,31 @@ public final class StoreGuard implements StoreListener, LogListener {
         return damage.entries();
     }
 
-    /** Lets the next start set replicas aside, if it comes soon. */
-    public void approveRepair(Set<String> streams) {
-        approval = Optional.of(new Approval(Set.copyOf(streams), Deadline.in(APPROVAL_LIFETIME, System::nanoTime)));
+    /**
+     * Lets all further starts set damaged replicas aside, since other nodes have copies.
+     *
+     * @param imperfect returns how many other replicas of a stream are known not to be whole
+     */
+    public void joinCluster(ToIntFunction<String> imperfect) {
+        imperfectOthers = Optional.of(imperfect);
     }
 
-    /** Returns whether a repair waits for the next start. */
-    public boolean hasApprovedRepair() {
-        return approval.filter(given -> !given.end().hasPassed()).isPresent();
+    /** Lets the next start set damaged replicas aside in any case, or put back those that are set aside, if it comes soon. */
+    public void approveMove(Set<String> streams, boolean isBack) {
+        approval = Optional.of(new Approval(Set.copyOf(streams), isBack, Deadline.in(APPROVAL_LIFETIME, System::nanoTime)));
     }
 
     @Override
     public void beforeStart() {
         Optional<Approval> given = approval.filter(it -> !it.end().hasPassed());
-        checkBeforeStart();
-        given.ifPresent(it -> it.streams().forEach(this::moveAside));
         approval = Optional.empty();
-        damage.entries().forEach(this::dropBadRecords);
+        hasMoveFailed = false;
+checkBeforeStart();
+        damage.entries().forEach(entry -> prepare(entry, given.filter(it -> it.streams().contains(entry.stream()))));
         isChecked.set(false);
         hasWriteFailed = false;
-        hasFoundDamage = false;
-        hasTruncated = false;
+        foundSinceStart.clear();
+        hasStuckStream = false;
         badRecords.clear();
         try {
             StopRecord.delete(store);
@@ -218,40 +240,21 @@ public final class StoreGuard implements StoreListener, LogListener {
         }
     }
 
-    private void moveAside(String stream) {
+    private void prepare(DamageEntry entry, Optional<Approval> given) {
+        ReplicaMover mover = new ReplicaMover(store, damage, setAside);
+        Optional<Integer> imperfect = imperfectOthers.map(count -> count.applyAsInt(entry.stream()));
         try {
-            Path copy = setAside.add(stream);
-            repairs.incrementAndGet();
-            damage.change(stream, Phase.COPYING);
-            log.warn("the replica of {} is set aside in {}, and is copied again from a whole one", stream, copy);
-        } catch (IOException e) {
-            log.error("the damaged replica of {} cannot be moved: {}. To do: replace the disk", stream, e.toString());
-        }
-    }
-
-    /** Returns whether a stream has no whole replica to be copied from, or would make the server hang before its repair. */
-    private static boolean needsCleaning(ReplicaFolder folder, DamageEntry entry) throws IOException {
-        return (!folder.isRaft() && (entry.phase() == Phase.ACCEPTED || folder.isWrittenThrough()))
-                || folder.hasRunawaySequence();
-    }
-
-    private void dropBadRecords(DamageEntry entry) {
-        try {
-            for (ReplicaFolder folder : ReplicaFolder.in(store)) {
-                Path originals = setAside.directoryOf(entry.stream());
-                if (folder.stream().equals(entry.stream())
-                        && needsCleaning(folder, entry)
-                        && BlockCleaner.clean(
-                                folder,
-                                !folder.isRaft() && folder.isWrittenThrough()
-                                        ? entry.summary().last()
-                                        : 0,
-                                originals)) {
-                    log.warn("the bad records of {} are taken out; {} keeps their blocks", entry.stream(), originals);
-                }
+            if (given.filter(Approval::isBack).isPresent()) {
+                mover.putBack(entry);
+            } else if (imperfect.isPresent() && mover.setAside(entry, given.isPresent(), imperfect.get())) {
+                repairs.incrementAndGet();
             }
+            mover.clean(damage.find(entry.stream()).orElse(entry));
         } catch (IOException e) {
-            log.warn("the bad records of {} cannot be taken out: {}", entry.stream(), e.toString());
+            hasMoveFailed = true;
+log.error("the damaged files of {} cannot be moved: {}. To do: free space, or replace the disk", entry.stream(), e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -271,7 +274,12 @@ public final class StoreGuard implements StoreListener, LogListener {
         return hasWriteFailed;
     }
 
-    /** Returns what the children have said of bad records since the last call. */
+    /** Returns whether damaged files could not be moved before the present child, so that a restart is no sure cure. */
+ public boolean hasMoveFailed() {
+ return hasMoveFailed;
+}
+
+/** Returns what the children have said of bad records since the last call. */
     public List<BadRecordLine> takeBadRecords() {
         List<BadRecordLine> lines = List.copyOf(badRecords);
         lines.forEach(badRecords::remove);

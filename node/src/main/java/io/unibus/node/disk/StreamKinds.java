@@ -57,7 +57,7 @@ public final class StreamKinds {
     /** Returns the faults of a folder as those of its stream. The sequences of a Raft log are not the stream's. */
     public static List<FileFault> ofStream(ReplicaFolder folder, List<FileFault> faults) {
         return faults.stream()
-                .map(fault -> folder.isRaft() ? FileFault.withoutRecords("in Raft's files, " + fault.text()) : fault)
+                .map(fault -> folder.isRaft() ? FileFault.withoutRecords(DamageEntry.IN_RAFT + fault.text()) : fault)
                 .toList();
     }
 }

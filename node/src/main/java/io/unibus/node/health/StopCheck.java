@@ -3,32 +3,42 @@ package io.unibus.node.health;
 import io.unibus.bootstrap.PeerId;
 import io.unibus.bootstrap.health.ReplicaGroup;
 import io.unibus.bootstrap.health.ReplicaSurvey;
+import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.cluster.ClusterSurvey;
 import io.unibus.node.config.NodeConfig;
+import io.unibus.node.damage.DiskRequest;
 import io.unibus.node.damage.KnownDamage;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
+import io.unibus.store.kv.ConnectionSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import javax.inject.Inject;
 
 /** Finds out whether a node may be stopped. Asks the servers anew each time, which can take some seconds. Thread-safe. */
 public final class StopCheck {
     private final String ownName;
     private final KnownDamage damage;
+ private final ConnectionSource control;
     private final Optional<ClusterKeeper> cluster;
 
     @Inject
-    public StopCheck(NodeConfig config, Optional<ClusterKeeper> cluster, KnownDamage damage) {
+    public StopCheck(NodeConfig config, Optional<ClusterKeeper> cluster, KnownDamage damage, NodeBus bus) {
+ this.control = bus.child()::controlConnection;
         this.damage = damage;
         this.ownName = config.name();
         this.cluster = cluster.filter(keeper -> config.cluster().isPresent());
     }
 
-    /** Judges the stop of a node, which is given by its name or id. Refuses one that the cluster does not have. */
-    public Outcome<StopVerdict> judge(String node) {
+    /**
+     * Judges the stop of a node, which is given by its name or id. Refuses one that the cluster does not have.
+     *
+     * @param takesLease whether a yes must also keep the other nodes from beginning a repair for a minute
+     */
+    public Outcome<StopVerdict> judge(String node, boolean takesLease) {
         if (cluster.isEmpty()) {
             return node.equals(ownName)
                     ? unsafe(node, "This is the only node, so the bus stops with it.")
@@ -43,11 +53,20 @@ public final class StopCheck {
             ReplicaSurvey histories = survey.histories(buckets.servers());
             List<String> reasons = new ArrayList<>(DamageFindings.againstStop(node, damage.all(), buckets, histories));
             reasons.addAll(StopVerdict.of(node, buckets, histories).reasons());
-            return new Outcome.Done<>(new StopVerdict(node, reasons));
+            return takesLease && reasons.isEmpty() ? lease(node, buckets.servers()) : new Outcome.Done<>(new StopVerdict(node, reasons));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return unsafe(node, "The node that was asked is stopping.");
         }
+    }
+
+    /** Takes the lease, and judges again, since a repair may have begun just before. */
+    private Outcome<StopVerdict> lease(String node, Set<String> running) throws InterruptedException {
+        List<String> others = running.stream().filter(other -> !PeerId.of(other).equals(PeerId.of(node))).toList();
+        return DiskRequest.of(DiskRequest.Action.LEASE)
+                .busyAmong(others, control)
+                .map(busy -> unsafe(node, "Node " + busy + " is about to restart its nats-server, or does not answer."))
+                .orElseGet(() -> judge(node, false));
     }
 
     /** Returns whether the meta group lacks a node. Only its leader knows all members. */

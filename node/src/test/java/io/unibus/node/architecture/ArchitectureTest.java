@@ -1,5 +1,7 @@
 package io.unibus.node.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -249,6 +251,17 @@ class ArchitectureTest {
                 .should()
                 .accessTargetWhere(target(nameMatching("schedule(WithFixedDelay|AtFixedRate)")))
                 .because("such a loop ends at its first exception, while that of PeriodicService goes on")
+                .check(unibus);
+    }
+
+    @Test
+    void onePlaceStopsTheServerOfARunningNode() {
+        noClasses()
+                .that()
+                .doNotHaveSimpleName("StopKeeper")
+                .should()
+                .accessTargetWhere(target(nameMatching("restart")).and(targetOwner(simpleName("BusChild"))))
+                .because("detectors only report, and the StopPolicy decides")
                 .check(unibus);
     }
 

@@ -34,11 +34,11 @@ final class RepairPolicyTest {
 
     @Test
     void repairNeverCostsTheQuorum() {
-        assertThat(policy("n2", Set.of(), CURRENT, CURRENT, CURRENT).mayRestart())
+        assertThat(policy("n2", Set.of(), CURRENT, CURRENT, CURRENT).keepsQuorum())
                 .isTrue();
-        assertThat(policy("n2", Set.of(), CURRENT, CURRENT, BEHIND).mayRestart())
+        assertThat(policy("n2", Set.of(), CURRENT, CURRENT, BEHIND).keepsQuorum())
                 .isFalse();
-        assertThat(policy("n2", Set.of(), CURRENT, CURRENT).mayRestart()).isFalse();
+        assertThat(policy("n2", Set.of(), CURRENT, CURRENT).keepsQuorum()).isFalse();
     }
 
     @Test
@@ -50,9 +50,9 @@ final class RepairPolicyTest {
 
     @Test
     void copyCountsOnceItHasCaughtUp() {
-        assertThat(policy("n2", Set.of(), CURRENT, BEHIND, CURRENT).isCopied(STREAM))
+        assertThat(policy("n2", Set.of(), CURRENT, BEHIND, CURRENT).keepsUp(STREAM))
                 .isFalse();
-        assertThat(policy("n2", Set.of(), CURRENT, CURRENT, CURRENT).isCopied(STREAM))
+        assertThat(policy("n2", Set.of(), CURRENT, CURRENT, CURRENT).keepsUp(STREAM))
                 .isTrue();
     }
 

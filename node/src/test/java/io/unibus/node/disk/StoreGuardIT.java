@@ -262,7 +262,7 @@ final class StoreGuardIT {
     @Test
     void filesOfALaterPatchReleaseAreChecked() throws Exception {
         flip(file("KV_keys", "meta.inf"), 5);
-        StoreGuard guard = new StoreGuard(dataDir, InstantSource.system(), () -> "2.15.12");
+        StoreGuard guard = new StoreGuard(dataDir, InstantSource.system(), false, () -> "2.15.12");
 
         guard.checkBeforeStart();
 
@@ -272,7 +272,7 @@ final class StoreGuardIT {
     @Test
     void filesOfAnUntestedServerAreLeftAlone() throws Exception {
         flip(file("KV_keys", "meta.inf"), 5);
-        StoreGuard guard = new StoreGuard(dataDir, InstantSource.system(), () -> "2.99.0");
+        StoreGuard guard = new StoreGuard(dataDir, InstantSource.system(), false, () -> "2.99.0");
 
         guard.beforeStart();
 

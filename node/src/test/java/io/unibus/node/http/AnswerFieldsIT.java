@@ -154,6 +154,7 @@ final class AnswerFieldsIT {
         // Only in a cluster too. Their level is that of the list, which is provoked.
         expected.removeIf(field -> field.matches("GET /status: histories\\.not_whole.+"));
         expected.removeIf(field -> field.matches("GET /status: damage\\.replicas.+")); // only with a bad disk
+        expected.removeIf(field -> field.matches("GET /status: nats\\.actions.+")); // only after a restart
         expected.removeIf(field -> field.matches(
                 "GET /rooms/\\S+/files: files.*missing.+|.*/complete: missing.+")); // complete files lack nothing
         if (Version.commit().isEmpty()) {

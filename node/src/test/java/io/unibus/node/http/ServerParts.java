@@ -38,6 +38,7 @@ import io.unibus.node.overview.PeerOverview;
 import io.unibus.node.overview.StoreIndex;
 import io.unibus.node.overview.StoreOverview;
 import io.unibus.node.overview.UsageReader;
+import io.unibus.node.restart.StopKeeper;
 import io.unibus.node.tls.NodeTls;
 import io.unibus.store.Store;
 import io.unibus.streams.file.FileCluster;
@@ -151,9 +152,10 @@ public final class ServerParts {
                 config, bus, new FileIndex(System::nanoTime), shared, Optional.empty(), damage, clock);
         ReadinessCheck readiness = new ReadinessCheck(store, bus, System::nanoTime, config);
         StoreIndex index = new StoreIndex(store, System::nanoTime);
-        this.metrics = new HttpMetrics(
+        StopKeeper restarts = new StopKeeper(bus, clock, System::nanoTime);
+this.metrics = new HttpMetrics(
                 info,
-                bus,
+                bus, restarts,
                 Optional.empty(),
                 denials,
                 readiness,
@@ -188,7 +190,7 @@ public final class ServerParts {
                         Optional.empty(),
                         readiness,
                         new HealthCheck(config, Optional.empty(), census, tls, Optional.empty(), damage, clock),
-                        new StopCheck(config, Optional.empty(), damage),
+                        new StopCheck(config, Optional.empty(), damage, bus), restarts,
                         metrics,
                         denials,
                         store,

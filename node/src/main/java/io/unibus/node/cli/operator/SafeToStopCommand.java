@@ -37,7 +37,8 @@ import picocli.CommandLine.Parameters;
                     + " and exit with 75.",
             "",
             "The command asks the servers for their current state. A replica that is missing,"
-                    + " behind or damaged does not count. The check takes no lock, so stop one node at a time."
+                    + " behind or damaged does not count. After a yes, no other node begins a repair for a minute."
+ + " Other operators are not kept out, so stop one node at a time."
         },
         footer = {
             "",
@@ -127,7 +128,7 @@ final class SafeToStopCommand extends BaseCommand implements Callable<Integer> {
 
     private static StopVerdict ask(Function<String, byte[]> requests, String node) {
         try {
-            JsonObject answer = JsonObject.parseAnswer(requests.apply("/nodes/" + node + "/safe-to-stop"));
+            JsonObject answer = JsonObject.parseAnswer(requests.apply("/nodes/" + node + "/safe-to-stop?lease=true"));
             StopVerdict verdict = new StopVerdict(node, answer.strings("reasons"));
             if (verdict.isSafe() != answer.requiredBoolean("safe")) {
                 throw new MalformedException("safe", "it contradicts the reasons");

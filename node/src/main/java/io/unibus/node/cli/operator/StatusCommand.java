@@ -18,6 +18,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -120,6 +121,9 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
         printLocation(asked, status);
         status.object("tls").ifPresent(this::printCertificate);
         status.object("backup").ifPresent(this::printBackup);
+        status.object("nats").stream()
+                .flatMap(nats -> nats.objects("actions").stream())
+                .forEach(action -> printLine("Restarted nats-server at " + action.requiredInstant("at").truncatedTo(ChronoUnit.SECONDS) + ": " + action.requiredString("reason")));
         printFailures(status);
     }
 

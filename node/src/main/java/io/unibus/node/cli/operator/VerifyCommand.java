@@ -177,7 +177,7 @@ public final class VerifyCommand extends BaseCommand implements Callable<Integer
     private static DiskReport acceptLosses(Connection control, DiskReport seen)
             throws IOException, InterruptedException {
         List<DamagedReplica> lost = seen.replicas().stream()
-                .filter(replica -> replica.state() == State.LOST)
+                .filter(DamagedReplica::mayBeGivenUp)
                 .toList();
         DiskRequest request = new DiskRequest(
                 Action.ACCEPT_LOSS, lost.stream().map(DamagedReplica::stream).toList());

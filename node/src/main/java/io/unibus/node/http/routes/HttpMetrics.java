@@ -23,6 +23,7 @@ import io.unibus.node.host.NodeInfo;
 import io.unibus.node.overview.DamageMetrics;
 import io.unibus.node.overview.StoreIndex;
 import io.unibus.node.overview.UsageMetrics;
+import io.unibus.node.restart.StopKeeper;
 import io.unibus.store.RecordCounts;
 import io.unibus.store.Store;
 import io.unibus.store.errors.StoreException;
@@ -59,7 +60,7 @@ public final class HttpMetrics {
     @Inject
     public HttpMetrics(
             NodeInfo info,
-            NodeBus bus,
+            NodeBus bus, StopKeeper restarts,
             Optional<ClusterKeeper> cluster,
             DenialCounter denials,
             ReadinessCheck readiness,
@@ -85,7 +86,7 @@ public final class HttpMetrics {
                 .name("unibus_quorum_unconfirmed_total")
                 .help("Requests denied because no quorum confirmed the node's data in time.")
                 .register(registry);
-        cluster.ifPresent(keeper -> watch(keeper, census));
+        cluster.ifPresent(keeper -> watch(keeper, census, restarts));
         backups.ifPresent(this::watchBackups);
         if (bus.waitingLogins().isPresent()) {
             watchLogins(bus);
@@ -220,7 +221,7 @@ public final class HttpMetrics {
                 (double) backups.state().config().every().toSeconds());
     }
 
-    private void watch(ClusterKeeper cluster, HistoryCensus census) {
+    private void watch(ClusterKeeper cluster, HistoryCensus census, StopKeeper restarts) {
         gauge(
                 "unibus_cluster_failure_tolerance",
                 "Number of servers that can fail now without preventing any write.",
@@ -245,8 +246,7 @@ public final class HttpMetrics {
                 () -> 0);
         gauge(
                 "unibus_nats_write_restarts",
-                "How often the nats-server child was restarted because it could not write.",
-                () -> 0);
+                "How often the nats-server child was restarted because it could not write.", restarts::writeRestarts);
     }
 
     private void gauge(String name, String help, DoubleSupplier value) {

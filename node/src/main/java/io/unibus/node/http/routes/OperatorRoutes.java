@@ -19,6 +19,7 @@ import io.unibus.node.http.exchange.Problem;
 import io.unibus.node.http.exchange.RouteRequest;
 import io.unibus.node.overview.StoreIndex;
 import io.unibus.node.overview.UpkeepCounts;
+import io.unibus.node.restart.StopKeeper;
 import io.unibus.node.tls.NodeTls;
 import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.BusNodes;
@@ -49,6 +50,7 @@ public final class OperatorRoutes {
     private final ReadinessCheck readiness;
     private final HealthCheck health;
     private final StopCheck stops;
+ private final StopKeeper restarts;
     private final HttpMetrics metrics;
     private final DenialCounter denials;
     private final Store store;
@@ -65,7 +67,7 @@ public final class OperatorRoutes {
             Optional<ClusterKeeper> cluster,
             ReadinessCheck readiness,
             HealthCheck health,
-            StopCheck stops,
+            StopCheck stops, StopKeeper restarts,
             HttpMetrics metrics,
             DenialCounter denials,
             Store store,
@@ -85,6 +87,7 @@ public final class OperatorRoutes {
         this.readiness = readiness;
         this.health = health;
         this.stops = stops;
+this.restarts = restarts;
         this.metrics = metrics;
     }
 
@@ -165,7 +168,7 @@ public final class OperatorRoutes {
     }
 
     Outcome<StopVerdict> safeToStop(RouteRequest request) {
-        return stops.judge(request.node());
+        return stops.judge(request.node(), request.query("lease").filter("true"::equals).isPresent());
     }
 
     private void writeDamage(List<DamagedReplica> replicas, JsonWriter json) {
@@ -234,6 +237,7 @@ public final class OperatorRoutes {
         json.field("address", bus.child().clientUrl());
         json.field("version", bus.child().serverVersion());
         json.field("restarts", bus.child().restarts());
+ json.since(ApiLevel.V5, later -> later.array("actions", restarts.actions(), StopKeeper.Action::writeFields));
         bus.peers().ifPresent(peers -> json.field("peers", peers));
         bus.waitingLogins().ifPresent(waiting -> json.field("waiting_logins", waiting));
         bus.child().pid().ifPresent(pid -> json.field("pid", pid));
