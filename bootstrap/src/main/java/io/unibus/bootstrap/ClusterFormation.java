@@ -51,8 +51,8 @@ final class ClusterFormation {
     /**
      * Creates the formation. Call {@link #run} to begin.
      *
-     * @param peers describes which other servers are missing; returns an empty text if none is. A call may take some
-     *     seconds
+     * @param peers describes which other servers are missing; returns an empty text if none is. A call may take half a
+     *     second
      */
     ClusterFormation(
             BucketAdmin buckets,

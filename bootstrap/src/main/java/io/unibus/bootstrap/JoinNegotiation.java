@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -58,9 +57,6 @@ public final class JoinNegotiation {
     private final Map<String, Heard> heard = new ConcurrentHashMap<>();
     /** The id of the disk behind each address, as last seen. */
     private final Map<PeerAddress, String> disks = new HashMap<>();
-
-    private final Map<PeerAddress, CompletableFuture<ProbeResult>> probing = new HashMap<>();
-    private final Map<PeerAddress, ProbeResult> probed = new HashMap<>();
 
     private record Heard(JoinClaim claim, long at) {}
 
@@ -181,7 +177,7 @@ public final class JoinNegotiation {
      * was heard whose own address is not among the routes, since only a probe tells behind which route it is; else after
      * {@value #PROBE_AFTER_MILLIS} ms.
      */
-    private JoinPolicy.Decision decide(Meeting meeting) {
+    private JoinPolicy.Decision decide(Meeting meeting) throws InterruptedException {
         JoinPolicy.Decision decision = decide(peers.stream()
                 .filter(peer -> !isHeard(peer))
                 .map(PeerAddress::toString)
@@ -191,8 +187,7 @@ public final class JoinNegotiation {
             return decision;
         }
         List<String> silent = new ArrayList<>();
-        for (PeerAddress peer : peers) {
-            ProbeResult result = lastProbe(peer);
+        for (ProbeResult result : probes.latest(peers, ROUND_MILLIS)) {
             if (result.serverId().equals(meeting.serverId())) {
                 disks.put(result.peer(), disk.disk());
             }
@@ -206,16 +201,6 @@ public final class JoinNegotiation {
         }
         silent.addAll(silent.isEmpty() ? List.of() : meeting.troubles());
         return decide(silent);
-    }
-
-    /** Keeps one probe of a peer under way, and does not wait for it, so that a dead host delays no decision. */
-    private ProbeResult lastProbe(PeerAddress peer) {
-        CompletableFuture<ProbeResult> probe = probing.computeIfAbsent(peer, probes::begin);
-        if (probe.isDone()) {
-            probed.put(peer, probe.join());
-            probing.remove(peer, probe);
-        }
-        return probed.getOrDefault(peer, ProbeResult.without(peer, ProbeResult.Status.UNKNOWN));
     }
 
     private JoinPolicy.Decision decide(List<String> silent) {

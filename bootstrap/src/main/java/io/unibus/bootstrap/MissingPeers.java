@@ -11,6 +11,8 @@ import java.util.function.Supplier;
  * nodes. Thread-safe.
  */
 final class MissingPeers implements Supplier<String> {
+    private static final long WAIT_MILLIS = 500;
+
     private final String ownName;
     private final int replicas;
     private final List<PeerAddress> peers;
@@ -42,7 +44,7 @@ final class MissingPeers implements Supplier<String> {
         }
         try {
             String missing = sentence(
-                    connected.get(), probes.probe(peers), servers.ownId().orElse(""), ownName);
+                    connected.get(), probes.latest(peers, WAIT_MILLIS), servers.ownId().orElse(""), ownName);
             return missing.isEmpty() ? tooFewNodes(connected.get().size() + 1, replicas) : missing;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

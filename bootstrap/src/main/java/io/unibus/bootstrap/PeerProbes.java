@@ -16,12 +16,13 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +45,8 @@ public final class PeerProbes implements AutoCloseable {
     private static final int MAX_GREETING_BYTES = 1 << 16;
 
     private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("peer-probe"));
+    private final Map<PeerAddress, CompletableFuture<Void>> running = new ConcurrentHashMap<>();
+    private final Map<PeerAddress, ProbeResult> results = new ConcurrentHashMap<>();
     private final Resolver resolver;
     private final RouteTls tls;
 
@@ -69,22 +72,27 @@ public final class PeerProbes implements AutoCloseable {
 
     /** Probes the peers, and returns the results in their order. */
     public List<ProbeResult> probe(List<PeerAddress> peers) throws InterruptedException {
-        List<ProbeResult> reached = new ArrayList<>();
-        for (CompletableFuture<ProbeResult> running : peers.stream().map(this::begin).toList()) {
-            try {
-                reached.add(running.get());
-            } catch (ExecutionException e) {
-                throw new IllegalStateException("a probe that fails has the status UNKNOWN", e);
-            }
-        }
-        return reached;
+        return latest(peers, 2 * LIMIT_MILLIS);
     }
 
-    /** Begins a probe, which always completes normally within its time limit. */
-    CompletableFuture<ProbeResult> begin(PeerAddress peer) {
+    /** Probes the peers, but waits only so long. A slower probe goes on, and the one before it stands in. */
+    List<ProbeResult> latest(List<PeerAddress> peers, long waitMillis) throws InterruptedException {
+        CountDownLatch done = new CountDownLatch(peers.size());
+        for (PeerAddress peer : peers) {
+            var unused = running.compute(peer, (key, last) -> last == null || last.isDone() ? begin(peer) : last)
+                    .thenRun(done::countDown);
+        }
+        var unused = done.await(waitMillis, TimeUnit.MILLISECONDS);
+        return peers.stream()
+                .map(peer -> results.getOrDefault(peer, ProbeResult.without(peer, ProbeResult.Status.UNKNOWN)))
+                .toList();
+    }
+
+    private CompletableFuture<Void> begin(PeerAddress peer) {
         return CompletableFuture.supplyAsync(() -> probe(peer), threads)
                 .orTimeout(LIMIT_MILLIS, TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> ProbeResult.without(peer, ProbeResult.Status.UNKNOWN));
+                .exceptionally(failure -> ProbeResult.without(peer, ProbeResult.Status.UNKNOWN))
+                .thenAccept(result -> results.put(peer, result));
     }
 
     private ProbeResult probe(PeerAddress peer) {

@@ -112,12 +112,15 @@ public final class SystemAccountMonitor implements ServerMonitor {
         return roundTrip;
     }
 
-    private static Map<String, Duration> timesOf(JsonValue routes) {
+    /** Leaves out new routes that report no delay, since their first ping may still be under way. */
+    static Map<String, Duration> timesOf(JsonValue routes) {
         Map<String, Duration> times = new HashMap<>();
         for (JsonValue route : JsonValueUtils.readArray(routes, "routes")) {
-            times.put(
-                    JsonValueUtils.readString(route, "remote_name", ""),
-                    RouteLatencies.parse(JsonValueUtils.readString(route, "rtt", "")));
+            Duration time = RouteLatencies.parse(JsonValueUtils.readString(route, "rtt", ""));
+            boolean isNew = JsonValueUtils.readString(route, "uptime", "").matches("[0-2]s");
+            if (!isNew || time.compareTo(RouteLatencies.MIN_SLOW) >= 0) {
+                times.put(JsonValueUtils.readString(route, "remote_name", ""), time);
+            }
         }
         return times;
     }

@@ -16,6 +16,17 @@ class SystemAccountMonitorTest {
     }
 
     @Test
+    void newRouteDoesNotCountAsFast() {
+        JsonValue routes = JsonParser.parseUnchecked("""
+                {"routes": [
+                  {"remote_name": "new", "uptime": "0s"},
+                  {"remote_name": "slow", "uptime": "1s", "rtt": "600ms"},
+                  {"remote_name": "fast", "uptime": "1m2s", "rtt": "1ms"}]}""");
+
+        assertThat(SystemAccountMonitor.timesOf(routes)).containsOnlyKeys("slow", "fast");
+    }
+
+    @Test
     void answersAreCompleteWithThatOfTheLeader() throws JsonParseException {
         JsonValue leader = answer("n1", "n1");
         JsonValue follower = answer("n2", "n1");

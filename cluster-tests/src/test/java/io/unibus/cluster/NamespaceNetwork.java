@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Assumptions;
  */
 final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
     private static final String PREFIX = "unibus-";
-    private static final String NETWORK = "10.77.0.";
+    static final String NETWORK = "10.77.0.";
     private static final String NOBODY = "02:00:00:00:00:ff";
     private static final String CONGESTED = "rate 1mbit burst 4kb latency 200ms";
     private static final Path NAMESPACES = Path.of("/run/netns");

@@ -1,5 +1,7 @@
 package io.unibus.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.client.BusRoom;
 import io.unibus.client.Identity;
@@ -16,9 +18,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,9 +82,45 @@ final class PartitionIT {
 
         healUnderWrites(cluster, majority.get(0));
         Await.until("the held logins", HangLimit.DURATION, () -> waiting.stream().allMatch(BusMember::isConnected));
+        Timeline.print("the peers that waited are back");
         Await.until("the refusals", HangLimit.DURATION, () -> doomed.stream().allMatch(BusMember::isClosed));
         assertThat(spared).allMatch(member -> member.losses() == 0);
         assertThat(serversOf(cluster)).isEqualTo(servers);
+    }
+
+    @Test
+    void clusterStartsServesAndRestartsANodeOverSlowLinks() {
+        Cluster cluster = prepare(3);
+        cluster.slowAll();
+        dialOneWay(cluster);
+        start(cluster);
+        List<Proc> servers = serversOf(cluster);
+        List<BusMember> peers = pin(cluster.others(cluster.node(3)), admin);
+
+        cluster.awaitSafeToStop(cluster.node(3));
+        cluster.node(3).stop();
+        Timeline.print("a node has stopped");
+        cluster.node(3).restart();
+        Timeline.print("it is ready again");
+        Rooms rooms = new Rooms(cluster.node(3).client(owner), owner);
+        Retries.value("a write", () -> rooms.create(Optional.empty(), RoomPolicy.DEFAULT));
+        cluster.awaitReplicas(3);
+
+        assertThat(peers).allMatch(peer -> peer.losses() == 0);
+        assertThat(servers.subList(0, 2)).allMatch(Proc::isRunning);
+    }
+
+    /**
+     * Lets only one server of each pair dial. Two that dial within half a round trip of each other each close the other's route as a
+     * duplicate, and nats-server can repeat that for minutes.
+     */
+    private static void dialOneWay(Cluster cluster) {
+        for (ClusterNode node : cluster.nodes()) {
+            for (int lower = 1; lower < node.number(); lower++) {
+                String rule = "ip rule add to " + NamespaceNetwork.NETWORK + lower + " ipproto tcp dport " + ClusterNetwork.CLUSTER_PORT + " prohibit";
+                Command.run(Stream.concat(node.here().stream(), Stream.of(rule.split(" ", -1))).toList());
+            }
+        }
     }
 
     private Cluster prepare(int size) {
@@ -92,6 +130,7 @@ final class PartitionIT {
     private Cluster start(Cluster cluster) {
         cluster.start();
         cluster.awaitReady().awaitReplicas(cluster.size());
+        Timeline.print("the cluster has formed");
         cluster.addAdmin(admin.endpoint());
         cluster.addMembers(admin, List.of(owner, revoked));
         return cluster;
@@ -138,6 +177,7 @@ final class PartitionIT {
         Timeline.print("the majority's longest write gap after the partition: "
                 + writes.longestGap(healed, System.nanoTime()).toMillis() + " ms");
         cluster.awaitRecovered();
+        Timeline.print("all nodes are ready");
         cluster.awaitReplicas(cluster.size());
     }
 }

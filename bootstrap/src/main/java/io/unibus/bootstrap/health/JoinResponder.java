@@ -188,7 +188,7 @@ public final class JoinResponder implements AutoCloseable {
                 .filter(newcomer -> newcomer.getValue().isEmpty())
                 .map(Map.Entry::getKey)
                 .toList();
-        if (empty.isEmpty() || size - empty.size() >= Quorum.majority(size)) {
+        if (empty.isEmpty() || size == 0 || size - empty.size() >= Quorum.majority(size)) {
             return Map.of();
         }
         return Map.of(

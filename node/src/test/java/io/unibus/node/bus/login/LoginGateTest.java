@@ -1,9 +1,10 @@
 package io.unibus.node.bus.login;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.unibus.node.bus.system.ConnectionId;
 import java.time.Duration;
 import java.util.Optional;
-import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 final class LoginGateTest implements AuthReply {
@@ -11,7 +12,7 @@ final class LoginGateTest implements AuthReply {
     private int allowed;
     private final LoginGate gate = new LoginGate(new OpenLoginPolicy(request -> {}), Duration.ofSeconds(30), () -> nanos);
 
-    /** Abandoned logins would count towards the limit of connections of their user. */
+    /** Abandoned logins would fill the queue of the next policy. */
     @Test
     void longPauseEndsWithOnlyTheLoginsThatTheServerStillAwaits() {
         gate.set(LoginGate.State.PAUSED);
