@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -122,7 +123,7 @@ cluster.others(three).forEach(node -> awaitLog(node, "is put back"));}
         one.restart();
         two.awaitReady();
 
-        Await.until("the advice", HangLimit.DURATION, () -> run(two, "verify").output().lines().filter(line -> line.contains("Only if their disks are lost")).count() == 2);
+        Await.until("the advice", HangLimit.DURATION, () -> run(two, "verify").output().lines().filter(line -> line.contains("Only if that does not help")).count() == 2);
         assertThat(run(two, "verify", "--accept-loss").output()).contains("Accepted loss");
 
         Await.until("a replica to be put back", HangLimit.DURATION, () -> (one.log() + two.log()).contains("is put back"));
@@ -145,17 +146,51 @@ cluster.others(three).forEach(node -> awaitLog(node, "is put back"));}
         one.restart();
         awaitLog(one, "catchup aborted, no leader");
 
-        one.stop();
-        two.stop();
-        Command.run(List.of("mv", folderOf(one).toString(), scenario.directory("unfinished").toString()));
-        Command.run(List.of("cp", "-a", folderOf(two).toString(), folderOf(one).toString()));
-        Files.delete(one.dataDirectory().resolve("jetstream/stopped.list"));
-        two.start();
-        one.restart();
+        copyFromWholeNode(Map.of(folderOf(two), folderOf(one)));
 
         publish("8");
         assertThat(readThrough("8")).containsExactly("1", "2", "3", "4", "5", "6", "7", "8");
         awaitLog(one, "is whole again");
+    }
+
+    /** Follows the last paragraph of that section. */
+    @Test
+    void copyOfTheRaftFolderGivesANodeItsVoteBack() throws IOException {
+        one.stop();
+        three.killHost();
+        two.stop();
+        assertThat(StoredRecord.newestSnapshot(raftFolderOf(one)).orElseThrow().damage(DiskHarm.Way.FLIP, new Random(1))).isTrue();
+        two.start();
+        one.restart();
+        awaitLog(one, "is set aside");
+
+        copyFromWholeNode(Map.of(folderOf(two), folderOf(one), raftFolderOf(two), raftFolderOf(one)));
+
+        publish("7");
+        assertThat(readThrough("7")).startsWith(TEXTS.toArray(String[]::new));
+    }
+
+    private void copyFromWholeNode(Map<Path, Path> folders) throws IOException {
+        one.stop();
+        two.stop();
+        folders.forEach((source, target) -> {
+            Scenario.delete(target);
+            Command.run(List.of("cp", "-a", source.toString(), target.toString()));
+        });
+        Files.delete(one.dataDirectory().resolve("jetstream/stopped.list"));
+        two.start();
+        one.restart();
+    }
+
+    private Path raftFolderOf(ClusterNode node) throws IOException {
+        try (Stream<Path> groups = Files.list(node.dataDirectory().resolve("jetstream/jetstream/SYS/_js_"))) {
+            for (Path group : groups.toList()) {
+                if (Files.readString(group.resolve("meta.inf")).contains("ROOM_" + room)) {
+                    return group;
+                }
+            }
+        }
+        throw new AssertionError(node + " has no Raft folder of the room");
     }
 
     @Test

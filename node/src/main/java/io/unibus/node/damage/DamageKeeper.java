@@ -117,7 +117,7 @@ public final class DamageKeeper implements AutoCloseable {
 
     /** Learns of the others' damage if this node has any, since the last replica of a stream must not be set aside too. */
     public void join(Connection meeting) {
-        guard.joinCluster(stream -> (int) known.imperfectNodes(stream).stream().filter(node -> !node.equals(ownName)).count());
+        guard.joinCluster(stream -> known.unfitFor(ownName, stream).size());
         try {
             if (guard.damage().entries().stream().anyMatch(entry -> entry.phase() == Phase.DAMAGED)) {
                 exchange.confer(meeting);

@@ -27,7 +27,7 @@ public record DamagedReplica(
         String obstacle) {
     static final int MAX_ROOMS = 10;
 
-    static final String STRANDED = "no node with a whole replica runs";
+    static final String STRANDED = "no whole replica can lead";
 
     public enum State {
         /** Another replica may be whole. */
@@ -65,9 +65,17 @@ case ACCEPTED -> State.ACCEPTED;
         return state != State.ACCEPTED;
     }
 
-    /** Returns whether an operator can give up what it lacks: no copy is whole, or only one on a node that is away. */
+    /** Returns whether an operator can give up what it lacks: no copy is whole, or none that can lead. */
     public boolean mayBeGivenUp() {
         return (state == State.LOST || obstacle.equals(STRANDED)) && !StreamKinds.decidesAccess(stream);
+    }
+
+    boolean hasHole() {
+        return fault.hasRecords() || !fault.text().startsWith(DamageEntry.IN_RAFT);
+    }
+
+    boolean lacksRecords() {
+        return hasHole() || state == State.COPYING;
     }
 
     /** Returns what is damaged, such as "the history of room news (ID)". */
@@ -89,7 +97,7 @@ case ACCEPTED -> State.ACCEPTED;
                                 : "The repair waits, because " + obstacle + ".");
             case COPYING -> "Check the disk of " + node + ", and stop no other node. "
                 + (obstacle.isEmpty() ? "The node is copying the data again." : "The copy waits, because " + obstacle + ".")
-                + (mayBeGivenUp() ? " Start those nodes. Only if their disks are lost, go on without the damaged data: unibus verify --accept-loss" : "");
+                + (mayBeGivenUp() ? " Start all nodes. Only if that does not help, go on without the damaged data: unibus verify --accept-loss" : "");
             case LOST ->
                 StreamKinds.decidesAccess(stream)
                         ? "No whole copy is left, and the damaged records admit nobody. Replace the disk, and import"

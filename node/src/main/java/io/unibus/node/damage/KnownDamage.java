@@ -85,6 +85,15 @@ public final class KnownDamage implements StreamDamage {
         return replicasOf(stream).stream().map(DamagedReplica::node).collect(Collectors.toSet());
     }
 
+    /** Returns the other nodes that cannot repair a node's replica. One with only damaged Raft files can fill a hole. */
+    Set<String> unfitFor(String node, String stream) {
+        boolean hasHole = replicasOf(stream).stream().anyMatch(it -> it.node().equals(node) && it.hasHole());
+        return replicasOf(stream).stream()
+                .filter(it -> !it.node().equals(node) && (!hasHole || it.lacksRecords()))
+                .map(DamagedReplica::node)
+                .collect(Collectors.toSet());
+    }
+
     List<DamagedReplica> replicasOf(String stream) {
         return byStream.getOrDefault(stream, List.of());
     }

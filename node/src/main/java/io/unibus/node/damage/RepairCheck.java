@@ -27,7 +27,7 @@ final class RepairCheck {
     private static final long SPARE_BYTES = 64L << 20;
 
     /** An answer that took a read of a whole stream is kept for 5 s, and this many times as long as that took. */
-    private static final int REST_FACTOR = 30;
+    private static final int REST_FACTOR = 10;
 
     private final StoreGuard guard;
     private final ServerSurveys servers;
@@ -64,12 +64,7 @@ final class RepairCheck {
 
     /** Has another node read its replica, and returns whether that is whole. */
     boolean isVerified(String node, String stream) throws IOException, InterruptedException {
-        List<?> question = List.of(node, stream, guard.repairs());
-        boolean isWhole = recent( question, () -> remote.isWhole(node, stream));
-        if (!isWhole) { // it may only have been busy
-            answers.remove(question);
-        }
-        return isWhole;
+        return recent(List.of(node, stream, guard.repairs()), () -> remote.isWhole(node, stream));
     }
 
     boolean hasSpace(long bytes) {
@@ -81,33 +76,24 @@ final class RepairCheck {
         return guard.setAside().originalsOf(stream).keySet().stream().reduce(0L, Math::max);
     }
 
-    boolean hasVote(String stream) throws IOException {
-        for (ReplicaFolder folder : ReplicaFolder.of(stream, guard.store())) {
-            if (folder.hasRaftEntries()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** Ends a finding if the replica is whole now. */
     void settle(DamageEntry entry, RepairPolicy policy) throws IOException, InterruptedException {
         String stream = entry.stream();
         Optional<String> source = policy.source(stream);
-        if (entry.phase() == Phase.COPYING && policy.isDeleted(stream)) {
+        if (policy.isDeleted(stream)) {
             end(entry);
         } else if (entry.phase() == Phase.COPYING && source.isPresent()) {
             if (policy.keepsUp(stream) && isVerified(source.get(), stream)) {
                 checkCopy(entry);
-            } else if (!hasSpace(0) && isVerified(source.get(), stream)) {
-                guard.setAside().release(stream); // the copy needs that space
-            }
+            } 
         } else if (entry.phase() != Phase.ACCEPTED && (entry.phase() != Phase.LOST || originalEnd(stream) == 0)
                 && policy.keepsUp(stream)
                 && policy.endOf(stream) >= originalEnd(stream)
                 && countsAgree(stream)
                 && recent( List.of(entry), () -> hasProvedFalse(entry))) {
             end(entry);
+        } else if (entry.phase() == Phase.LOST && source.isPresent() && originalEnd(stream) == 0 && differsFromOthers(stream)) {
+            guard.damage().change(entry, Phase.DAMAGED);
         }
     }
 
@@ -129,24 +115,40 @@ final class RepairCheck {
         }
     }
 
+    private List<StreamReport> reportsOf(String stream) {
+        return servers.all().stream().flatMap(report -> Stream.ofNullable(report.streams().get(stream))).toList();
+    }
+
     private boolean countsAgree(String stream) {
-        List<StreamReport> held = servers.all().stream().flatMap(report -> Stream.ofNullable(report.streams().get(stream))).toList();
+        List<StreamReport> held = reportsOf(stream);
         return held.size() > 1
+                && held.size() >= held.get(0).configured()
                 && held.stream().map(it -> List.of(it.digest().messages(), it.digest().lastSequence())).distinct().count() == 1;
     }
 
-    /** Returns whether the files read whole, and have each record that any node misses, as after a replay of Raft's log. */
-    private boolean hasProvedFalse(DamageEntry entry) throws IOException, InterruptedException {
-        if (guard.hasWriteFailed() || guard.hasStuckStream()) {
-            return false;
-        }
+    /** Returns false if the replica that looks whole may only have copied this one's hole. */
+    private boolean differsFromOthers(String stream) throws IOException, InterruptedException {
+        Digest own = countsOf(stream);
+        return reportsOf(stream).stream().map(StreamReport::digest).anyMatch(it -> it.lastSequence() == own.lastSequence() && it.messages() > own.messages())
+                || !recent(List.of(stream), () -> readsWhole(stream));
+    }
+
+    private boolean readsWhole(String stream) throws IOException, InterruptedException {
         FolderCheck files = new FolderCheck(servers::own, guard::hasWriteFailed);
-        for (ReplicaFolder folder : ReplicaFolder.of(entry.stream(), guard.store())) {
+        for (ReplicaFolder folder : ReplicaFolder.of(stream, guard.store())) {
             if (!files.faultsOf(folder, ReadListener.NONE).isEmpty()) {
                 return false;
             }
         }
-        List<FileFault> missed = known.replicasOf(entry.stream()).stream().map(DamagedReplica::fault).toList();
+        return true;
+    }
+
+    /** Returns whether the files read whole, and have each record that any node misses, as after a replay of Raft's log. */
+    private boolean hasProvedFalse(DamageEntry entry) throws IOException, InterruptedException {
+        if (guard.hasWriteFailed() || guard.hasStuckStream() || !readsWhole(entry.stream())) {
+ return false;
+}
+ List<FileFault> missed = known.replicasOf(entry.stream()).stream().map(DamagedReplica::fault).toList();
         return missed.stream().noneMatch(FileFault::hasRecords) || holdsAll(entry.stream(), missed);
     }
 

@@ -7,6 +7,7 @@ import io.unibus.embeddednats.internal.ReplicaFolder;
 import io.unibus.node.disk.DamageEntry;
 import io.unibus.node.disk.DamageEntry.Phase;
 import io.unibus.node.disk.StartRule;
+import io.unibus.node.disk.StreamKinds;
 import io.unibus.node.restart.StopCause;
 import java.util.List;
 import java.util.Optional;
@@ -17,10 +18,10 @@ import java.util.stream.Stream;
 /**
  * The rules for the damaged replicas of this node, by one survey. Pure functions.
  *
- * @param imperfectNodes returns the nodes whose replica of a stream is known not to be whole
+ * @param imperfectNodes returns the other nodes whose replica of a stream is known not to be whole
  */
 record RepairPolicy(String ownName, ReplicaSurvey survey, Function<String, Set<String>> imperfectNodes) {
-    static final Set<StopCause> PUT_BACK = Set.of(StopCause.NO_WHOLE_COPY, StopCause.NO_LEADER, StopCause.STILL_NO_LEADER);
+    static final Set<StopCause> PUT_BACK = Set.of(StopCause.NO_WHOLE_COPY, StopCause.NO_LEADER);
 
     /** The causes that {@link #repair} and {@link #putBack} return. */
     static final List<StopCause> CAUSES = Stream.concat(Stream.of(StopCause.ORDERED_REPAIR, StopCause.HOLE, StopCause.RAFT_DAMAGE), PUT_BACK.stream()).toList();
@@ -66,17 +67,26 @@ record RepairPolicy(String ownName, ReplicaSurvey survey, Function<String, Set<S
                 .isPresent();
     }
 
-    /** Returns whether a stream has no leader, and each replica that may be whole is away. */
-    boolean isStranded(String stream) {
-        return hasNoLeader(stream) && replicasOf(stream).noneMatch(replica -> isWhole(stream, replica.server()));
+    private boolean isDeadlocked(String stream) {
+        return hasNoLeader(stream) && replicasOf(stream).count() >= configured(stream);
+    }
+
+    private int configured(String stream) {
+        return groupOf(stream).map(group -> group.fullest().configured()).orElse(0);
+    }
+
+    /** Returns whether a stream has no leader, and may get one only if its damage is allowed to win. */
+    boolean isStranded(DamageEntry entry) {
+        String stream = entry.stream();
+        return (isDeadlocked(stream) && entry.hasRaftDamage())
+                || (hasNoLeader(stream) && replicasOf(stream).noneMatch(replica -> isWhole(stream, replica.server())));
     }
 
     /** Returns whether a hole could reach a whole replica, since none that is present can take the lead. */
     boolean isExposed(DamageEntry entry) {
         String stream = entry.stream();
-        int replicas = groupOf(stream).map(group -> group.fullest().configured()).orElse(0);
-        int imperfectOthers = (int) imperfectNodes.apply(stream).stream().filter(node -> !node.equals(ownName)).count();
-        return entry.hasHole() && StartRule.setsAside(entry.phase(), replicas, imperfectOthers)
+        
+        return entry.hasHole() && StartRule.setsAside(entry.phase(), configured(stream), imperfectNodes.apply(stream).size())
                 && replicasOf(stream)
                         .filter(replica -> isWhole(stream, replica.server()))
                         .noneMatch(replica -> hasNoLeader(stream) ? replica.lastSequence().orElse(0L) >= endOf(stream) : replica.keepsUp());
@@ -88,7 +98,8 @@ record RepairPolicy(String ownName, ReplicaSurvey survey, Function<String, Set<S
     }
 
     /**
-     * Returns the phase that an entry should have. A loss is remembered while nodes are away, and ends when a whole replica leads.
+     * Returns the phase that an entry should have. A loss is remembered while nodes are away. That of a history ends when another
+     * replica leads, since a copy shows whether that has the same hole.
      *
      * @param wasCopied whether a copy was tried, which shows more than a survey does
      */
@@ -98,7 +109,7 @@ record RepairPolicy(String ownName, ReplicaSurvey survey, Function<String, Set<S
         }
         return switch (entry.phase()) {
             case DAMAGED -> isLost(entry.stream()) ? Phase.LOST : Phase.DAMAGED;
-            case LOST -> source(entry.stream()).isPresent() ? Phase.DAMAGED : Phase.LOST;
+            case LOST -> StreamKinds.isLog(entry.stream()) && source(entry.stream()).isPresent() ? Phase.DAMAGED : Phase.LOST;
             case COPYING, ACCEPTED -> entry.phase();
         };
     }
@@ -110,10 +121,10 @@ record RepairPolicy(String ownName, ReplicaSurvey survey, Function<String, Set<S
 
     /**
      * Returns why the original of a replica without a source must come back, if it must. One reason is that all replicas answer and
-     * none is elected: a server that fetches a stream cannot lead, and refuses its vote to a shorter log. Its kept Raft folder has no
-     * trace of the hole, so it can bring a whole replica up to date before it hands the lead over.
+     * none is elected: a server that fetches a stream cannot lead, and refuses its vote to a shorter log. If its Raft folder has no
+     * trace of the hole, it can bring a whole replica up to date before it hands the lead over.
      */
-    Optional<StopCause> putBack(DamageEntry entry, long originalEnd, boolean hasVote) {
+    Optional<StopCause> putBack(DamageEntry entry, long originalEnd) {
         String stream = entry.stream();
         if (groupOf(stream).isEmpty() || endOf(stream) >= originalEnd) {
             return Optional.empty();
@@ -121,9 +132,7 @@ record RepairPolicy(String ownName, ReplicaSurvey survey, Function<String, Set<S
         if (entry.phase() == Phase.ACCEPTED || isLost(stream)) {
             return Optional.of(StopCause.NO_WHOLE_COPY);
         }
-        return groupOf(stream)
-                .filter(group -> group.leader().isEmpty() && group.replicas().size() >= group.fullest().configured())
-                .map(group -> hasVote ? StopCause.NO_LEADER : StopCause.STILL_NO_LEADER);
+        return isDeadlocked(stream) && !entry.hasRaftDamage() ? Optional.of(StopCause.NO_LEADER) : Optional.empty();
     }
 
     /** Returns whether every group keeps its quorum while this node's server restarts. A stream without a leader has none to lose. */

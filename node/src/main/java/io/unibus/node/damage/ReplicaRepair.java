@@ -74,10 +74,10 @@ final class ReplicaRepair {
         return obstacles.getOrDefault(stream, "");
     }
 
-    /** Returns whether a copy is under way. One without a source may wait for ever, and must not hold up other nodes. */
+    /** Returns whether a copy is under way. One without a source or space may wait for ever, and must not hold up other nodes. */
     boolean isCopying() {
-        return streamsIn(Phase.COPYING).stream()
-                .anyMatch(stream -> latest.map(it -> it.source(stream).isPresent()).orElse(true));
+        return !guard.hasWriteFailed() && streamsIn(Phase.COPYING).stream()
+                .anyMatch(stream -> latest.map(it -> it.source(stream).isPresent() && !it.keepsUp(stream)).orElse(true));
     }
 
     private List<String> streamsIn(Phase phase) {
@@ -88,7 +88,7 @@ final class ReplicaRepair {
     }
 
     private RepairPolicy policy() throws InterruptedException {
-        return new RepairPolicy(ownName, servers.replicas(), known::imperfectNodes);
+        return new RepairPolicy(ownName, servers.replicas(), stream -> known.unfitFor(ownName, stream));
     }
 
     /** Keeps each damaged replica from leading. It must not wait behind a check, since readers wait for it. */
@@ -112,7 +112,7 @@ observation.report(StopCause.SILENT_HOLE, false);
                 stepDown(entry.stream(), successor.get());
             }
         }
-        observation.report(StopCause.EXPOSED_HOLE, !guard.hasMoveFailed() && open.stream().anyMatch(policy::isExposed));
+        observation.report(StopCause.EXPOSED_HOLE,  open.stream().anyMatch(policy::isExposed));
 observation.report(StopCause.SILENT_HOLE, open.stream().anyMatch(policy::isUnwatched) && servers.own().isEmpty());
     }
 
@@ -161,7 +161,7 @@ observation.report(StopCause.SILENT_HOLE, open.stream().anyMatch(policy::isUnwat
     private Optional<StopCause> needOf(DamageEntry entry, RepairPolicy policy) throws IOException, InterruptedException {
         String stream = entry.stream();
         boolean isInPlace = entry.phase() == Phase.DAMAGED;
-        String obstacle = isInPlace ? obstacleTo(stream, policy) : policy.isStranded(stream) ? DamagedReplica.STRANDED : "";
+        String obstacle = isInPlace ? obstacleTo(stream, policy) : obstacleToCopy(entry, policy);
         if (isInPlace && obstacle.isEmpty()) {
             return Optional.of(RepairPolicy.repair(entry, requested.contains(stream)));
         }
@@ -169,7 +169,12 @@ observation.report(StopCause.SILENT_HOLE, open.stream().anyMatch(policy::isUnwat
         check.settle(entry, policy);
         return policy.source(stream).isPresent() || attemptsAt(stream) == 0
                 ? Optional.empty()
-                : policy.putBack(entry, check.originalEnd(stream), check.hasVote(stream));
+                : policy.putBack(entry, check.originalEnd(stream));
+    }
+
+    private String obstacleToCopy(DamageEntry entry, RepairPolicy policy) {
+        String ofSpace = check.hasSpace(0) ? "" : "the disk is full: free space, or move DATA/jetstream/damaged away";
+        return policy.isStranded(entry) ? DamagedReplica.STRANDED : ofSpace;
     }
 
     private String obstacleTo(String stream, RepairPolicy policy) throws IOException, InterruptedException {

@@ -22,7 +22,7 @@ public record DamageEntry(String stream, List<FileFault> faults, Instant foundAt
     public static final String SHORTFALL = "its blocks lack records that the server counts";
 
     /** Begins the text of a fault in a Raft folder. */
-    static final String IN_RAFT = "in Raft's files, ";
+    public static final String IN_RAFT = "in Raft's files, ";
 
     public enum Phase {
         DAMAGED,
@@ -63,7 +63,7 @@ public record DamageEntry(String stream, List<FileFault> faults, Instant foundAt
         return !stream.equals(ReplicaFolder.META) && faults.stream().anyMatch(fault -> !fault.text().startsWith(IN_RAFT));
     }
 
-    boolean hasRaftDamage() {
+    public boolean hasRaftDamage() {
         return faults.stream().anyMatch(fault -> fault.text().startsWith(IN_RAFT));
     }
 

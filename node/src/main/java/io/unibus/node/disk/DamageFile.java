@@ -90,7 +90,7 @@ public final class DamageFile {
             return false;
         }
         known.ifPresent(entry -> all.addAll(entry.phase() == Phase.ACCEPTED ? all.size() : 0, entry.faults()));
-        Phase phase = known.map(DamageEntry::phase).filter(Phase.LOST::equals).orElse(Phase.DAMAGED);
+        Phase phase = known.map(DamageEntry::phase).filter(it -> it == Phase.LOST && faults.stream().allMatch(fault -> !fault.hasRecords() || known.get().covers(fault))).orElse(Phase.DAMAGED);
         DamageEntry entry = new DamageEntry(stream, all, clock.instant().truncatedTo(ChronoUnit.MILLIS), phase);
         entries.put(stream, all.size() <= MAX_FAULTS ? entry : new DamageEntry(stream, List.of(entry.summary()), entry.foundAt(), phase));
         return true;

@@ -29,7 +29,7 @@ record ReplicaMover(Path store, DamageFile damage, SetAsideArea area) {
         Optional<ReplicaFolder> raft = folders.stream().filter(ReplicaFolder::isRaft).findAny();
         Optional<ReplicaFolder> records = folders.stream().filter(it -> !it.isRaft()).findAny();
         boolean goes = (isApproved && entry.phase() == Phase.DAMAGED)
-                || (raft.isPresent() && records.isPresent() && StartRule.setsAside(entry.phase(), records.get().replicas(), imperfectOthers))
+                || ((raft.isPresent() || !area.copiesOf(stream).isEmpty()) && records.isPresent() && StartRule.setsAside(entry.phase(), records.get().replicas(), imperfectOthers))
                 || (raft.isPresent() && raft.get().hasRunawaySequence()); // the server would hang in it
         if (goes) {
             if (raft.isPresent() && records.isPresent() && keepsRaft(entry, raft.get(), records.get(), StartRule.mayHaveLastLog(isApproved, records.get().replicas(), imperfectOthers))) {
@@ -59,9 +59,11 @@ record ReplicaMover(Path store, DamageFile damage, SetAsideArea area) {
                 && entry.faults().stream()
                         .filter(FileFault::hasRecords)
                         .allMatch(known -> shown.stream().anyMatch(it -> it.within(known.first(), known.last()).hasRecords()));
-        return StartRule.keepsRaft(
-                entry.hasRaftDamage() || !check.whole(raft, ReadListener.NONE).isEmpty(),
-                raft.hasSnapshot() && (!isUnnoticed || !area.copiesOf(entry.stream()).isEmpty()), mayHaveLastLog);
+        boolean mayListHole = raft.hasSnapshot() && (!isUnnoticed || !area.copiesOf(entry.stream()).isEmpty());
+        if (mayListHole) {
+            damage.add(entry.stream(), List.of(FileFault.withoutRecords(DamageEntry.IN_RAFT + "a snapshot may list a hole")));
+        }
+        return StartRule.keepsRaft(entry.hasRaftDamage() || !check.whole(raft, ReadListener.NONE).isEmpty(), mayListHole, mayHaveLastLog);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.unibus.node.disk;
 
+import io.unibus.embeddednats.StoreSize;
 import io.unibus.embeddednats.internal.ReplicaFolder;
 import java.io.File;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -70,6 +72,10 @@ public final class SetAsideArea {
     }
 
     private static Path copy(Path source, Path target) throws IOException {
+        StoreSize size = StoreSize.of(Optional.of(source));
+        if (size.bytes() > size.freeBytes()) {
+            throw new IOException("the disk has no space for a second copy");
+        }
         for (Path file : treeOf(source)) {
             Files.copy(file, target.resolve(source.relativize(file)));
         }

@@ -55,8 +55,7 @@ public final class StoreGuard implements StoreListener, LogListener {
     private final AtomicLong repairs = new AtomicLong();
     private volatile Optional<Approval> approval = Optional.empty();
     private volatile boolean hasWriteFailed;
- private volatile boolean hasMoveFailed;
-    private final Set<String> foundSinceStart = ConcurrentHashMap.newKeySet();
+ private final Set<String> foundSinceStart = ConcurrentHashMap.newKeySet();
     private volatile Optional<ToIntFunction<String>> imperfectOthers = Optional.empty();
     private volatile boolean hasStuckStream;
     private final Set<BadRecordLine> badRecords = ConcurrentHashMap.newKeySet();
@@ -192,7 +191,7 @@ public boolean hasStuckStream() {
         Set<String> present = folders.stream().map(ReplicaFolder::stream).collect(Collectors.toSet());
         damage.entries().stream()
                 .filter(entry -> entry.phase() != Phase.COPYING
-                        && !entry.stream().equals(DamageEntry.DATABASE)
+                        && setAside.copiesOf(entry.stream()).isEmpty() && !entry.stream().equals(DamageEntry.DATABASE)
                         && !present.contains(entry.stream()))
                 .forEach(damage::remove);
     }
@@ -225,8 +224,7 @@ public boolean hasStuckStream() {
     public void beforeStart() {
         Optional<Approval> given = approval.filter(it -> !it.end().hasPassed());
         approval = Optional.empty();
-        hasMoveFailed = false;
-checkBeforeStart();
+        checkBeforeStart();
         damage.entries().forEach(entry -> prepare(entry, given.filter(it -> it.streams().contains(entry.stream()))));
         isChecked.set(false);
         hasWriteFailed = false;
@@ -251,8 +249,7 @@ checkBeforeStart();
             }
             mover.clean(damage.find(entry.stream()).orElse(entry));
         } catch (IOException e) {
-            hasMoveFailed = true;
-log.error("the damaged files of {} cannot be moved: {}. To do: free space, or replace the disk", entry.stream(), e.toString());
+            log.error("the damaged files of {} cannot be moved: {}. To do: free space, or replace the disk", entry.stream(), e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -274,10 +271,7 @@ log.error("the damaged files of {} cannot be moved: {}. To do: free space, or re
         return hasWriteFailed;
     }
 
-    /** Returns whether damaged files could not be moved before the present child, so that a restart is no sure cure. */
- public boolean hasMoveFailed() {
- return hasMoveFailed;
-}
+    
 
 /** Returns what the children have said of bad records since the last call. */
     public List<BadRecordLine> takeBadRecords() {

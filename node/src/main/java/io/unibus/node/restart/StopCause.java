@@ -16,13 +16,11 @@ public enum StopCause {
     HOLE(Urgency.SOON, 0, "damaged replicas are copied again"),
     RAFT_DAMAGE(Urgency.WHEN_SAFE, 0, "replicas with damaged Raft files are copied again"),
     NO_WHOLE_COPY(Urgency.ORDERED, 10, "damaged replicas are put back, since no whole copy is left"),
-    NO_LEADER(Urgency.SOON, 60, "damaged replicas are put back, since no other one can lead"),
-    /** Waits for the nodes with a sound Raft folder to go first. */
-    STILL_NO_LEADER(Urgency.SOON, 180, "damaged replicas are put back with their Raft files, since no other one can lead");
+    NO_LEADER(Urgency.SOON, 60, "damaged replicas are put back, since no other one can lead");
 
     /** The conditions of a restart. Each level waits for all that the levels before it wait for. */
     enum Urgency {
-        /** Waits for nothing, since the server does harm. The next start takes the cause away. */
+        /** Waits for nothing, since the server does harm, unless the last restart has not cured the same cause. */
         AT_ONCE,
         /** Waits for the backoff. */
         UNASKED,

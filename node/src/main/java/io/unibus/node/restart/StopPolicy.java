@@ -3,6 +3,7 @@ package io.unibus.node.restart;
 import io.unibus.node.restart.StopCause.Urgency;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The rules for restarts of this node's server. It reads no clock and does no I/O; times are milliseconds from 0 on. Not thread-safe.
@@ -56,7 +57,8 @@ public final class StopPolicy {
     private record Report(long at, long lasted, long unsafeFor) {}
 
     private final Map<StopCause, Report> reports = new EnumMap<>(StopCause.class);
-    private long backoff;
+    private Optional<StopCause> lastCause = Optional.empty();
+private long backoff;
     private long backoffEnd;
     private long leasedAt = -MAINTENANCE;
     private boolean isClaimed;
@@ -82,11 +84,11 @@ public final class StopPolicy {
         if (isRestarting || report.lasted() < cause.seconds * 1_000L) {
             return Decision.TOO_EARLY;
         }
-        if (now < backoffEnd && cause.urgency != Urgency.AT_ONCE) {
+        if (now < backoffEnd && (cause.urgency != Urgency.AT_ONCE || lastCause.equals(Optional.of(cause)))) {
             return Decision.BACKOFF;
         }
         if (!isRepair(cause)) {
-            return restart(now);
+            return restart(now, cause);
         }
         if (!keepsQuorum && !isWorthTheQuorum(cause, report)) {
             return Decision.NO_QUORUM;
@@ -108,10 +110,11 @@ public final class StopPolicy {
     public Decision confirm(long now, StopCause cause, boolean keepsQuorum, boolean isOtherRepairing) {
         Decision decision = isOtherRepairing ? Decision.OTHER_REPAIR : report(now, cause, keepsQuorum);
         isClaimed = false;
-        return decision == Decision.CLAIMED ? restart(now) : decision;
+        return decision == Decision.CLAIMED ? restart(now, cause) : decision;
     }
 
-    private Decision restart(long now) {
+    private Decision restart(long now, StopCause cause) {
+ lastCause = Optional.of(cause);
         backoff = now - backoffEnd > CALM ? FIRST_BACKOFF : Math.max(FIRST_BACKOFF, Math.min(2 * backoff, LAST_BACKOFF));
         backoffEnd = now + backoff;
         isRestarting = true;

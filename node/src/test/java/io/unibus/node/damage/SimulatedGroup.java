@@ -25,7 +25,8 @@ final class SimulatedGroup {
     final String name;
     final List<Replica> replicas = new ArrayList<>();
     @Nullable Replica leader;
-    private long committed = 100;
+    boolean isLossAccepted;
+private long committed = 100;
     private int leaderless;
 
     static final class Replica {
@@ -54,6 +55,11 @@ final class SimulatedGroup {
         this.name = name;
         IntStream.range(0, size).forEach(index -> replicas.add(new Replica("n" + index)));
         leader = replicas.get(0);
+    }
+
+    void acceptLoss() {
+        assertThat(replicas).as("an operator must give up %s beside a whole copy", name).noneMatch(this::isWholeAndCurrent);
+        isLossAccepted = true;
     }
 
     long wholeCopies() {

@@ -50,7 +50,7 @@ final class SimulatedNode {
 
         ReplicaSurvey survey();
 
-        Set<String> imperfectNodes(String stream);
+        KnownDamage damage();
 
         boolean isAnyRepairingBut(String node);
 
@@ -69,7 +69,7 @@ final class SimulatedNode {
 
     boolean isBusy() {
         return policy.isLeaving()
-                || findings.values().stream().anyMatch(it -> it.phase() == Phase.COPYING && rules().source(it.stream()).isPresent());
+                || findings.values().stream().anyMatch(it -> it.phase() == Phase.COPYING && rules().source(it.stream()).isPresent() && !rules().keepsUp(it.stream()));
     }
 
     /** Ends the node and its server. */
@@ -111,9 +111,14 @@ final class SimulatedNode {
         Replica own = own(group);
         if (own.hasHole || own.isRaftDamaged) {
             DamageEntry known = findings.get(group);
-            Phase phase = known != null && known.phase() == Phase.LOST ? Phase.LOST : Phase.DAMAGED;
-            findings.put(group, new DamageEntry(group.name, List.of(own.hasHole ? HOLE : IN_RAFT), Instant.EPOCH, phase));
+            Phase phase = known == null || known.phase() == Phase.COPYING ? Phase.DAMAGED : known.phase();
+            note(group, phase, own.isRaftDamaged);
         }
+    }
+
+    private void note(SimulatedGroup group, Phase phase, boolean isInRaft) {
+        List<FileFault> faults = !own(group).hasHole ? List.of(IN_RAFT) : isInRaft ? List.of(HOLE, IN_RAFT) : List.of(HOLE);
+        findings.put(group, new DamageEntry(group.name, faults, Instant.EPOCH, phase));
     }
 
     private void change(SimulatedGroup group, Phase phase) {
@@ -129,21 +134,23 @@ final class SimulatedNode {
         Replica own = own(group);
         Replica original = originals.get(group);
         int size = group.replicas.size();
-        int others = (int) cluster.imperfectNodes(group.name).stream().filter(node -> !node.equals(name)).count();
+        cluster.damage().put(name, report());
+ int others = unfitNodes(group.name).size();
         boolean isApproved = approved.contains(group);
         if (isApproved && putsBack && original != null) {
             copy(original, own, own.log == 0);
             originals.remove(group);
-            change(group, Phase.LOST);
+            change(group, entry.phase() == Phase.ACCEPTED ? Phase.ACCEPTED : Phase.LOST);
         } else if ((isApproved && entry.phase() == Phase.DAMAGED) || StartRule.setsAside(entry.phase(), size, others)) {
             originals.merge(group, copy(own, new Replica(name), true), (one, other) -> one.last > other.last ? one : other);
             boolean keepsRaft = StartRule.keepsRaft(own.isRaftDamaged, own.listsHole, StartRule.mayHaveLastLog(isApproved, size, others));
             own.hasGivenUpSoundLog = !keepsRaft && !own.isRaftDamaged && !own.listsHole;
-            Replica empty = new Replica(name);
+            note(group, Phase.COPYING, own.isRaftDamaged || own.listsHole);
+Replica empty = new Replica(name);
             empty.last = 0;
             empty.log = 0; empty.snapshotEnd = 0;
             copy(empty, own, !keepsRaft);
-            change(group, Phase.COPYING);
+            
         }
         if (own.isRaftDamaged) { // the server cuts its log at the bad entry
             own.log = Math.min(own.log, own.snapshotEnd);
@@ -163,7 +170,24 @@ final class SimulatedNode {
     }
 
     private RepairPolicy rules() {
-        return new RepairPolicy(name, cluster.survey(), cluster::imperfectNodes);
+        return new RepairPolicy(name, cluster.survey(), this::unfitNodes); }
+
+    private Set<String> unfitNodes(String stream) {
+        return cluster.damage().unfitFor(name, stream);
+    }
+
+    List<DamagedReplica> report() {
+        return findings.values().stream().map(it -> DamagedReplica.of(name, it, false, List.of(), "")).toList();
+    }
+
+    /** Does what the status advises an operator to do as the last resort. */
+    void acceptLosses() {
+        new LinkedHashMap<>(findings).forEach((group, entry) -> {
+            if (entry.phase() == Phase.COPYING && rules().isStranded(entry)) {
+                group.acceptLoss();
+                change(group, Phase.ACCEPTED);
+            }
+        });
     }
 
     void stepDetectors(int now, Random random) {
@@ -205,7 +229,7 @@ if (!answers(now)) {
         Replica original = originals.get(group);
         Replica leader = group.leader;
         boolean hasSource = rules.source(group.name).isPresent();
-        boolean isVerified = hasSource && leader != null && leader.isWhole();
+        boolean isVerified = hasSource && leader != null && !leader.hasHole;
         change(group, rules.phaseOf(entry, original != null));
         rules.successor(group.name).ifPresent(group::handOver);
         if (entry.phase() == Phase.DAMAGED && isVerified) { return Optional.of(RepairPolicy.repair(entry, false)); }
@@ -214,7 +238,7 @@ if (!answers(now)) {
             originals.remove(group);
             return Optional.empty();
         }
-        return hasSource || original == null ? Optional.empty() : rules.putBack(entry, original.last, own(group).log > 0);
+        return hasSource || original == null ? Optional.empty() : rules.putBack(entry, original.last);
     }
 
     private void report(int now, StopCause cause, boolean isPresent) {

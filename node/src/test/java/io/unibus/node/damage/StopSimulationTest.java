@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +38,7 @@ final class StopSimulationTest {
         private final Random random;
         private final List<SimulatedGroup> groups;
         private final List<SimulatedNode> nodes;
-        private final Map<String, Integer> heardAt = new HashMap<>();
+        private final KnownDamage damage = new KnownDamage(() -> this.now * 1_000_000_000L);
         private final Map<StopPolicy, List<Integer>> writeRestarts = new HashMap<>();
  private List<StopPolicy> grantors = List.of();
         private Optional<ReplicaSurvey> survey = Optional.empty();
@@ -68,7 +67,8 @@ private int now;
                 groups.forEach(group -> group.step(random));
                 trace();
 survey = Optional.empty();
-                answering().forEach(node -> heardAt.put(node.name, now));
+                answering().forEach(node -> damage.put(node.name, node.report()));
+ if (now == STORMY_SECONDS + CALM_SECONDS / 2) { nodes.forEach(SimulatedNode::acceptLosses); }
                 nodes.forEach(node -> node.stepDetectors(now, random));
                 if (hasOperator && now < STORMY_SECONDS && now > maintenanceEnd) {
                     askToStop((maintained + 1) % nodes.size());
@@ -77,7 +77,7 @@ survey = Optional.empty();
             assertThat(nodes).as("servers at the end").allMatch(node -> node.answers(now) && !node.hasWriteFailed);
             for (SimulatedGroup group : groups) {
                 assertThat(group.leader).as("the leader of %s", group.name).isNotNull();
-                assertThat(group.wholeCopies()).as("whole copies of %s", group.name).isIn(0L, (long) nodes.size());
+                if (!group.isLossAccepted) { assertThat(group.wholeCopies()).as("whole copies of %s", group.name).isIn(0L, (long) nodes.size()); }
             }
         }
 
@@ -116,7 +116,7 @@ survey = Optional.empty();
         private void askToStop(int index) {
             SimulatedNode next = nodes.get(index);
             if (answering().count() == nodes.size()
-                    && new RepairPolicy(next.name, survey(), this::imperfectNodes).keepsQuorum()
+                    && new RepairPolicy(next.name, survey(), any -> Set.of()).keepsQuorum()
                     && nodes.stream().allMatch(node -> node.equals(next) || node.policy.grantLease(now * 1_000L))) {
                 assertThat(nodes).as("repairs at a lease").noneMatch(node -> node.isRepairing && !node.equals(next));
                 maintained = index;
@@ -175,12 +175,7 @@ survey = Optional.empty();
         }
 
         @Override
-        public Set<String> imperfectNodes(String stream) {
-            return nodes.stream()
-                    .filter(node -> now - heardAt.getOrDefault(node.name, 0) < 60)
-                    .filter(node -> node.findings.keySet().stream().anyMatch(group -> group.name.equals(stream)))
-                    .map(node -> node.name)
-                    .collect(Collectors.toSet());
+        public KnownDamage damage() { return damage;
         }
 
         @Override
