@@ -111,7 +111,9 @@ final class FaultSuiteIT {
         Cluster cluster = workload.cluster();
 
         cluster.awaitSafeToStop(victim); // a replica that is still behind would be a second fault
-        peers.wakeAll(); // so that the fault meets work under way, however long the peers rest
+        if (kind != FaultKind.SLOW_LINKS) { // there, each peer would have to do two slow pieces in a row
+            peers.wakeAll(); // so that the fault meets work under way, however long the peers rest
+        }
         Await.pause(Duration.ofMillis(random.nextInt(LATEST_STRIKE_MILLIS)));
         String when = "during " + kind + " of " + victim.name();
         Fault fault = new FaultRound(cluster, kind, List.of(victim)).run(() -> {

@@ -19,6 +19,10 @@ import java.util.SortedMap;
  */
 final class HarmRounds {
     private static final Duration REPAIR_LIMIT = Duration.ofMinutes(3);
+
+    /** The longest wait of a node that has restarted its server many times in a row. */
+    private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(5);
+
     private static final Duration POLL = Duration.ofMillis(200);
 
     /** The time that a history gets for an election, while it may also stay without a leader. */
@@ -210,7 +214,8 @@ final class HarmRounds {
     }
 
     private void awaitWhole() {
-        Await.until("all nodes to show no damage", REPAIR_LIMIT, () -> {
+        Duration limit = Settings.harms() > 0 ? REPAIR_LIMIT.plus(LONGEST_BACKOFF) : REPAIR_LIMIT;
+        Await.until("all nodes to show no damage", limit, () -> {
             Await.pause(POLL);
             return cluster.nodes().stream().allMatch(DamageReports::showsNone);
         });
