@@ -37,6 +37,11 @@ public record RouteLatencies(Map<String, Map<String, Duration>> byServer) {
                         .anyMatch(time -> time.multipliedBy(SLOWER_BY).compareTo(own) <= 0);
     }
 
+    /** Returns whether only a server itself has answered, although it has routes to enough others for a quorum without it. */
+    public boolean isUnanswered(String server, int clusterSize) {
+        return byServer.size() == 1 && routesOf(server).size() >= Math.max(2, Quorum.majority(clusterSize));
+    }
+
     private Optional<Duration> toQuorum(String server, int clusterSize) {
         return routesOf(server).keySet().stream()
                 .map(other -> Collections.max(List.of(reported(server, other), reported(other, server))))

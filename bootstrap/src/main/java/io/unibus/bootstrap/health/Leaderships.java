@@ -88,13 +88,22 @@ public final class Leaderships {
     /** Returns who takes over a group, if the own server leads it. The groups are spread over the fit replicas. */
     Optional<String> successor(String own, String name, ReplicaGroup group) {
         List<String> fit = group.replicas().stream()
-                .filter(replica -> replica.keepsUp() && !replica.leader())
+                .filter(replica -> !replica.leader() && keepsUp(replica, group))
                 .map(ClusterState.ReplicaState::server)
                 .filter(server -> !damagedNodes.apply(name).contains(server))
                 .toList();
         return group.leader()
                 .filter(leader -> leader.equals(own) && !fit.isEmpty())
                 .map(leader -> fit.get(Math.floorMod(name.hashCode(), fit.size())));
+    }
+
+    /** Believes the leader only if its link is so jammed that no follower has answered for itself. */
+    private static boolean keepsUp(ClusterState.ReplicaState replica, ReplicaGroup group) {
+        if (group.replicas().stream().anyMatch(other -> !other.leader() && !other.isMissing())) {
+            return replica.keepsUp();
+        }
+        return group.fullest().followers().stream()
+                .anyMatch(follower -> follower.name().equals(replica.server()) && follower.isPresent());
     }
 
     private static int stepDown(ConnectionSource source, String subject, Optional<String> successor)

@@ -1,5 +1,6 @@
 package io.unibus.bootstrap.health;
 
+import io.unibus.bootstrap.RouteLatencies;
 import io.unibus.bootstrap.SystemAccountMonitor;
 import io.unibus.store.kv.Deadline;
 import io.unibus.store.thread.PeriodicService;
@@ -32,7 +33,7 @@ public final class SlowLeaderGuard implements AutoCloseable {
 
     private final Supplier<Duration> sinceConfirmed;
     private final BooleanSupplier hasSlowRoute;
-    private final BooleanSupplier isOutlier;
+    private final BooleanSupplier isCongested;
     private final LongSupplier nanoTime;
     private final StepDown stepDown;
     private final PeriodicService service = new PeriodicService("slow-leader-guard", log);
@@ -56,7 +57,7 @@ public final class SlowLeaderGuard implements AutoCloseable {
         this(
                 writes::sinceConfirmed,
                 servers::hasSlowRoute,
-                () -> servers.latencies().isOutlier(nodeName, replicas.membership().size()),
+                () -> isCongested(servers.latencies(), nodeName, replicas.membership().size()),
                 leaderships::giveUp,
                 System::nanoTime);
     }
@@ -64,14 +65,18 @@ public final class SlowLeaderGuard implements AutoCloseable {
     SlowLeaderGuard(
             Supplier<Duration> sinceConfirmed,
             BooleanSupplier hasSlowRoute,
-            BooleanSupplier isOutlier,
+            BooleanSupplier isCongested,
             StepDown stepDown,
             LongSupplier nanoTime) {
         this.sinceConfirmed = sinceConfirmed;
         this.hasSlowRoute = hasSlowRoute;
-        this.isOutlier = isOutlier;
+        this.isCongested = isCongested;
         this.stepDown = stepDown;
         this.nanoTime = nanoTime;
+    }
+
+    static boolean isCongested(RouteLatencies latencies, String server, int clusterSize) {
+        return latencies.isUnanswered(server, clusterSize) || latencies.isOutlier(server, clusterSize);
     }
 
     public void start() {
@@ -81,7 +86,7 @@ public final class SlowLeaderGuard implements AutoCloseable {
     void check() throws InterruptedException {
         checks++;
         boolean isUnconfirmed = sinceConfirmed.get().compareTo(MAX_UNCONFIRMED) >= 0;
-        if (!(isUnconfirmed ? isOutlier.getAsBoolean() : slowsOthers())) {
+        if (!(isUnconfirmed ? isCongested.getAsBoolean() : slowsOthers())) {
             return;
         }
         boolean isConfirmed = checks <= suspectUntil;
@@ -97,7 +102,7 @@ public final class SlowLeaderGuard implements AutoCloseable {
             return false;
         }
         Deadline limit = Deadline.in(MAX_SURVEY, nanoTime);
-        return isOutlier.getAsBoolean() && limit.hasPassed();
+        return isCongested.getAsBoolean() && limit.hasPassed();
     }
 
     private void giveUpLeads() throws InterruptedException {

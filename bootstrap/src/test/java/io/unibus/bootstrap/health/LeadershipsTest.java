@@ -1,5 +1,6 @@
 package io.unibus.bootstrap.health;
 
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.bootstrap.ReplicaReport;
 import io.unibus.bootstrap.StreamReport;
@@ -8,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import static org.assertj.core.api.Assertions.assertThat;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -17,16 +18,26 @@ final class LeadershipsTest {
     @ParameterizedTest
     @CsvSource({"a, 50, b, c", "a, 50, c, b", "a, 7, nobody, c", "a, 7, c,", "c, 50, nobody,"})
     void successorKeepsUpAndIsWhole(String own, long sequenceOfB, String damaged, @Nullable String expected) {
-        Leaderships leaderships = new Leaderships(
+        Map<String, StreamReport> reports = Map.of("a", at(50), "b", at(sequenceOfB), "c", at(50));
+
+        assertThat(knowing(damaged).successor(own, "stream", ReplicaGroup.of(reports, reports)))
+                .isEqualTo(Optional.ofNullable(expected));
+    }
+
+    @Test
+    void jammedLeaderChoosesByAcknowledgements() {
+        Map<String, StreamReport> own = Map.of("a", at(50));
+
+        assertThat(knowing("b").successor("a", "stream", ReplicaGroup.of(own, own))).contains("c");
+    }
+
+    private static Leaderships knowing(String damaged) {
+        return new Leaderships(
                 () -> {
                     throw new AssertionError("no server is asked");
                 },
                 List.of(),
                 stream -> Set.of(damaged));
-        Map<String, StreamReport> reports = Map.of("a", at(50), "b", at(sequenceOfB), "c", at(50));
-
-        assertThat(leaderships.successor(own, "stream", ReplicaGroup.of(reports, reports)))
-                .isEqualTo(Optional.ofNullable(expected));
     }
 
     /** Returns a report of a group whose leader calls both followers current. */

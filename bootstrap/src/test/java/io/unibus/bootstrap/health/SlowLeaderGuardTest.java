@@ -2,7 +2,9 @@ package io.unibus.bootstrap.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.bootstrap.RouteLatencies;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class SlowLeaderGuardTest {
@@ -46,6 +48,14 @@ final class SlowLeaderGuardTest {
         surveyTime = Duration.ofSeconds(1);
 
         assertThat(stepDownsAfter(4, true)).isEqualTo(1);
+    }
+
+    @Test
+    void linkIsNotJammedIfTheOthersNeedThisServerForAQuorum() {
+        RouteLatencies unanswered = new RouteLatencies(Map.of("a", Map.of("b", Duration.ZERO, "c", Duration.ZERO)));
+
+        assertThat(SlowLeaderGuard.isCongested(unanswered, "a", 3)).isTrue();
+        assertThat(SlowLeaderGuard.isCongested(unanswered, "a", 5)).isFalse();
     }
 
     private boolean survey() {
