@@ -26,6 +26,8 @@ final class SimulatedGroup {
     final List<Replica> replicas = new ArrayList<>();
     @Nullable Replica leader;
     boolean isLossAccepted;
+ boolean hasDroppedLastLog;
+
 private long committed = 100;
     private int leaderless;
 
@@ -39,7 +41,8 @@ private long committed = 100;
         boolean isRaftDamaged;
         boolean listsHole;
         boolean hasGivenUpSoundLog;
-        int servedHole;
+        boolean isPutBackInDeadlock;
+int servedHole;
         int fetched;
 
         Replica(String node) {
@@ -85,13 +88,14 @@ private long committed = 100;
         }
         leaderless = 0;
         long before = source.log;
-        committed = before + (random.nextInt(4) == 0 ? 1 : 0);
+        hasDroppedLastLog = false;
+committed = before + (random.nextInt(4) == 0 ? 1 : 0);
         replicas.stream().filter(it -> it.answers).forEach(it -> follow(it, source, before));
     }
 
     private void follow(Replica replica, Replica source, long before) {
         if (replica.log < source.snapshotEnd && source.listsHole && replica.last > 0) {
-            erase(replica);
+            erase(replica, source);
         }
         if (replica.log < source.snapshotEnd) {
             replica.snapshotEnd = source.snapshotEnd;
@@ -107,9 +111,9 @@ private long committed = 100;
         }
     }
 
-    /** Erases records. That is allowed only where the disks have left no replica with all acknowledged ones. */
-    private void erase(Replica replica) {
-        assertThat(replica.isWhole() && replicas.stream().anyMatch(this::isWholeAndCurrent))
+    /** Erases records. That is allowed only if no replica has all acknowledged ones, and the damaged one could not wait for the operator. */
+    private void erase(Replica replica, Replica source) {
+        assertThat(replica.isWhole() && (source.isPutBackInDeadlock || replicas.stream().anyMatch(this::isWholeAndCurrent)))
                 .as("a hole in %s erases the whole copy on %s", name, replica.node)
                 .isFalse();
         replica.hasHole = true;
@@ -130,7 +134,8 @@ private long committed = 100;
                 assertThat(candidate.log < committed && (candidate.log == 0 || replicas.stream().anyMatch(this::isWholeAndCurrent)))
                         .as("%s leads %s without acknowledged records", candidate.node, name)
                         .isFalse();
-                leader = candidate;
+                assertThat(candidate.log < committed && hasDroppedLastLog).as("%s has lost the last log with acknowledged records", name).isFalse();
+leader = candidate;
                 return;
             }
         }

@@ -41,7 +41,7 @@ final class SimulatedNode {
     private final Map<SimulatedGroup, Replica> originals = new HashMap<>();
     private final Set<SimulatedGroup> approved = new HashSet<>();
     private Optional<Map.Entry<StopCause, Set<SimulatedGroup>>> claim = Optional.empty();
-    private int startsAt; private int restsUntil; private boolean putsBack;
+    private int startsAt; private int restsUntil; private StopCause approvedCause = StopCause.HOLE;
     private int endsAt = -1;
 
     /** The rest of the cluster, as a node can see it. */
@@ -137,14 +137,16 @@ final class SimulatedNode {
         cluster.damage().put(name, report());
  int others = unfitNodes(group.name).size();
         boolean isApproved = approved.contains(group);
-        if (isApproved && putsBack && original != null) {
+        if (isApproved && RepairPolicy.PUT_BACK.contains(approvedCause) && original != null) {
             copy(original, own, own.log == 0);
-            originals.remove(group);
+            own.isPutBackInDeadlock = own.listsHole && others < size - 1 && approvedCause == StopCause.NO_LEADER;
+originals.remove(group);
             change(group, entry.phase() == Phase.ACCEPTED ? Phase.ACCEPTED : Phase.LOST);
         } else if ((isApproved && entry.phase() == Phase.DAMAGED) || StartRule.setsAside(entry.phase(), size, others)) {
             originals.merge(group, copy(own, new Replica(name), true), (one, other) -> one.last > other.last ? one : other);
             boolean keepsRaft = StartRule.keepsRaft(own.isRaftDamaged, own.listsHole, StartRule.mayHaveLastLog(isApproved, size, others));
-            own.hasGivenUpSoundLog = !keepsRaft && !own.isRaftDamaged && !own.listsHole;
+            group.hasDroppedLastLog |= !keepsRaft && !own.isRaftDamaged && !isApproved && others >= size / 2;
+own.hasGivenUpSoundLog = !keepsRaft && !own.isRaftDamaged && !own.listsHole;
             note(group, Phase.COPYING, own.isRaftDamaged || own.listsHole);
 Replica empty = new Replica(name);
             empty.last = 0;
@@ -206,7 +208,7 @@ if (!answers(now)) {
         claim.ifPresent(need -> {
             if (act(now, need.getKey(), policy.confirm(now * 1_000L, need.getKey(), rules().keepsQuorum(), cluster.isAnyRepairingBut(name)))) {
                 approved.addAll(need.getValue());
-                isRepairing = true; putsBack = RepairPolicy.PUT_BACK.contains(need.getKey());
+                isRepairing = true; approvedCause = need.getKey();
             }
         });
         if (claim.isPresent()) {

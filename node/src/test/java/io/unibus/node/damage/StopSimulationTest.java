@@ -7,6 +7,7 @@ import io.unibus.bootstrap.ServerReport;
 import io.unibus.bootstrap.StreamReport;
 import io.unibus.bootstrap.health.ReplicaSurvey;
 import io.unibus.node.damage.SimulatedGroup.Replica;
+import io.unibus.node.disk.DamageEntry.Phase;
 import io.unibus.node.restart.StopCause;
 import io.unibus.node.restart.StopPolicy;
 import io.unibus.protocol.SimulationSeeds;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class StopSimulationTest {
     private static final int STORMY_SECONDS = 600;
     private static final int CALM_SECONDS = 1_800;
+ private static final int MAX_WAIT_SECONDS = 120;
 
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
@@ -43,6 +45,7 @@ final class StopSimulationTest {
  private List<StopPolicy> grantors = List.of();
         private Optional<ReplicaSurvey> survey = Optional.empty();
         private final Map<SimulatedGroup, String> traced = new HashMap<>();
+private final Map<SimulatedNode, Integer> waitedFor = new HashMap<>();
 private int now;
         private int maintained;
         private int operatorStopsAt = -1;
@@ -70,7 +73,8 @@ survey = Optional.empty();
                 answering().forEach(node -> damage.put(node.name, node.report()));
  if (now == STORMY_SECONDS + CALM_SECONDS / 2) { nodes.forEach(SimulatedNode::acceptLosses); }
                 nodes.forEach(node -> node.stepDetectors(now, random));
-                if (hasOperator && now < STORMY_SECONDS && now > maintenanceEnd) {
+                nodes.forEach(this::judgeWait);
+if (hasOperator && now < STORMY_SECONDS && now > maintenanceEnd) {
                     askToStop((maintained + 1) % nodes.size());
                 }
             }
@@ -111,6 +115,16 @@ survey = Optional.empty();
                 case 10 -> node.pausedUntil = Integer.MAX_VALUE;
                 default -> node.badWritesUntil = now + random.nextInt(120);
             }
+        }
+
+        /** Requires that a hole beside a whole leader is repaired in some minutes, however long other nodes and streams are out. */
+        private void judgeWait(SimulatedNode node) {
+            boolean waits = node.answers(now) && node.badWritesUntil == 0 && maintenanceEnd == 0 && node.findings.entrySet().stream()
+                    .anyMatch(it -> it.getValue().phase() == Phase.DAMAGED
+                            && Optional.ofNullable(it.getKey().leader).filter(Replica::isWhole).isPresent()
+                            && (it.getValue().hasHole() || answering().count() == nodes.size()));
+            int waited = waitedFor.merge(node, 0, (before, none) -> waits ? before + 1 : 0);
+            if (waited > MAX_WAIT_SECONDS) { throw new AssertionError("second " + now + ": the repair of " + node.name + " still waits"); }
         }
 
         private void askToStop(int index) {
