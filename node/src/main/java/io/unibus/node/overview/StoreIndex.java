@@ -29,14 +29,11 @@ public final class StoreIndex {
     private static final int BATCH = 1_000;
 
     private final Store store;
-    private final CachedReading<Rooms> rooms;
+    private final CachedReading<List<Search.Entry<RoomId>>> rooms;
     private final CachedReading<Users> users;
     private final CachedReading<UpkeepCounts> upkeep;
     private final BackgroundReading<UpkeepCounts> recentUpkeep = new BackgroundReading<>("upkeep-count", this::upkeep);
     private boolean follows;
-
-    /** @param bySubject all rooms, ordered by subject */
-    record Rooms(List<Search.Entry<RoomId>> bySubject) {}
 
     /** @param byHandle all users, ordered by handle */
     record Users(List<Search.Entry<User>> byHandle, Map<Endpoint, Handle> handles) {}
@@ -59,7 +56,8 @@ public final class StoreIndex {
         return upkeep.get();
     }
 
-    Rooms rooms() {
+    /** Returns all rooms, ordered by subject. */
+    List<Search.Entry<RoomId>> rooms() {
         follow();
         return rooms.get();
     }
@@ -81,11 +79,11 @@ public final class StoreIndex {
         }
     }
 
-    private Rooms readRooms() {
-        return new Rooms(allRooms()
+    private List<Search.Entry<RoomId>> readRooms() {
+        return allRooms()
                 .sorted(Comparator.comparing(room -> room.subject().value(), String.CASE_INSENSITIVE_ORDER))
                 .map(room -> Search.Entry.of(room.roomId(), room.subject(), room.roomId()))
-                .toList());
+                .toList();
     }
 
     private Stream<Room> allRooms() {

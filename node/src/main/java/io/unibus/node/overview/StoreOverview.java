@@ -46,8 +46,7 @@ public final class StoreOverview {
 
     /** Returns the fields of a page of rooms. Only the rooms of the page are read with their members. */
     public Consumer<JsonWriter> rooms(Search search) {
-        StoreIndex.Rooms all = index.rooms();
-        Search.Page<RoomId> page = search.in(all.bySubject());
+        Search.Page<RoomId> page = search.in(index.rooms());
         List<RoomState> rooms = page.values().stream()
                 .map(store::findRoom)
                 .flatMap(Optional::stream)

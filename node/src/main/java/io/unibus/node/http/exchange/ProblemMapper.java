@@ -1,6 +1,7 @@
 package io.unibus.node.http.exchange;
 
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
 import io.unibus.store.Rejection;
 import io.unibus.store.RejectionCode;
@@ -42,34 +43,23 @@ public final class ProblemMapper {
 
     public static Problem of(Rejection rejection) {
         int status = status(rejection.type().kind());
+        return new Problem(status, rejection.code(), rejection.detail(), json -> writeFacts(rejection, json));
+    }
+
+    private static void writeFacts(Rejection rejection, JsonWriter json) {
         if (rejection instanceof Rejection.EpochConflict conflict) {
-            return new Problem(
-                    status,
-                    rejection.code(),
-                    rejection.detail(),
-                    json -> json.field("current_epoch", conflict.current().number()));
-        }
-        if (rejection instanceof Rejection.KeysDoNotCoverMembers cover) {
-            return new Problem(status, rejection.code(), rejection.detail(), json -> {
-                json.strings("missing", nkeys(cover.missing()));
-                json.strings("extra", nkeys(cover.extra()));
+            json.field("current_epoch", conflict.current().number());
+        } else if (rejection instanceof Rejection.KeysDoNotCoverMembers cover) {
+            json.strings("missing", nkeys(cover.missing()));
+            json.strings("extra", nkeys(cover.extra()));
+        } else if (rejection instanceof Rejection.ChainConflict conflict) {
+            json.object("head", head -> {
+                head.field("number", conflict.head().number());
+                head.field("hash", conflict.head().hash().hex());
             });
+        } else if (rejection instanceof Rejection.LinkDoesNotMatch mismatch) {
+            json.field("reason", mismatch.reason());
         }
-        if (rejection instanceof Rejection.ChainConflict conflict) {
-            return new Problem(
-                    status,
-                    rejection.code(),
-                    rejection.detail(),
-                    json -> json.object("head", head -> {
-                        head.field("number", conflict.head().number());
-                        head.field("hash", conflict.head().hash().hex());
-                    }));
-        }
-        if (rejection instanceof Rejection.LinkDoesNotMatch mismatch) {
-            return new Problem(
-                    status, rejection.code(), rejection.detail(), json -> json.field("reason", mismatch.reason()));
-        }
-        return Problem.of(status, rejection.code(), rejection.detail());
     }
 
     private static int status(RejectionCode.Kind kind) {

@@ -1,6 +1,7 @@
 package io.unibus.node.http.exchange;
 
 import io.unibus.node.control.AdmittedCaller;
+import io.unibus.store.Outcome;
 
 /**
  * A route of the HTTP interface.
@@ -35,7 +36,7 @@ public record Route(String method, String template, Access access, Execution exe
     }
 
     public interface UserHandler {
-        HttpAnswer answer(AdmittedCaller caller, RouteRequest request);
+        Outcome<HttpAnswer> answer(AdmittedCaller caller, RouteRequest request);
     }
 
     /** Returns the route in the form of the golden file and the startup log. */

@@ -118,12 +118,12 @@ public final class ApiRoutes {
                         "GET",
                         "/rooms/{room}",
                         (caller, request) ->
-                                answer(control.room(caller, request.room()), room -> overview.room(request, room))),
+                                control.room(caller, request.room()).map(room -> overview.room(request, room))),
                 user(
                         "DELETE",
                         "/rooms/{room}",
                         (caller, request) ->
-                                answer(control.deleteRoom(caller, request.room()), room -> HttpAnswer.noContent())),
+                                control.deleteRoom(caller, request.room()).map(room -> HttpAnswer.noContent())),
                 user("GET", "/rooms/{room}/members", this::members),
                 user(
                         "POST",
@@ -135,22 +135,20 @@ public final class ApiRoutes {
                 user(
                         "DELETE",
                         "/rooms/{room}/members/{endpoint}",
-                        (caller, request) -> answer(
-                                control.removeMember(
-                                        caller, request.room(), request.endpoint(), request.removeMember()),
-                                room -> HttpAnswer.noContent())),
+                        (caller, request) -> control.removeMember(
+                                        caller, request.room(), request.endpoint(), request.removeMember())
+                                .map(room -> HttpAnswer.noContent())),
                 user(
                         "POST",
                         "/rooms/{room}/rekey",
-                        (caller, request) -> answerWith(
-                                200,
+                        (caller, request) -> ok(
                                 control.rekey(caller, request.room(), RekeyRequest.fromJson(request.json())),
                                 Room::writeFields)),
                 user(
                         "GET",
                         "/rooms/{room}/links",
-                        (caller, request) -> answerWith(
-                                200, control.links(caller, request.room(), request.from()), RoomLinks::writeFields)),
+                        (caller, request) ->
+                                ok(control.links(caller, request.room(), request.from()), RoomLinks::writeFields)),
                 streamRead("/rooms/{room}/history", histories::answer),
                 streamRead("/rooms/{room}/checkpoints", queues::list),
                 user("POST", "/rooms/{room}/checkpoints", queues::upload),
@@ -167,24 +165,24 @@ public final class ApiRoutes {
                 user(
                         "GET",
                         "/rooms/{room}/keys/{endpoint}",
-                        (caller, request) -> answerWith(
-                                200,
+                        (caller, request) -> ok(
                                 control.key(caller, request.room(), request.endpoint(), request.epoch()),
                                 RoomKey::writeFields)),
                 user("GET", "/members/{endpoint}/rooms", this::roomsOf),
-                user("GET", "/nodes", (caller, request) -> HttpAnswer.json(200, nodes.nodes()::writeFields)),
+                user(
+                        "GET",
+                        "/nodes",
+                        (caller, request) -> Outcome.done(HttpAnswer.json(200, nodes.nodes()::writeFields))),
                 user(
                         "DELETE",
                         "/nodes/{node}",
-                        (caller, request) -> answer(
-                                control.removeNode(caller, request.node(), nodes::remove),
-                                name -> HttpAnswer.noContent())),
+                        (caller, request) -> control.removeNode(caller, request.node(), nodes::remove)
+                                .map(name -> HttpAnswer.noContent())),
                 user("GET", "/users", this::users),
                 user(
                         "GET",
                         "/users/{endpoint}",
-                        (caller, request) ->
-                                answerWith(200, control.user(caller, request.endpoint()), User::writeFields)),
+                        (caller, request) -> ok(control.user(caller, request.endpoint()), User::writeFields)),
                 user(
                         "POST",
                         "/users",
@@ -195,16 +193,14 @@ public final class ApiRoutes {
                 user(
                         "POST",
                         "/users/{endpoint}/rename",
-                        (caller, request) -> answerWith(
-                                200,
+                        (caller, request) -> ok(
                                 control.renameUser(
                                         caller, request.endpoint(), RenameUserRequest.fromJson(request.json())),
                                 User::writeFields)),
                 user(
                         "POST",
                         "/users/{endpoint}/revoke",
-                        (caller, request) ->
-                                answerWith(200, control.revokeUser(caller, request.endpoint()), User::writeFields)),
+                        (caller, request) -> ok(control.revokeUser(caller, request.endpoint()), User::writeFields)),
                 new Route("GET", BUS, Route.Access.ANYONE, Route.Execution.IO, request -> BusUpgrade.required()),
                 user("GET", "/invitations", this::invitations),
                 user(
@@ -217,10 +213,8 @@ public final class ApiRoutes {
                 user(
                         "GET",
                         "/invitations/{invitation}",
-                        (caller, request) -> answerWith(
-                                200,
-                                invitations.find(caller, request.invitation()),
-                                RegisteredInvitation::writeFields)),
+                        (caller, request) ->
+                                ok(invitations.find(caller, request.invitation()), RegisteredInvitation::writeFields)),
                 user("POST", "/invitations/{invitation}/revoke", endInvitation(InvitationStatus.REVOKED)),
                 user("POST", "/invitations/{invitation}/void", endInvitation(InvitationStatus.VOID)),
                 new Route("POST", "/invitations/{invitation}/redeem", Route.Access.JOINER, this::redeem),
@@ -234,7 +228,7 @@ public final class ApiRoutes {
                 loopbackOrAdmin("/overview/users", overview::users),
                 loopbackOrAdmin(
                         "/nodes/{node}/safe-to-stop",
-                        request -> answerWith(200, operations.safeToStop(request), StopVerdict::writeFields)),
+                        request -> answer(ok(operations.safeToStop(request), StopVerdict::writeFields))),
                 loopbackOrAdmin("/status", request -> operations.status(nodes.nodes())),
                 new Route("GET", "/metrics", Route.Access.LOOPBACK_OR_ADMIN, request -> {
                     if (!operations.showsMetricsToken(request)) {
@@ -246,8 +240,8 @@ public final class ApiRoutes {
                 loopbackOrAdmin("/", request -> ConsoleFiles.page()));
     }
 
-    private HttpAnswer rooms(AdmittedCaller caller, RouteRequest request) {
-        return list(
+    private Outcome<HttpAnswer> rooms(AdmittedCaller caller, RouteRequest request) {
+        return lists.answer(
                 request,
                 new ListSource<RoomId, Room>(
                         OverviewRoutes.keepingUsage(request, "/rooms"),
@@ -259,9 +253,9 @@ public final class ApiRoutes {
     }
 
     /** Answers with the members of a room. The whole list is one batch, and so of one revision of the room. */
-    private HttpAnswer members(AdmittedCaller caller, RouteRequest request) {
+    private Outcome<HttpAnswer> members(AdmittedCaller caller, RouteRequest request) {
         RoomId room = request.room();
-        return list(
+        return lists.answer(
                 request,
                 new ListSource<Endpoint, Member>(
                         "/rooms/" + room + "/members",
@@ -272,11 +266,11 @@ public final class ApiRoutes {
                         page -> control.members(caller, room, page)));
     }
 
-    private HttpAnswer roomsOf(AdmittedCaller caller, RouteRequest request) {
+    private Outcome<HttpAnswer> roomsOf(AdmittedCaller caller, RouteRequest request) {
         Endpoint member = request.endpoint();
         Optional<Set<RoomId>> named = request.rooms();
         String filter = request.query("rooms").map(ids -> "?rooms=" + ids).orElse("");
-        return list(
+        return lists.answer(
                 request,
                 new ListSource<RoomId, MemberRoom>(
                         OverviewRoutes.keepingUsage(request, "/members/" + member + "/rooms" + filter),
@@ -289,8 +283,8 @@ public final class ApiRoutes {
                                 : control.roomsOf(caller, member, named.get(), page)));
     }
 
-    private HttpAnswer users(AdmittedCaller caller, RouteRequest request) {
-        return list(
+    private Outcome<HttpAnswer> users(AdmittedCaller caller, RouteRequest request) {
+        return lists.answer(
                 request,
                 new ListSource<Endpoint, User>(
                         "/users",
@@ -301,8 +295,8 @@ public final class ApiRoutes {
                         page -> control.users(caller, page)));
     }
 
-    private HttpAnswer invitations(AdmittedCaller caller, RouteRequest request) {
-        return list(
+    private Outcome<HttpAnswer> invitations(AdmittedCaller caller, RouteRequest request) {
+        return lists.answer(
                 request,
                 new ListSource<InvitationId, RegisteredInvitation>(
                         "/invitations",
@@ -315,20 +309,15 @@ public final class ApiRoutes {
     }
 
     private Route.UserHandler endInvitation(InvitationStatus status) {
-        return (caller, request) -> answerWith(
-                200, invitations.end(caller, request.invitation(), status), RegisteredInvitation::writeFields);
+        return (caller, request) ->
+                ok(invitations.end(caller, request.invitation(), status), RegisteredInvitation::writeFields);
     }
 
     private HttpAnswer redeem(RouteRequest request) {
         Joiner joiner = callers.identifyJoiner(request);
-        return answerWith(
-                200,
+        return answer(ok(
                 redeemer.redeem(joiner, request.invitation(), InvitationProof.fromJson(request.json())),
-                RedeemAnswer::writeFields);
-    }
-
-    private HttpAnswer list(RouteRequest request, ListSource<?, ?> list) {
-        return answer(lists.answer(request, list), Function.identity());
+                RedeemAnswer::writeFields));
     }
 
     /** Refuses like {@code requireLoopbackOrAdmin}, but names the token too when a signature is missing: scrapers cannot sign. */
@@ -347,16 +336,19 @@ public final class ApiRoutes {
 
     private Route user(String method, String template, Route.UserHandler handler) {
         return new Route(
-                method, template, Route.Access.USER, request -> handler.answer(callers.identify(request), request));
+                method,
+                template,
+                Route.Access.USER,
+                request -> answer(handler.answer(callers.identify(request), request)));
     }
 
     /** Returns a route on which members read streams. On slow links, that takes longer than a permission is valid. */
     private Route streamRead(String template, Route.UserHandler handler) {
         return user("GET", template, (caller, request) -> {
-            HttpAnswer read = handler.answer(caller, request);
+            HttpAnswer read = answer(handler.answer(caller, request));
             return read.status() == 503
-                    ? read
-                    : answer(control.renewPermission(caller, request.room()), read::withPermission);
+                    ? Outcome.done(read)
+                    : control.renewPermission(caller, request.room()).map(read::withPermission);
         });
     }
 
@@ -367,8 +359,8 @@ public final class ApiRoutes {
         });
     }
 
-    private static <T> HttpAnswer answerWith(int status, Outcome<T> outcome, BiConsumer<T, JsonWriter> fields) {
-        return answer(outcome, value -> HttpAnswer.json(status, json -> fields.accept(value, json)));
+    private static <T> Outcome<HttpAnswer> ok(Outcome<T> outcome, BiConsumer<T, JsonWriter> fields) {
+        return outcome.map(value -> HttpAnswer.json(200, json -> fields.accept(value, json)));
     }
 
     /**
@@ -376,18 +368,16 @@ public final class ApiRoutes {
      *
      * @param path returns the path of the created object
      */
-    private static <T> HttpAnswer created(
+    private static <T> Outcome<HttpAnswer> created(
             Outcome<T> outcome, BiConsumer<T, JsonWriter> fields, Function<T, String> path) {
-        return answer(
-                outcome,
-                value -> HttpAnswer.json(201, json -> fields.accept(value, json))
-                        .withHeader("Location", path.apply(value)));
+        return outcome.map(value ->
+                HttpAnswer.json(201, json -> fields.accept(value, json)).withHeader("Location", path.apply(value)));
     }
 
-    private static <T> HttpAnswer answer(Outcome<T> outcome, Function<T, HttpAnswer> success) {
-        if (outcome instanceof Outcome.Refused<T> refused) {
+    private static HttpAnswer answer(Outcome<HttpAnswer> outcome) {
+        if (outcome instanceof Outcome.Refused<HttpAnswer> refused) {
             return ProblemMapper.of(refused.rejection()).answer();
         }
-        return success.apply(((Outcome.Done<T>) outcome).value());
+        return ((Outcome.Done<HttpAnswer>) outcome).value();
     }
 }

@@ -3,8 +3,6 @@ package io.unibus.node.http.routes;
 import io.unibus.node.control.AdmittedCaller;
 import io.unibus.node.control.ControlPlane;
 import io.unibus.node.http.exchange.HttpAnswer;
-import io.unibus.node.http.exchange.Problem;
-import io.unibus.node.http.exchange.ProblemMapper;
 import io.unibus.node.http.exchange.RouteRequest;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.MalformedException;
@@ -16,11 +14,9 @@ import io.unibus.protocol.internal.file.SealedDescriptor;
 import io.unibus.store.Outcome;
 import io.unibus.streams.file.FileAccess;
 import io.unibus.streams.file.NodeFiles;
+import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Answers the requests of members for stored files. Thread-safe. */
 final class FileRoutes {
@@ -30,22 +26,21 @@ final class FileRoutes {
     /** With more than 1 MiB in flight, a slow route between nodes delays the messages of all rooms. */
     private static final int MAX_CHUNKS = 4;
 
-    private static final long REQUEST_WAIT_MILLIS = 200;
-    private static final long CHUNK_WAIT_MILLIS = 1_000;
-    private static final Problem BUSY =
-            Problem.of(503, "busy", "This node is moving as many files as it can at a time; try again.");
+    private static final Duration REQUEST_WAIT = Duration.ofMillis(200);
+    private static final Duration CHUNK_WAIT = Duration.ofMillis(1_000);
+    private static final String BUSY = "This node is moving as many files as it can at a time; try again.";
 
     private final ControlPlane control;
     private final NodeFiles files;
-    private final Semaphore requests = new Semaphore(MAX_REQUESTS, true);
-    private final Semaphore chunks = new Semaphore(MAX_CHUNKS, true);
+    private final RequestPermits requests = new RequestPermits(MAX_REQUESTS, REQUEST_WAIT, BUSY);
+    private final RequestPermits chunks = new RequestPermits(MAX_CHUNKS, CHUNK_WAIT, BUSY);
 
     FileRoutes(ControlPlane control, NodeFiles files) {
         this.control = control;
         this.files = files;
     }
 
-    HttpAnswer list(AdmittedCaller caller, RouteRequest request) {
+    Outcome<HttpAnswer> list(AdmittedCaller caller, RouteRequest request) {
         return answer(
                 caller,
                 request,
@@ -57,7 +52,7 @@ final class FileRoutes {
                                 flag(request, "all"))::writeFields)));
     }
 
-    HttpAnswer reserve(AdmittedCaller caller, RouteRequest request) {
+    Outcome<HttpAnswer> reserve(AdmittedCaller caller, RouteRequest request) {
         FileReservation wanted = body(request, FileReservation::fromJson);
         return answer(
                 caller,
@@ -66,38 +61,31 @@ final class FileRoutes {
                         .map(FileRoutes::answerOf));
     }
 
-    HttpAnswer status(AdmittedCaller caller, RouteRequest request) {
+    Outcome<HttpAnswer> status(AdmittedCaller caller, RouteRequest request) {
         return answer(caller, request, room -> room.status(request.fileId()).map(FileRoutes::answerOf));
     }
 
-    HttpAnswer delete(AdmittedCaller caller, RouteRequest request) {
+    Outcome<HttpAnswer> delete(AdmittedCaller caller, RouteRequest request) {
         return answer(caller, request, room -> room.delete(request.fileId()).map(id -> HttpAnswer.noContent()));
     }
 
-    HttpAnswer write(AdmittedCaller caller, RouteRequest request) {
+    Outcome<HttpAnswer> write(AdmittedCaller caller, RouteRequest request) {
         return answer(
                 caller,
                 request,
-                room -> within(
-                        chunks,
-                        CHUNK_WAIT_MILLIS,
-                        () -> room.write(request.fileId(), request.chunk(), request.body())
-                                .map(id -> HttpAnswer.noContent())));
+                room -> chunks.run(() -> room.write(request.fileId(), request.chunk(), request.body())
+                        .map(id -> HttpAnswer.noContent())));
     }
 
-    HttpAnswer read(AdmittedCaller caller, RouteRequest request) {
+    Outcome<HttpAnswer> read(AdmittedCaller caller, RouteRequest request) {
         return answer(
                 caller,
                 request,
-                room -> within(
-                        chunks,
-                        CHUNK_WAIT_MILLIS,
-                        () -> room.read(request.fileId(), request.chunk())
-                                .map(bytes ->
-                                        new HttpAnswer(200, FileReservation.CHUNK_TYPE, level -> bytes, Map.of()))));
+                room -> chunks.run(() -> room.read(request.fileId(), request.chunk())
+                        .map(bytes -> new HttpAnswer(200, FileReservation.CHUNK_TYPE, level -> bytes, Map.of()))));
     }
 
-    HttpAnswer complete(AdmittedCaller caller, RouteRequest request) {
+    Outcome<HttpAnswer> complete(AdmittedCaller caller, RouteRequest request) {
         SealedDescriptor descriptor = body(request, json -> new SealedDescriptor(json.requiredString("descriptor")));
         return answer(
                 caller,
@@ -105,7 +93,7 @@ final class FileRoutes {
                 room -> room.complete(request.fileId(), descriptor).map(FileRoutes::answerOf));
     }
 
-    HttpAnswer attach(AdmittedCaller caller, RouteRequest request) {
+    Outcome<HttpAnswer> attach(AdmittedCaller caller, RouteRequest request) {
         long position = body(request, json -> json.requiredLong("position"));
         if (position < 0) {
             throw new MalformedException("file", "position is a position of the queue's log, 0 or more");
@@ -133,30 +121,9 @@ final class FileRoutes {
         return HttpAnswer.json(200, status::writeFields);
     }
 
-    private HttpAnswer answer(
+    private Outcome<HttpAnswer> answer(
             AdmittedCaller caller, RouteRequest request, Function<FileAccess, Outcome<HttpAnswer>> work) {
-        Outcome<HttpAnswer> outcome = control.findAsMember(caller, request.room())
-                .flatMap(room ->
-                        within(requests, REQUEST_WAIT_MILLIS, () -> files.serve(room, caller.endpoint(), work)));
-        if (outcome instanceof Outcome.Done<HttpAnswer> done) {
-            return done.value();
-        }
-        return ProblemMapper.of(((Outcome.Refused<HttpAnswer>) outcome).rejection())
-                .answer();
-    }
-
-    private static Outcome<HttpAnswer> within(Semaphore permits, long waitMillis, Supplier<Outcome<HttpAnswer>> work) {
-        try {
-            if (permits.tryAcquire(waitMillis, TimeUnit.MILLISECONDS)) {
-                try {
-                    return work.get();
-                } finally {
-                    permits.release();
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        return Outcome.done(BUSY.answer());
+        return control.findAsMember(caller, request.room())
+                .flatMap(room -> requests.run(() -> files.serve(room, caller.endpoint(), work)));
     }
 }

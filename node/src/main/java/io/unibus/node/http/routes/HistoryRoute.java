@@ -3,13 +3,10 @@ package io.unibus.node.http.routes;
 import io.unibus.node.control.AdmittedCaller;
 import io.unibus.node.control.ControlPlane;
 import io.unibus.node.http.exchange.HttpAnswer;
-import io.unibus.node.http.exchange.Problem;
-import io.unibus.node.http.exchange.ProblemMapper;
 import io.unibus.node.http.exchange.RouteRequest;
 import io.unibus.store.Outcome;
 import io.unibus.streams.history.RoomHistories;
-import io.unibus.streams.history.stream.RecordPage;
-import java.util.concurrent.Semaphore;
+import java.time.Duration;
 
 /**
  * Answers requests for pages of histories. A page can have several MiB, so only a few are read and encoded at a time;
@@ -18,30 +15,18 @@ import java.util.concurrent.Semaphore;
 final class HistoryRoute {
     private static final int MAX_AT_ONCE = 8;
 
-    private static final Problem BUSY =
-            Problem.of(503, "busy", "This node is reading as many histories as it can at a time; try again.");
+    private static final String BUSY = "This node is reading as many histories as it can at a time; try again.";
 
     private final ControlPlane control;
-    private final Semaphore permits = new Semaphore(MAX_AT_ONCE);
+    private final RequestPermits permits = new RequestPermits(MAX_AT_ONCE, Duration.ZERO, BUSY);
 
     HistoryRoute(ControlPlane control) {
         this.control = control;
     }
 
-    HttpAnswer answer(AdmittedCaller caller, RouteRequest request) {
-        if (!permits.tryAcquire()) {
-            return BUSY.answer();
-        }
-        try {
-            Outcome<RecordPage> outcome =
-                    control.history(caller, request.room(), request.after(), request.limit(RoomHistories.MAX_RECORDS));
-            if (outcome instanceof Outcome.Done<RecordPage> done) {
-                return HistoryFormat.of(request).answer(done.value()).writtenFor(request.level());
-            }
-            return ProblemMapper.of(((Outcome.Refused<RecordPage>) outcome).rejection())
-                    .answer();
-        } finally {
-            permits.release();
-        }
+    Outcome<HttpAnswer> answer(AdmittedCaller caller, RouteRequest request) {
+        return permits.run(
+                () -> control.history(caller, request.room(), request.after(), request.limit(RoomHistories.MAX_RECORDS))
+                        .map(page -> HistoryFormat.of(request).answer(page).writtenFor(request.level())));
     }
 }

@@ -60,7 +60,8 @@ public final class HttpMetrics {
     @Inject
     public HttpMetrics(
             NodeInfo info,
-            NodeBus bus, StopKeeper restarts,
+            NodeBus bus,
+            StopKeeper restarts,
             Optional<ClusterKeeper> cluster,
             DenialCounter denials,
             ReadinessCheck readiness,
@@ -103,16 +104,14 @@ public final class HttpMetrics {
                 .classicOnly()
                 .classicUpperBounds(.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10)
                 .register(registry);
-        GaugeWithCallback.builder()
-                .name("unibus_nats_ready")
-                .help("1 while the nats-server child answers, otherwise 0.")
-                .callback(gauge -> gauge.call(bus.child().isReady() ? 1 : 0))
-                .register(registry);
-        GaugeWithCallback.builder()
-                .name("unibus_nats_restarts")
-                .help("Unplanned restarts of the nats-server child since the node started.")
-                .callback(gauge -> gauge.call(bus.child().restarts()))
-                .register(registry);
+        gauge(
+                "unibus_nats_ready",
+                "1 while the nats-server child answers, otherwise 0.",
+                () -> bus.child().isReady() ? 1 : 0);
+        gauge(
+                "unibus_nats_restarts",
+                "Unplanned restarts of the nats-server child since the node started.",
+                () -> bus.child().restarts());
         gauge(
                 "unibus_bus_websocket_connections",
                 "Connections to this node's bus through /bus, logged in or not.",
@@ -141,11 +140,10 @@ public final class HttpMetrics {
                 .labelNames("name", "version", "store")
                 .register(registry)
                 .setLabelValues(info.name(), info.version(), info.store());
-        GaugeWithCallback.builder()
-                .name("unibus_node_start_time_seconds")
-                .help("When the node started, in seconds since 1970.")
-                .callback(gauge -> gauge.call(info.startedAt().toEpochMilli() / 1e3))
-                .register(registry);
+        gauge(
+                "unibus_node_start_time_seconds",
+                "When the node started, in seconds since 1970.",
+                () -> info.startedAt().toEpochMilli() / 1e3);
     }
 
     private static void callWithEach(DenialCounter denials, CounterWithCallback.Callback counter) {
@@ -240,13 +238,11 @@ public final class HttpMetrics {
                 "unibus_cluster_problems",
                 "Number of problems in the cluster, which /status lists.",
                 () -> cluster.problems().size());
-        gauge(
-                "unibus_nats_suspensions",
-                "Always 0: an isolated node keeps its nats-server running.",
-                () -> 0);
+        gauge("unibus_nats_suspensions", "Always 0: an isolated node keeps its nats-server running.", () -> 0);
         gauge(
                 "unibus_nats_write_restarts",
-                "How often the nats-server child was restarted because it could not write.", restarts::writeRestarts);
+                "How often the nats-server child was restarted because it could not write.",
+                restarts::writeRestarts);
     }
 
     private void gauge(String name, String help, DoubleSupplier value) {

@@ -1,7 +1,6 @@
 package io.unibus.node.http.routes;
 
 import io.unibus.node.http.exchange.HttpAnswer;
-import io.unibus.node.http.exchange.Problem;
 import io.unibus.node.http.exchange.RouteRequest;
 import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.JsonWriter;
@@ -14,8 +13,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Answers requests for lists: with a page if the request has {@code limit} or {@code cursor}, otherwise with the whole
@@ -36,14 +33,11 @@ final class ListAnswers {
     private static final long HEAP_PER_LONG_LIST = 256L << 20;
 
     private static final Duration WAIT_LIMIT = Duration.ofSeconds(1);
-    private static final Problem BUSY = Problem.of(
-            503,
-            "busy",
+    private static final String BUSY =
             "This node is writing as many long lists as it can at a time; try again, or ask for pages with ?limit="
-                    + MAX_ENTRIES + ".");
+                    + MAX_ENTRIES + ".";
 
-    private final Semaphore longLists;
-    private final Duration waitLimit;
+    private final RequestPermits longLists;
 
     ListAnswers() {
         this((int) Math.max(1, Runtime.getRuntime().maxMemory() / HEAP_PER_LONG_LIST), WAIT_LIMIT);
@@ -54,8 +48,7 @@ final class ListAnswers {
      * @param waitLimit the longest wait of a further one, which is then refused
      */
     ListAnswers(int longLists, Duration waitLimit) {
-        this.longLists = new Semaphore(longLists, true);
-        this.waitLimit = waitLimit;
+        this.longLists = new RequestPermits(longLists, waitLimit, BUSY);
     }
 
     /** Returns the answer to a request for a list, or the refusal of its source. */
@@ -93,28 +86,7 @@ final class ListAnswers {
                 .apply(PageRequest.first(list.batch() + 1))
                 .flatMap(first -> first.size() <= list.batch()
                         ? Outcome.done(HttpAnswer.jsonArray(first, list.fields()))
-                        : longList(list, first, level));
-    }
-
-    private <K extends Comparable<K>, T> Outcome<HttpAnswer> longList(
-            ListSource<K, T> list, List<T> first, ApiLevel level) {
-        if (!awaitTurn()) {
-            return Outcome.done(BUSY.answer());
-        }
-        try {
-            return joinBatches(list, first, level);
-        } finally {
-            longLists.release();
-        }
-    }
-
-    private boolean awaitTurn() {
-        try {
-            return longLists.tryAcquire(waitLimit.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
+                        : longLists.run(() -> joinBatches(list, first, level)));
     }
 
     /** Writes batch after batch, so that only one is in memory, and the store is never held for long. */

@@ -50,7 +50,7 @@ public final class OperatorRoutes {
     private final ReadinessCheck readiness;
     private final HealthCheck health;
     private final StopCheck stops;
- private final StopKeeper restarts;
+    private final StopKeeper restarts;
     private final HttpMetrics metrics;
     private final DenialCounter denials;
     private final Store store;
@@ -67,7 +67,8 @@ public final class OperatorRoutes {
             Optional<ClusterKeeper> cluster,
             ReadinessCheck readiness,
             HealthCheck health,
-            StopCheck stops, StopKeeper restarts,
+            StopCheck stops,
+            StopKeeper restarts,
             HttpMetrics metrics,
             DenialCounter denials,
             Store store,
@@ -87,7 +88,7 @@ public final class OperatorRoutes {
         this.readiness = readiness;
         this.health = health;
         this.stops = stops;
-this.restarts = restarts;
+        this.restarts = restarts;
         this.metrics = metrics;
     }
 
@@ -168,7 +169,8 @@ this.restarts = restarts;
     }
 
     Outcome<StopVerdict> safeToStop(RouteRequest request) {
-        return stops.judge(request.node(), request.query("lease").filter("true"::equals).isPresent());
+        return stops.judge(
+                request.node(), request.query("lease").filter("true"::equals).isPresent());
     }
 
     private void writeDamage(List<DamagedReplica> replicas, JsonWriter json) {
@@ -237,7 +239,7 @@ this.restarts = restarts;
         json.field("address", bus.child().clientUrl());
         json.field("version", bus.child().serverVersion());
         json.field("restarts", bus.child().restarts());
- json.since(ApiLevel.V5, later -> later.array("actions", restarts.actions(), StopKeeper.Action::writeFields));
+        json.since(ApiLevel.V5, later -> later.array("actions", restarts.actions(), StopKeeper.Action::writeFields));
         bus.peers().ifPresent(peers -> json.field("peers", peers));
         bus.waitingLogins().ifPresent(waiting -> json.field("waiting_logins", waiting));
         bus.child().pid().ifPresent(pid -> json.field("pid", pid));
@@ -259,10 +261,6 @@ this.restarts = restarts;
     }
 
     private static void writeChecks(JsonWriter json, Map<String, String> results) {
-        json.object("checks", checks -> {
-            for (Map.Entry<String, String> check : results.entrySet()) {
-                checks.field(check.getKey(), check.getValue());
-            }
-        });
+        json.object("checks", checks -> results.forEach(checks::field));
     }
 }

@@ -3,8 +3,6 @@ package io.unibus.node.http.routes;
 import io.unibus.node.control.AdmittedCaller;
 import io.unibus.node.control.ControlPlane;
 import io.unibus.node.http.exchange.HttpAnswer;
-import io.unibus.node.http.exchange.Problem;
-import io.unibus.node.http.exchange.ProblemMapper;
 import io.unibus.node.http.exchange.RouteRequest;
 import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.internal.queue.CheckpointUpload;
@@ -12,11 +10,10 @@ import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import io.unibus.store.Outcome;
 import io.unibus.streams.history.queue.FramePage;
 import io.unibus.streams.history.queue.QueueAccess;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -26,19 +23,18 @@ import java.util.function.Function;
 final class QueueRoutes {
     private static final int MAX_AT_ONCE = 6;
     /** Lets a burst pass, as when many workers start together. */
-    private static final long WAIT_MILLIS = 200;
+    private static final Duration WAIT_LIMIT = Duration.ofMillis(200);
 
-    private static final Problem BUSY =
-            Problem.of(503, "busy", "This node is serving as many queues as it can at a time; try again.");
+    private static final String BUSY = "This node is serving as many queues as it can at a time; try again.";
 
     private final ControlPlane control;
-    private final Semaphore permits = new Semaphore(MAX_AT_ONCE, true);
+    private final RequestPermits permits = new RequestPermits(MAX_AT_ONCE, WAIT_LIMIT, BUSY);
 
     QueueRoutes(ControlPlane control) {
         this.control = control;
     }
 
-    HttpAnswer list(AdmittedCaller caller, RouteRequest request) {
+    Outcome<HttpAnswer> list(AdmittedCaller caller, RouteRequest request) {
         return answer(caller, request, queue -> {
             List<StoredCheckpoint> checkpoints = request.query("salvage").equals(Optional.of("true"))
                     ? queue.remainingCheckpoints(caller.endpoint())
@@ -49,7 +45,7 @@ final class QueueRoutes {
         });
     }
 
-    HttpAnswer upload(AdmittedCaller caller, RouteRequest request) {
+    Outcome<HttpAnswer> upload(AdmittedCaller caller, RouteRequest request) {
         return answer(
                 caller,
                 request,
@@ -59,7 +55,7 @@ final class QueueRoutes {
                         .map(upload -> HttpAnswer.noContent()));
     }
 
-    HttpAnswer read(AdmittedCaller caller, RouteRequest request) {
+    Outcome<HttpAnswer> read(AdmittedCaller caller, RouteRequest request) {
         return answer(
                 caller,
                 request,
@@ -74,7 +70,7 @@ final class QueueRoutes {
                         String.valueOf(part.upload().size()));
     }
 
-    HttpAnswer frames(AdmittedCaller caller, RouteRequest request) {
+    Outcome<HttpAnswer> frames(AdmittedCaller caller, RouteRequest request) {
         return answer(
                 caller,
                 request,
@@ -82,31 +78,10 @@ final class QueueRoutes {
                         HistoryFormat.of(request).answer(queue.frames(request.positions(FramePage.MAX_POSITIONS)))));
     }
 
-    private HttpAnswer answer(
+    private Outcome<HttpAnswer> answer(
             AdmittedCaller caller, RouteRequest request, Function<QueueAccess, Outcome<HttpAnswer>> work) {
-        Outcome<HttpAnswer> outcome = control.queue(caller, request.room()).flatMap(queue -> {
-            if (!awaitPermit()) {
-                return Outcome.done(BUSY.answer());
-            }
-            try {
-                return work.apply(queue).map(answer -> answer.writtenFor(request.level()));
-            } finally {
-                permits.release();
-            }
-        });
-        if (outcome instanceof Outcome.Done<HttpAnswer> done) {
-            return done.value();
-        }
-        return ProblemMapper.of(((Outcome.Refused<HttpAnswer>) outcome).rejection())
-                .answer();
-    }
-
-    private boolean awaitPermit() {
-        try {
-            return permits.tryAcquire(WAIT_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
+        return control.queue(caller, request.room())
+                .flatMap(queue ->
+                        permits.run(() -> work.apply(queue).map(answer -> answer.writtenFor(request.level()))));
     }
 }
