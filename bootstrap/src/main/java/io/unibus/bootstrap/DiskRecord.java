@@ -75,6 +75,10 @@ public record DiskRecord(
         return new DiskRecord(disk, Optional.empty(), false, 0, Set.of(), Optional.empty(), false, Map.of());
     }
 
+    static DiskRecord ofUnnamedCluster(String disk) {
+        return new DiskRecord(disk, Optional.of(UNNAMED), true, 0, Set.of(), Optional.empty(), false, Map.of());
+    }
+
     /** Returns the record for a server that joins the given cluster. */
     public DiskRecord joined(String id) {
         return cluster.equals(Optional.of(id))

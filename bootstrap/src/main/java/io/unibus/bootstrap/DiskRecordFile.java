@@ -2,19 +2,13 @@ package io.unibus.bootstrap;
 
 import io.unibus.protocol.JsonObject;
 import io.unibus.store.errors.StoreUnusableException;
+import io.unibus.store.transfer.AtomicFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.DateTimeException;
 import java.util.HexFormat;
-import java.util.Optional;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
@@ -52,19 +46,9 @@ public final class DiskRecordFile {
             }
             byte[] id = new byte[ID_BYTES];
             new SecureRandom().nextBytes(id);
-            DiskRecord blank = DiskRecord.blank(HexFormat.of().formatHex(id));
-            DiskRecordFile made = new DiskRecordFile(file, blank);
-            made.update(record -> hasStreams
-                    ? new DiskRecord(
-                            record.disk(),
-                            Optional.of(DiskRecord.UNNAMED),
-                            true,
-                            record.nodes(),
-                            record.names(),
-                            record.mark(),
-                            record.diverged(),
-                            record.buckets())
-                    : record);
+            String disk = HexFormat.of().formatHex(id);
+            DiskRecordFile made = new DiskRecordFile(file, DiskRecord.blank(disk));
+            made.update(blank -> hasStreams ? DiskRecord.ofUnnamedCluster(disk) : blank);
             return made;
         } catch (IOException | IllegalArgumentException | DateTimeException e) {
             throw new BootstrapException(
@@ -89,23 +73,8 @@ public final class DiskRecordFile {
         if (next.equals(record) && Files.exists(file)) {
             return;
         }
-        Path temporary = file.resolveSibling(NAME + ".tmp");
         try {
-            Files.deleteIfExists(temporary);
-            try (FileChannel channel = FileChannel.open(
-                    temporary,
-                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-                ByteBuffer json = ByteBuffer.wrap(next.toJson());
-                while (json.hasRemaining()) {
-                    channel.write(json);
-                }
-                channel.force(true);
-            }
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            try (FileChannel directory = FileChannel.open(file.resolveSibling("."), StandardOpenOption.READ)) {
-                directory.force(true); // without this, a power failure could bring the old file back
-            }
+            AtomicFile.write(file, next.toJson());
         } catch (IOException e) {
             throw new BootstrapException(
                     file + " cannot be written: " + e + ". Make the data directory writable, and free space there", e);

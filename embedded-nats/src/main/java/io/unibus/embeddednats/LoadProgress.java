@@ -1,8 +1,6 @@
 package io.unibus.embeddednats;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.unibus.embeddednats.internal.ProcessCounters;
 
 /** Tells a child that is still reading its store from one that hangs. Only Linux shows that. Not thread-safe. */
 final class LoadProgress {
@@ -21,12 +19,7 @@ final class LoadProgress {
 
     /** Returns whether a process has read on since the last call. */
     boolean hasAdvanced(long pid) {
-        try {
-            String counter = Files.readAllLines(Path.of("/proc/" + pid + "/io")).get(0); // rchar, see proc(5)
-            return hasAdvancedTo(Long.parseLong(counter.replaceAll("\\D", "")));
-        } catch (IOException unknown) {
-            return false;
-        }
+        return hasAdvancedTo(ProcessCounters.readBytes(pid));
     }
 
     boolean hasAdvancedTo(long bytes) {

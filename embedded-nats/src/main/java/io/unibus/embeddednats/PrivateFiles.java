@@ -2,7 +2,6 @@ package io.unibus.embeddednats;
 
 import io.unibus.embeddednats.NatsServerException.Reason;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -87,12 +86,7 @@ final class PrivateFiles {
         try {
             Path temporary = temporary(target, false);
             try {
-                try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-                    ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
-                    while (bytes.hasRemaining()) {
-                        file.write(bytes);
-                    }
-                }
+                Files.write(temporary, text.getBytes(StandardCharsets.UTF_8));
                 move.from(temporary);
             } finally {
                 Files.deleteIfExists(temporary);

@@ -1,12 +1,12 @@
 package io.unibus.node;
 
 import io.unibus.store.thread.PeriodicService;
+import io.unibus.store.transfer.AtomicFile;
 import io.unibus.streams.keeper.NodeClock;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -54,15 +54,9 @@ final class ClockKeeper implements AutoCloseable {
 
     private void save() {
         NodeClock.Memory memory = clock.memory();
-        Path next = file.resolveSibling(file.getFileName() + ".tmp");
+        String text = memory.proven() + "\n" + memory.candidate() + "\n" + memory.served() + "\n";
         try {
-            Files.writeString(
-                    next,
-                    memory.proven() + "\n" + memory.candidate() + "\n" + memory.served() + "\n",
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING,
-                    StandardOpenOption.DSYNC);
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.write(file, text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) { // an older time only delays deletions
             log.debug("{} was not written: {}", file, e.getMessage());
         }

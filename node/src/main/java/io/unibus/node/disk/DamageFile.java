@@ -6,13 +6,11 @@ import io.unibus.node.disk.DamageEntry.Phase;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.StoredFormat;
+import io.unibus.store.transfer.AtomicFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.DateTimeException;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -92,7 +90,11 @@ public final class DamageFile {
         known.ifPresent(entry -> all.addAll(entry.phase() == Phase.ACCEPTED ? all.size() : 0, entry.faults()));
         Phase phase = known.map(DamageEntry::phase).filter(it -> it == Phase.LOST && faults.stream().allMatch(fault -> !fault.hasRecords() || known.get().covers(fault))).orElse(Phase.DAMAGED);
         DamageEntry entry = new DamageEntry(stream, all, clock.instant().truncatedTo(ChronoUnit.MILLIS), phase);
-        entries.put(stream, all.size() <= MAX_FAULTS ? entry : new DamageEntry(stream, List.of(entry.summary()), entry.foundAt(), phase));
+        entries.put(
+                stream,
+                all.size() <= MAX_FAULTS
+                        ? entry
+                        : new DamageEntry(stream, List.of(entry.summary()), entry.foundAt(), phase));
         return true;
     }
 
@@ -123,23 +125,13 @@ public final class DamageFile {
         List<DamageEntry> streams = entries().stream()
                 .filter(entry -> !entry.stream().equals(DamageEntry.DATABASE))
                 .toList();
-        Path unfinished = file.resolveSibling(file.getFileName() + ".tmp");
         try {
-            Files.write(unfinished, JsonWriter.object(json -> {
+            AtomicFile.write(file, JsonWriter.object(json -> {
                 FORMAT.writeField(json);
                 json.array("streams", streams, DamageEntry::writeFields);
             }));
-            sync(unfinished);
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-            sync(file.resolveSibling("."));
         } catch (IOException e) {
             log.warn("{} cannot be written, so a restart may forget the damage: {}", file, e.toString());
-        }
-    }
-
-    private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 }

@@ -13,11 +13,11 @@ import java.util.Set;
 /**
  * Writes small files with mode 0600 atomically: after a crash or a power failure, a file is either complete or absent.
  */
-final class AtomicFile {
+public final class AtomicFile {
     private AtomicFile() {}
 
     /** Writes a file, replacing an earlier one. The file is synced to disk when this returns. */
-    static void write(Path file, byte[] content) throws IOException {
+    public static void write(Path file, byte[] content) throws IOException {
         Path unfinished = file.resolveSibling(file.getFileName() + ".tmp");
         Files.deleteIfExists(unfinished); // left by a killed process
         try (FileChannel channel = FileChannel.open(
