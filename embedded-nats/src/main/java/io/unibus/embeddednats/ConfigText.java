@@ -40,12 +40,12 @@ final class ConfigText {
         out.line("port: " + (clientPort == 0 ? -1 : clientPort));
         out.value("pid_file", files.pidFile().toString());
         out.value("ports_file_dir", files.portsDirectory().toString());
-        config.clientTls().ifPresent(tls -> out.clientTls(files));
-        if (config.hasLoopbackWebSocket()) {
+        config.clientTls.ifPresent(tls -> out.clientTls(files));
+        if (config.loopbackWebSocket) {
             out.webSocket();
         }
-        config.maxPayload().ifPresent(bytes -> out.line("max_payload: " + bytes));
-        config.maxSubscriptions().ifPresent(limit -> out.line("max_subscriptions: " + limit));
+        config.maxPayload.ifPresent(bytes -> out.line("max_payload: " + bytes));
+        config.maxSubscriptions.ifPresent(limit -> out.line("max_subscriptions: " + limit));
         // By default a client is dropped unless it takes all that waits for it within 10 s. With "retry" it stays
         // while it takes anything. A write with TLS cannot be retried, so there only the longer deadline helps.
         out.value("write_deadline", "60s");
@@ -53,7 +53,7 @@ final class ConfigText {
         // The shortest that the server accepts. The supervisor waits less, then sends SIGTERM.
         out.value("lame_duck_duration", "30s");
         out.value("lame_duck_grace_period", "100ms");
-        out.debugging(config.debugMode());
+        out.debugging(config.debugMode);
         config.storeDirectory().ifPresent(directory -> out.jetStream(directory.toString(), maxStore));
         config.cluster().ifPresent(cluster -> out.cluster(cluster, files));
         out.accounts(config);
@@ -148,15 +148,15 @@ final class ConfigText {
     }
 
     private void accounts(ServerConfig config) {
-        if (!config.accounts().isEmpty()) {
+        if (!config.accounts.isEmpty()) {
             line("accounts {");
-            config.accounts().forEach(account -> account(account, config));
-            config.links().forEach(link -> relay(link, config));
+            config.accounts.forEach(account -> account(account, config));
+            config.links.forEach(link -> relay(link, config));
             line("}");
         }
-        config.systemAccount().ifPresent(account -> value("system_account", account));
-        config.noAuthUser().ifPresent(user -> value("no_auth_user", user));
-        config.authCallout().ifPresent(callout -> {
+        config.systemAccount.ifPresent(account -> value("system_account", account));
+        config.noAuthUser.ifPresent(user -> value("no_auth_user", user));
+        config.authCallout.ifPresent(callout -> {
             line("authorization {");
             line("  timeout: " + callout.timeout().toMillis() / 1000.0);
             line("  auth_callout {");
@@ -197,15 +197,15 @@ final class ConfigText {
     private static List<String> exports(NatsAccount account, ServerConfig config) {
         Stream<String> streams = Stream.concat(
                         account.exports().stream(),
-                        config.renamedImports().stream()
+                        config.renamedImports.stream()
                                 .filter(renamed -> renamed.from().equals(account.name()))
                                 .map(renamed -> new SharedSubject(renamed.subject(), renamed.to())))
                 .map(export -> "stream: " + ConfigQuoting.quoted(export.subject()) + ", accounts: "
                         + quotedList(List.of(export.account())));
-        Stream<String> services = config.links().stream()
+        Stream<String> services = config.links.stream()
                 .filter(link -> link.to().equals(account.name()))
-                .map(link -> serviceExport(link.targetSubject(), link.relay(config.links())));
-        Stream<String> forwarded = config.forwards().stream()
+                .map(link -> serviceExport(link.targetSubject(), link.relay(config.links)));
+        Stream<String> forwarded = config.forwards.stream()
                 .filter(forward -> forward.to().equals(account.name()))
                 .map(forward -> serviceExport(forward.targetSubject(), forward.from()))
                 .distinct();
@@ -215,14 +215,14 @@ final class ConfigText {
     private static List<String> imports(NatsAccount account, ServerConfig config) {
         Stream<String> streams = Stream.concat(
                 account.imports().stream().map(imported -> source("stream", imported.account(), imported.subject())),
-                config.renamedImports().stream()
+                config.renamedImports.stream()
                         .filter(renamed -> renamed.to().equals(account.name()))
                         .map(renamed -> source("stream", renamed.from(), renamed.subject()) + ", to: "
                                 + ConfigQuoting.quoted(renamed.targetSubject())));
-        Stream<String> services = config.links().stream()
+        Stream<String> services = config.links.stream()
                 .filter(link -> link.from().equals(account.name()))
-                .map(link -> source("service", link.relay(config.links()), link.subject()));
-        Stream<String> forwarded = config.forwards().stream()
+                .map(link -> source("service", link.relay(config.links), link.subject()));
+        Stream<String> forwarded = config.forwards.stream()
                 .filter(forward -> forward.from().equals(account.name()))
                 .map(forward -> source("service", forward.to(), forward.targetSubject()) + ", to: "
                         + ConfigQuoting.quoted(forward.subject()));
@@ -234,7 +234,7 @@ final class ConfigText {
      * the server would pass it on to the publisher's reply subject; the mapping diverts it.
      */
     private void relay(OneWayLink link, ServerConfig config) {
-        line("  " + ConfigQuoting.quoted(link.relay(config.links())) + ": {");
+        line("  " + ConfigQuoting.quoted(link.relay(config.links)) + ": {");
         line("    mappings: { \"_R_.>\": \"discarded.>\" }");
         list("exports", List.of(serviceExport(link.subject(), link.from())));
         list(

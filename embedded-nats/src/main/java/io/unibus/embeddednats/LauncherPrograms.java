@@ -31,11 +31,6 @@ record LauncherPrograms(Path shell, Optional<Path> setpriv, Optional<Path> setsi
                 program("setsid").filter(path -> !isBusyBox(path)));
     }
 
-    /** Returns the same programs without {@code setpriv}, for tests of machines that lack it. */
-    LauncherPrograms withoutSetpriv() {
-        return new LauncherPrograms(shell, Optional.empty(), setsid);
-    }
-
     /** Returns the real paths of the programs, as the process table shows them. */
     List<String> executables() {
         List<String> paths = new ArrayList<>();

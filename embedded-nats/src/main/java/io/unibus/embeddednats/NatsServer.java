@@ -222,7 +222,7 @@ public final class NatsServer implements AutoCloseable {
      *     same
      */
     public void replaceClientTls(ClientTls next) {
-        if (settings.config.clientTls().isEmpty()) {
+        if (settings.config.clientTls.isEmpty()) {
             throw new IllegalStateException("clients of this server connect without TLS");
         }
         tlsFiles.replaceClientTls(next, new RunDirectory(settings.runDirectory));
@@ -337,7 +337,7 @@ public final class NatsServer implements AutoCloseable {
         }
 
         public NatsServer build() {
-            if (config.clientTls().isPresent() && probeTls.isEmpty()) {
+            if (config.clientTls.isPresent() && probeTls.isEmpty()) {
                 throw new IllegalArgumentException("the readiness check needs to know what to trust: probeTls");
             }
             ConfigQuoting.requirePlain("run directory", runDirectory.toString());

@@ -66,23 +66,20 @@ record RunDirectory(Path root) {
      */
     void removeChildFiles() {
         try {
-            deleteChildFiles();
-        } catch (IOException e) {
-            throw PrivateFiles.unusable("remove old files from", root, e);
-        }
-    }
 
-    private void deleteChildFiles() throws IOException {
-        for (Path file : List.of(
-                pidFile(), routeCertificate(), routeKey(), routeAuthority(), clientCertificate(), clientKey())) {
-            Files.deleteIfExists(file);
-        }
-        if (Files.isDirectory(portsDirectory())) {
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(portsDirectory(), "*.ports")) {
-                for (Path file : files) {
-                    Files.deleteIfExists(file);
+            for (Path file : List.of(
+                    pidFile(), routeCertificate(), routeKey(), routeAuthority(), clientCertificate(), clientKey())) {
+                Files.deleteIfExists(file);
+            }
+            if (Files.isDirectory(portsDirectory())) {
+                try (DirectoryStream<Path> files = Files.newDirectoryStream(portsDirectory(), "*.ports")) {
+                    for (Path file : files) {
+                        Files.deleteIfExists(file);
+                    }
                 }
             }
+        } catch (IOException e) {
+            throw PrivateFiles.unusable("remove old files from", root, e);
         }
     }
 }

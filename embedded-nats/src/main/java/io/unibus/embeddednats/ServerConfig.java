@@ -15,21 +15,24 @@ import java.util.stream.Stream;
 public final class ServerConfig {
     private final String serverName;
     private final HostPort clients;
-    private final Optional<ClientTls> clientTls;
-    private final boolean loopbackWebSocket;
-    private final OptionalInt maxPayload;
-    private final OptionalInt maxSubscriptions;
+
+    /** The initial certificate for clients; empty when they connect without TLS. */
+    final Optional<ClientTls> clientTls;
+
+    final boolean loopbackWebSocket;
+    final OptionalInt maxPayload;
+    final OptionalInt maxSubscriptions;
     private final Optional<Path> storeDirectory;
     private final Optional<ClusterConfig> cluster;
-    private final List<NatsAccount> accounts;
-    private final List<OneWayLink> links;
-    private final List<RenamedImport> renamedImports;
-    private final List<RenamedImport> forwards;
+    final List<NatsAccount> accounts;
+    final List<OneWayLink> links;
+    final List<RenamedImport> renamedImports;
+    final List<RenamedImport> forwards;
     private final Map<String, Integer> accountPayloads;
-    private final Optional<String> systemAccount;
-    private final Optional<String> noAuthUser;
-    private final Optional<AuthCallout> authCallout;
-    private final DebugMode debugMode;
+    final Optional<String> systemAccount;
+    final Optional<String> noAuthUser;
+    final Optional<AuthCallout> authCallout;
+    final DebugMode debugMode;
 
     private ServerConfig(Builder builder) {
         serverName = builder.serverName;
@@ -64,23 +67,6 @@ public final class ServerConfig {
         return clients;
     }
 
-    /** Returns the initial certificate for clients; empty when they connect without TLS. */
-    Optional<ClientTls> clientTls() {
-        return clientTls;
-    }
-
-    boolean hasLoopbackWebSocket() {
-        return loopbackWebSocket;
-    }
-
-    OptionalInt maxPayload() {
-        return maxPayload;
-    }
-
-    OptionalInt maxSubscriptions() {
-        return maxSubscriptions;
-    }
-
     public Optional<Path> storeDirectory() {
         return storeDirectory;
     }
@@ -89,40 +75,8 @@ public final class ServerConfig {
         return cluster;
     }
 
-    List<NatsAccount> accounts() {
-        return accounts;
-    }
-
-    List<OneWayLink> links() {
-        return links;
-    }
-
-    List<RenamedImport> renamedImports() {
-        return renamedImports;
-    }
-
-    List<RenamedImport> forwards() {
-        return forwards;
-    }
-
     Optional<Integer> maxPayloadOf(String account) {
         return Optional.ofNullable(accountPayloads.get(account));
-    }
-
-    Optional<String> systemAccount() {
-        return systemAccount;
-    }
-
-    Optional<String> noAuthUser() {
-        return noAuthUser;
-    }
-
-    Optional<AuthCallout> authCallout() {
-        return authCallout;
-    }
-
-    DebugMode debugMode() {
-        return debugMode;
     }
 
     @Override

@@ -5,11 +5,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,8 +19,6 @@ final class ServerLifecycle {
 
     private final StateListener listener;
     private final LongSupplier nanoTime;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
 
     private ServerState state = ServerState.STOPPED;
     private Optional<NatsServerException> failure = Optional.empty();
@@ -178,8 +173,8 @@ final class ServerLifecycle {
     }
 
     /** Returns the reason of the suspension; empty when the server is not suspended. */
-    Optional<String> suspension() {
-        return read(() -> suspension);
+    synchronized Optional<String> suspension() {
+        return suspension;
     }
 
     /**
@@ -187,26 +182,24 @@ final class ServerLifecycle {
      * is kept until {@link #takePendingRequest}, also when the suspension is withdrawn before the supervisor has seen
      * it.
      */
-    Optional<String> pendingRequest() {
-        return read(() -> pendingRequest);
+    synchronized Optional<String> pendingRequest() {
+        return pendingRequest;
     }
 
     /**
      * Returns and clears the reason of a requested restart or suspension. Called by the supervisor, which then carries
      * the request out.
      */
-    Optional<String> takePendingRequest() {
-        return read(() -> {
-            Optional<String> taken = pendingRequest;
-            pendingRequest = Optional.empty();
-            return taken;
-        });
+    synchronized Optional<String> takePendingRequest() {
+        Optional<String> taken = pendingRequest;
+        pendingRequest = Optional.empty();
+        return taken;
     }
 
     /** Waits until the suspension is complete or withdrawn. Returns whether there is certainly no child. */
-    boolean awaitNoChild(Duration limit) throws InterruptedException {
+    synchronized boolean awaitNoChild(Duration limit) throws InterruptedException {
         boolean ignored = await(() -> suspension.isEmpty() || hasNoChild(), limit);
-        return read(this::hasNoChild);
+        return hasNoChild();
     }
 
     private boolean hasNoChild() {
@@ -215,131 +208,108 @@ final class ServerLifecycle {
     }
 
     /** Returns whether a stop is expected or requested. */
-    boolean stopExpected() {
-        return read(() -> stopExpected);
+    synchronized boolean stopExpected() {
+        return stopExpected;
     }
 
-    boolean stopRequested() {
-        return read(() -> stopRequested);
+    synchronized boolean stopRequested() {
+        return stopRequested;
     }
 
     /** Returns whether any request asks for the end of the current child: a stop, a suspension or a restart. */
-    boolean endRequested() {
-        return read(() -> stopRequested || pendingRequest.isPresent());
+    synchronized boolean endRequested() {
+        return stopRequested || pendingRequest.isPresent();
     }
 
     /** Returns the time left for the requested stop; {@link Long#MAX_VALUE} when none is requested. */
-    long stopMillisLeft() {
-        return read(
-                () -> stopRequested ? Math.max(0, (stopDeadline - nanoTime.getAsLong()) / 1_000_000) : Long.MAX_VALUE);
+    synchronized long stopMillisLeft() {
+        return stopRequested ? Math.max(0, (stopDeadline - nanoTime.getAsLong()) / 1_000_000) : Long.MAX_VALUE;
     }
 
-    ServerState state() {
-        return read(() -> state);
+    synchronized ServerState state() {
+        return state;
     }
 
-    OptionalLong pid() {
-        return read(() -> pid);
+    synchronized OptionalLong pid() {
+        return pid;
     }
 
-    Optional<String> serverId() {
-        return read(() -> serverId);
+    synchronized Optional<String> serverId() {
+        return serverId;
     }
 
-    Optional<HostPort> clients() {
-        return read(() -> clients);
+    synchronized Optional<HostPort> clients() {
+        return clients;
     }
 
-    Optional<HostPort> webSocket() {
-        return read(() -> webSocket);
+    synchronized Optional<HostPort> webSocket() {
+        return webSocket;
     }
 
-    Optional<HostPort> monitoring() {
-        return read(() -> monitoring);
+    synchronized Optional<HostPort> monitoring() {
+        return monitoring;
     }
 
     /** Returns how long the current child has been ready; empty when it is not. */
-    Optional<Duration> readyFor() {
-        return read(() -> readySince.isPresent()
+    synchronized Optional<Duration> readyFor() {
+        return readySince.isPresent()
                 ? Optional.of(Duration.ofNanos(nanoTime.getAsLong() - readySince.getAsLong()))
-                : Optional.empty());
+                : Optional.empty();
     }
 
-    boolean isAnswering() {
-        return read(() -> answering);
+    synchronized boolean isAnswering() {
+        return answering;
     }
 
-    int restarts() {
-        return read(() -> Math.max(0, launches - 1));
+    synchronized int restarts() {
+        return Math.max(0, launches - 1);
     }
 
     /** Waits until the condition holds, checking it at every change. Returns whether it holds. */
-    boolean await(BooleanSupplier condition, Duration limit) throws InterruptedException {
-        lock.lock();
-        try {
-            long left = limit.toNanos();
-            while (!condition.getAsBoolean()) {
-                if (left <= 0) {
-                    return false;
-                }
-                left = changed.awaitNanos(left);
+    synchronized boolean await(BooleanSupplier condition, Duration limit) throws InterruptedException {
+        long end = System.nanoTime() + limit.toNanos(); // a wait takes real time, whatever the clock of a test says
+        while (!condition.getAsBoolean()) {
+            long left = end - System.nanoTime();
+            if (left <= 0) {
+                return false;
             }
-            return true;
-        } finally {
-            lock.unlock();
+            TimeUnit.NANOSECONDS.timedWait(this, left);
         }
+        return true;
     }
 
     /** Waits until the condition holds. */
-    void await(BooleanSupplier condition) throws InterruptedException {
-        while (!await(condition, Duration.ofNanos(TimeUnit.HOURS.toNanos(1)))) {
-            log.trace("still waiting");
+    synchronized void await(BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            wait();
         }
     }
 
     /** Waits until the server is ready. Throws when it is not ready in time or never will be. */
-    void awaitReady(Duration timeout) throws InterruptedException {
+    synchronized void awaitReady(Duration timeout) throws InterruptedException {
         boolean decided = await(
                 () -> (state == ServerState.READY && pendingRequest.isEmpty())
                         || state == ServerState.FAILED
                         || state == ServerState.STOPPED,
                 timeout);
-        lock.lock();
-        try {
-            if (failure.isPresent()) {
-                throw failure.get().copyForThrow();
-            }
-            if (!decided) {
-                throw new NatsServerException(
-                        Reason.TIMED_OUT,
-                        "nats-server was not ready within " + timeout.toMillis() + " ms"
-                                + (problem.isEmpty() ? "" : ": " + problem));
-            }
-            if (state == ServerState.STOPPED) {
-                throw new NatsServerException(Reason.STOPPED, "the server was stopped before it was ready");
-            }
-        } finally {
-            lock.unlock();
+
+        if (failure.isPresent()) {
+            throw failure.get().copyForThrow();
+        }
+        if (!decided) {
+            throw new NatsServerException(
+                    Reason.TIMED_OUT,
+                    "nats-server was not ready within " + timeout.toMillis() + " ms"
+                            + (problem.isEmpty() ? "" : ": " + problem));
+        }
+        if (state == ServerState.STOPPED) {
+            throw new NatsServerException(Reason.STOPPED, "the server was stopped before it was ready");
         }
     }
 
-    private void change(Runnable action) {
-        lock.lock();
-        try {
-            action.run();
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private <T> T read(Supplier<T> value) {
-        lock.lock();
-        try {
-            return value.get();
-        } finally {
-            lock.unlock();
-        }
+    private synchronized void change(Runnable action) {
+        action.run();
+        notifyAll();
     }
 
     private void announce(ServerState next, String reason) {

@@ -90,14 +90,10 @@ final class Supervisor implements Runnable {
             directories.forEach(directory -> locks.add(DirectoryLock.acquire(directory)));
             config.storeDirectory().ifPresent(StoreMode.of(config)::claim);
         } catch (NatsServerException e) {
-            unlockDirectories();
+            locks.forEach(DirectoryLock::close);
+            locks.clear();
             throw e;
         }
-    }
-
-    void unlockDirectories() {
-        locks.forEach(DirectoryLock::close);
-        locks.clear();
     }
 
     @Override

@@ -9,7 +9,7 @@ final class TlsFiles {
 
     TlsFiles(ServerConfig config) {
         this.config = config;
-        this.clientTls = config.clientTls();
+        this.clientTls = config.clientTls;
     }
 
     /** Writes all certificates and keys, for a child that is about to start. */

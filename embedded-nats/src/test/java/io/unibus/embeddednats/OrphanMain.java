@@ -2,6 +2,7 @@ package io.unibus.embeddednats;
 
 import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Runs a server in a JVM that tests kill. Arguments: bin directory, data directory, with or without "setpriv". */
 final class OrphanMain {
@@ -14,7 +15,10 @@ final class OrphanMain {
                         NatsBinary.bundled().installInto(Path.of(arguments[0])),
                         Scenario.config(data).build(),
                         data)
-                .launchers(arguments[2].equals("setpriv") ? launchers : launchers.withoutSetpriv())
+                .launchers(
+                        arguments[2].equals("setpriv")
+                                ? launchers
+                                : new LauncherPrograms(launchers.shell(), Optional.empty(), launchers.setsid()))
                 .build();
         Runtime.getRuntime().addShutdownHook(new Thread(server::stop, "stop"));
         say("starting");

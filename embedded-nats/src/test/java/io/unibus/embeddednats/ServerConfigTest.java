@@ -48,7 +48,7 @@ class ServerConfigTest {
     void showsNoSecret() {
         ServerConfig config =
                 full(Path.of("/data"), new HostPort("127.0.0.1", 6222)).build();
-        assertThat(config.toString() + config.accounts() + config.cluster())
+        assertThat(config.toString() + config.accounts + config.cluster())
                 .doesNotContain("p/a")
                 .doesNotContain("s\"ys")
                 .contains("<redacted>");
@@ -69,7 +69,7 @@ class ServerConfigTest {
                         }
                         """)
                 .doesNotContain("KEY");
-        assertThat(config.clientTls().orElseThrow()).hasToString("ClientTls[<redacted>]");
+        assertThat(config.clientTls.orElseThrow()).hasToString("ClientTls[<redacted>]");
     }
 
     @Test
