@@ -10,6 +10,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -40,10 +41,10 @@ final class ClusterFormation {
     private final Backoff backoff;
 
     private final Map<Bucket, BucketStatus> open = new EnumMap<>(Bucket.class);
-    private final Map<Bucket, Long> tooFewPeersSince = new EnumMap<>(Bucket.class);
     private final Map<Bucket, Long> raisedAt = new EnumMap<>(Bucket.class);
     private final Set<Bucket> confirmed = EnumSet.noneOf(Bucket.class);
     private String waitingFor = "the servers have not answered yet";
+    private OptionalLong tooFewPeersSince = OptionalLong.empty();
     private boolean formed;
     private Optional<String> cluster = Optional.empty();
     private final Map<String, Instant> created = new TreeMap<>();
@@ -186,13 +187,10 @@ final class ClusterFormation {
         if (!(response instanceof BucketResponse.TooFewPeers)) {
             return response;
         }
-        long now = timing.nanoTime().getAsLong();
-        long since = tooFewPeersSince.computeIfAbsent(bucket, first -> now);
-        long longest = tooFewPeersSince.values().stream()
-                .mapToLong(timing::millisSince)
-                .max()
-                .orElse(timing.millisSince(since));
-        if (longest < TIMEOUT_MILLIS) {
+        if (tooFewPeersSince.isEmpty()) {
+            tooFewPeersSince = OptionalLong.of(timing.nanoTime().getAsLong());
+        }
+        if (timing.millisSince(tooFewPeersSince.getAsLong()) < TIMEOUT_MILLIS) {
             return response;
         }
         log.info("creating bucket {} with one replica for now: too few servers for {}", bucket.bucketName(), target);

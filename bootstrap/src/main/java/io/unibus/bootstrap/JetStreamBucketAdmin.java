@@ -242,19 +242,14 @@ public final class JetStreamBucketAdmin implements BucketAdmin {
         @Nullable ClusterInfo cluster = stream.getClusterInfo();
         boolean republishes = configuration.getRepublish() != null;
         int layout = BucketLayout.of(bucket, configuration);
-        if (cluster == null) { // a server without a cluster
-            return new BucketResponse.Found(
-                    new BucketStatus(configuration.getReplicas(), republishes, layout, Optional.of(""), List.of()));
-        }
-        @Nullable List<Replica> replicas = cluster.getReplicas();
-        return new BucketResponse.Found(new BucketStatus(
-                configuration.getReplicas(),
-                republishes,
-                layout,
-                Optional.ofNullable(cluster.getLeader()),
-                replicas == null
-                        ? List.of()
-                        : replicas.stream().map(JetStreamBucketAdmin::report).toList()));
+        // A server without a cluster is a leader without a name.
+        Optional<String> leader = Optional.ofNullable(cluster == null ? "" : cluster.getLeader());
+        List<Replica> replicas =
+                Optional.ofNullable(cluster).map(ClusterInfo::getReplicas).orElse(List.of());
+        List<ReplicaReport> followers =
+                replicas.stream().map(JetStreamBucketAdmin::report).toList();
+        return new BucketResponse.Found(
+                new BucketStatus(configuration.getReplicas(), republishes, layout, leader, followers));
     }
 
     private static ReplicaReport report(Replica replica) {

@@ -48,7 +48,7 @@ public final class PeerProbes implements AutoCloseable {
     private final Map<PeerAddress, CompletableFuture<Void>> running = new ConcurrentHashMap<>();
     private final Map<PeerAddress, ProbeResult> results = new ConcurrentHashMap<>();
     private final Resolver resolver;
-    private final RouteTls tls;
+    private final Supplier<Optional<SSLContext>> tls;
 
     /** Resolves a host name, which may take long. */
     @FunctionalInterface
@@ -66,7 +66,7 @@ public final class PeerProbes implements AutoCloseable {
     }
 
     PeerProbes(Supplier<Optional<SSLContext>> tls, Resolver resolver) {
-        this.tls = new RouteTls(tls);
+        this.tls = tls;
         this.resolver = resolver;
     }
 
@@ -115,7 +115,7 @@ public final class PeerProbes implements AutoCloseable {
                 return ProbeResult.without(peer, ProbeResult.Status.UNREACHABLE);
             }
             socket.setSoTimeout(ANSWER_MILLIS);
-            return greeted(peer, tls.secure(socket, peer));
+            return greeted(peer, RouteTls.secure(socket, peer, tls.get()));
         } catch (SSLException e) {
             return ProbeResult.without(peer, RouteTls.statusOf(e));
         } catch (IOException e) { // also if it disconnects immediately, like a load balancer without a backend

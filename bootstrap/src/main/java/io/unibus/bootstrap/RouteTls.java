@@ -5,28 +5,21 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.Optional;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
-/** Makes TLS handshakes with the route ports of servers, if routes use TLS. Thread-safe. */
+/** Makes TLS handshakes with the route ports of servers, if routes use TLS. */
 final class RouteTls {
-    private final Supplier<Optional<SSLContext>> contexts;
-
-    /** @param contexts returns the TLS context of the routes; empty for routes without TLS */
-    RouteTls(Supplier<Optional<SSLContext>> contexts) {
-        this.contexts = contexts;
-    }
+    private RouteTls() {}
 
     /**
      * Secures a connection to a peer, which sends nothing before the handshake.
      *
      * @return the secured connection, or the same one if routes do not use TLS
      */
-    Socket secure(Socket socket, PeerAddress peer) throws IOException {
-        Optional<SSLContext> context = contexts.get();
+    static Socket secure(Socket socket, PeerAddress peer, Optional<SSLContext> context) throws IOException {
         if (context.isEmpty()) {
             return socket;
         }

@@ -12,9 +12,6 @@ public interface ServerMonitor {
     /** Returns the names of the servers that are connected to this node's server; empty if that one does not answer. */
     Optional<Set<String>> connectedPeers();
 
-    /** Returns the problem that this node's own server reports; empty if it is healthy or does not answer. */
-    Optional<String> ownTrouble();
-
     /** Returns the id of this node's own server; empty if there is no connection to it. */
     Optional<String> ownId();
 }

@@ -29,4 +29,10 @@ public record ServerReport(
     public boolean leadsMeta() {
         return metaLeader.equals(name);
     }
+
+    /** Returns how many servers the meta group can lose, if this one leads it; negative without a quorum. */
+    public int metaTolerance() {
+        long followers = metaFollowers.stream().filter(ReplicaReport::isPresent).count();
+        return 1 + (int) followers - Quorum.majority(metaSize);
+    }
 }

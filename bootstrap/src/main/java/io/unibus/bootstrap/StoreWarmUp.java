@@ -26,11 +26,7 @@ public final class StoreWarmUp {
     private final Store store;
     private final TimeSource time;
 
-    public StoreWarmUp(Store store) {
-        this(store, TimeSource.system());
-    }
-
-    StoreWarmUp(Store store, TimeSource time) {
+    public StoreWarmUp(Store store, TimeSource time) {
         this.store = store;
         this.time = time;
     }

@@ -149,17 +149,20 @@ public final class SystemAccountMonitor implements ServerMonitor {
         return reportsOf(List.of(other), limit).stream()
                 .filter(report -> report.name().equals(other))
                 .flatMap(report -> Optional.ofNullable(report.streams().get(stream)).stream())
-                .filter(later -> hasApplied || later.digest().lastSequence() > earlier.digest().lastSequence())
+                .filter(later -> hasApplied
+                        || later.digest().lastSequence() > earlier.digest().lastSequence())
                 .map(later -> new OrderedReports(earlier, later))
                 .findFirst();
     }
 
     /** Returns whether the other server has applied all that the own one knows to be committed in a Raft group. */
     private boolean hasApplied(String group, String own, String other) {
-        byte[] filter = ("{\"account\":\"" + account + "\",\"group\":\"" + group + "\"}").getBytes(StandardCharsets.US_ASCII);
+        byte[] filter =
+                ("{\"account\":\"" + account + "\",\"group\":\"" + group + "\"}").getBytes(StandardCharsets.US_ASCII);
         Map<String, JsonValue> states = new HashMap<>();
         for (JsonValue answer : all("RAFTZ", filter, LIMIT, areFrom(List.of(own, other)))) {
-            states.put(sender(answer), JsonValueUtils.readObject(JsonValueUtils.readObject(data(answer), account), group));
+            states.put(
+                    sender(answer), JsonValueUtils.readObject(JsonValueUtils.readObject(data(answer), account), group));
         }
         return JsonValueUtils.readLong(states.getOrDefault(other, JsonValue.EMPTY_MAP), "applied", 0)
                 >= JsonValueUtils.readLong(states.getOrDefault(own, JsonValue.EMPTY_MAP), "committed", Long.MAX_VALUE);
@@ -187,14 +190,6 @@ public final class SystemAccountMonitor implements ServerMonitor {
             names.add(JsonValueUtils.readString(route, "remote_name", ""));
         }
         return names;
-    }
-
-    @Override
-    public Optional<String> ownTrouble() {
-        return own("HEALTHZ")
-                .filter(data -> !"ok".equals(JsonValueUtils.readString(data, "status", "ok")))
-                .map(data -> JsonValueUtils.readString(
-                        data, "error", JsonValueUtils.readString(data, "status", "without a reason")));
     }
 
     @Override
@@ -235,7 +230,8 @@ public final class SystemAccountMonitor implements ServerMonitor {
             Subscription subscription = connection.subscribe(inbox);
             try {
                 connection.publish(PING + question, inbox, body);
-                long deadline = System.nanoTime() + limit.plus(roundTrip().multipliedBy(2)).toNanos();
+                long deadline = System.nanoTime()
+                        + limit.plus(roundTrip().multipliedBy(2)).toNanos();
                 while (!complete.test(answers)) {
                     long left = deadline - System.nanoTime();
                     @Nullable Message answer = left > 0 ? subscription.nextMessage(Duration.ofNanos(left)) : null;

@@ -13,7 +13,6 @@ public final class FakeServers implements ServerMonitor {
     public final Queue<List<ServerReport>> earlierReports = new ArrayDeque<>();
 
     public Optional<Set<String>> peers = Optional.of(Set.of("n2", "n3"));
-    public Optional<String> trouble = Optional.empty();
 
     @Override
     public List<ServerReport> reports() {
@@ -23,11 +22,6 @@ public final class FakeServers implements ServerMonitor {
     @Override
     public Optional<Set<String>> connectedPeers() {
         return peers;
-    }
-
-    @Override
-    public Optional<String> ownTrouble() {
-        return trouble;
     }
 
     @Override

@@ -141,7 +141,8 @@ public record ClusterState(
                 .orElse(0);
         int tolerance = buckets.stream().mapToInt(BucketState::tolerance).min().orElse(0);
         if (clustered) {
-            tolerance = Math.min(tolerance, metaTolerance(meta));
+            tolerance =
+                    Math.min(tolerance, meta.map(ServerReport::metaTolerance).orElse(-1));
         }
         return new ClusterState(
                 at,
@@ -154,17 +155,6 @@ public record ClusterState(
                 Math.max(0, tolerance),
                 buckets,
                 degraded(byName, meta, clustered, size, target, buckets));
-    }
-
-    private static int metaTolerance(Optional<ServerReport> leader) {
-        return leader.map(report -> {
-                    long current = 1
-                            + report.metaFollowers().stream()
-                                    .filter(ReplicaReport::isPresent)
-                                    .count();
-                    return (int) current - Quorum.majority(report.metaSize());
-                })
-                .orElse(-1);
     }
 
     private static BucketState bucket(

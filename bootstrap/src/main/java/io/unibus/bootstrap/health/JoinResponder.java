@@ -12,7 +12,6 @@ import io.unibus.bootstrap.JoinClaim;
 import io.unibus.bootstrap.JoinNegotiation;
 import io.unibus.bootstrap.PeerAddress;
 import io.unibus.bootstrap.Quorum;
-import io.unibus.bootstrap.ReplicaReport;
 import io.unibus.bootstrap.ServerMonitor;
 import io.unibus.bootstrap.ServerReport;
 import io.unibus.bootstrap.SystemAccountMonitor;
@@ -206,11 +205,7 @@ public final class JoinResponder implements AutoCloseable {
         List<ServerReport> reports = servers.reports();
         boolean leads = reports.stream()
                 .filter(report -> report.name().equals(ownName) && report.leadsMeta())
-                .anyMatch(report -> 1
-                                + report.metaFollowers().stream()
-                                        .filter(ReplicaReport::isPresent)
-                                        .count()
-                        >= Quorum.majority(report.metaSize()));
+                .anyMatch(report -> report.metaTolerance() >= 0);
         return leads && Arrays.stream(Bucket.values()).allMatch(bucket -> buckets.confirm(bucket, CONFIRM_LIMIT));
     }
 

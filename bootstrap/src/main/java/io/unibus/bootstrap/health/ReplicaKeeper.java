@@ -2,10 +2,7 @@ package io.unibus.bootstrap.health;
 
 import io.unibus.bootstrap.BucketAdmin;
 import io.unibus.bootstrap.BucketResponse;
-import io.unibus.bootstrap.JetStreamBucketAdmin;
 import io.unibus.bootstrap.ServerMonitor;
-import io.unibus.bootstrap.SystemAccountMonitor;
-import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.thread.PeriodicService;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -53,16 +50,6 @@ public final class ReplicaKeeper implements AutoCloseable {
      * @param replicas the number of replicas that this node wants the buckets to have
      */
     public ReplicaKeeper(
-            String nodeName,
-            int replicas,
-            SystemAccountMonitor servers,
-            ConnectionSource control,
-            HeartbeatExchange heartbeats,
-            InstantSource clock) {
-        this(nodeName, replicas, servers, new JetStreamBucketAdmin(control, nodeName, servers::roundTrip), heartbeats::alive, clock);
-    }
-
-    ReplicaKeeper(
             String nodeName,
             int replicas,
             ServerMonitor servers,

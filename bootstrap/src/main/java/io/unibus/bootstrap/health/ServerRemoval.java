@@ -7,7 +7,6 @@ import io.nats.client.support.JsonParser;
 import io.nats.client.support.JsonValue;
 import io.nats.client.support.JsonValueUtils;
 import io.unibus.bootstrap.PeerId;
-import io.unibus.bootstrap.Quorum;
 import io.unibus.bootstrap.ReplicaReport;
 import io.unibus.bootstrap.ServerMonitor;
 import io.unibus.bootstrap.ServerReport;
@@ -93,7 +92,7 @@ public final class ServerRemoval {
     static Optional<Rejection> objection(
             String name, List<ServerReport> reports, Collection<String> alive, Set<String> connected) {
         ServerReport leader = reports.stream()
-                .filter(report -> report.leadsMeta() && hasMajority(report))
+                .filter(report -> report.leadsMeta() && report.metaTolerance() >= 0)
                 .findFirst()
                 .orElseThrow(() -> new QuorumUnconfirmedException(
                         "the cluster has no quorum, so no server can be removed from it", null));
@@ -114,14 +113,6 @@ public final class ServerRemoval {
             throw new QuorumUnconfirmedException("a bucket has no quorum, so no server can be removed", null);
         }
         return Optional.empty();
-    }
-
-    private static boolean hasMajority(ServerReport leader) {
-        long present = 1
-                + leader.metaFollowers().stream()
-                        .filter(ReplicaReport::isPresent)
-                        .count();
-        return present >= Quorum.majority(leader.metaSize());
     }
 
     /** @param repeated whether an earlier request may have removed it */

@@ -1,6 +1,7 @@
 package io.unibus.node.bus;
 
 import io.nats.client.Connection;
+import io.unibus.bootstrap.JoinNegotiation;
 import io.unibus.embeddednats.NatsServer;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.system.ControlConnection;
@@ -14,7 +15,7 @@ import java.util.function.Supplier;
  * A temporary server without JetStream that has routes to the other nodes, and this node's connection to it.
  * Thread-safe; closed by the caller of {@link BusChild#meet}, or with the bus.
  */
-public final class RouteMeeting implements AutoCloseable {
+public final class RouteMeeting implements JoinNegotiation.Meeting, AutoCloseable {
     private final NatsServer server;
     private final ControlConnection login;
     private final Supplier<List<String>> troubles;
@@ -33,22 +34,26 @@ public final class RouteMeeting implements AutoCloseable {
     }
 
     /** Returns the connection to the account in which nodes send messages to each other. */
+    @Override
     public Connection connection() {
         return login.connection()
                 .orElseThrow(() -> new IllegalStateException("the node is not logged in to its temporary server yet"));
     }
 
     /** Returns the id of the server, which the other servers see. */
+    @Override
     public String serverId() {
         return server.serverId().orElse("");
     }
 
     /** Returns mistakes in the configuration of the cluster that the server's log reveals, as sentences. */
+    @Override
     public List<String> troubles() {
         return troubles.get();
     }
 
-    public boolean isClosed() {
+    @Override
+    public boolean isOver() {
         return closed;
     }
 

@@ -3,6 +3,7 @@ package io.unibus.node.cluster;
 import io.nats.client.Connection;
 import io.unibus.bootstrap.Bootstrap;
 import io.unibus.bootstrap.BootstrapException;
+import io.unibus.bootstrap.BucketAdmin;
 import io.unibus.bootstrap.ClusterAdmission;
 import io.unibus.bootstrap.DiskRecord;
 import io.unibus.bootstrap.DiskRecordFile;
@@ -68,6 +69,7 @@ public final class ClusterKeeper implements AutoCloseable {
     private final NodeBus bus;
     private final Bootstrap bootstrap;
     private final PeerProbes probes;
+    private final SystemAccountMonitor servers;
     private final HeartbeatExchange heartbeats;
     private final ReplicaKeeper replicas;
     private final IsolationWatch quorum;
@@ -97,7 +99,7 @@ public final class ClusterKeeper implements AutoCloseable {
                 .map(NodeConfig.ClusterConfig::listen)
                 .map(ClusterKeeper::peer)
                 .orElse(peer(config.nats()));
-        SystemAccountMonitor servers = new SystemAccountMonitor(bus.child()::systemConnection, NodeBus.CONTROL);
+        this.servers = new SystemAccountMonitor(bus.child()::systemConnection, NodeBus.CONTROL);
         String instance = UUID.randomUUID().toString();
         this.bootstrap = new Bootstrap(config.name(), bus.child()::controlConnection, servers, probes, peers, clock);
         this.heartbeats = new HeartbeatExchange(
@@ -116,12 +118,16 @@ public final class ClusterKeeper implements AutoCloseable {
                         info.startedAt(),
                         RecordKind.levelOf(RecordKind.KNOWN)),
                 clock);
-        this.replicas = new ReplicaKeeper(
-                config.name(), config.replicas(), servers, bus.child()::controlConnection, heartbeats, clock);
+        BucketAdmin buckets =
+                new JetStreamBucketAdmin(bus.child()::controlConnection, config.name(), servers::roundTrip);
+        this.replicas = new ReplicaKeeper(config.name(), config.replicas(), servers, buckets, heartbeats::alive, clock);
         this.quorum = new IsolationWatch(
-                new JetStreamBucketAdmin(bus.child()::controlConnection, config.name(), servers::roundTrip),
+                buckets,
                 servers,
-                () -> probes.probe(peers.stream().distinct().filter(peer -> !peer.equals(listen)).toList()),
+                () -> probes.probe(peers.stream()
+                        .distinct()
+                        .filter(peer -> !peer.equals(listen))
+                        .toList()),
                 () -> replicas.clusterSizeOr(disk().record().nodes()),
                 bus::setIsolated,
                 TimeSource.system());
@@ -129,7 +135,11 @@ public final class ClusterKeeper implements AutoCloseable {
                 new Leaderships.Account(NodeBus.CONTROL, bus.child()::controlConnection),
                 new Leaderships.Account(NodeBus.HISTORY, bus.child()::historyConnection));
         this.slowLeader = new SlowLeaderGuard(
-                config.name(), servers, replicas, quorum, new Leaderships(bus.child()::systemConnection, accounts, damage::damagedNodes));
+                config.name(),
+                servers,
+                replicas,
+                quorum,
+                new Leaderships(bus.child()::systemConnection, accounts, damage::damagedNodes));
         this.responder = new JoinResponder(
                 config.name(),
                 listen,
@@ -155,8 +165,9 @@ public final class ClusterKeeper implements AutoCloseable {
             DiskRecordFile file = DiskRecordFile.open(config.dataDir(), mayHaveServed());
             disk = file;
             requireStore(file.record());
-            ClusterAdmission admitted =
-                    config.cluster().isPresent() ? negotiate(file.record(), whenAdmitted) : standaloneAdmission(file.record());
+            ClusterAdmission admitted = config.cluster().isPresent()
+                    ? negotiate(file.record(), whenAdmitted)
+                    : standaloneAdmission(file.record());
             file.update(record -> record.joined(admitted.cluster()));
             admission = admitted;
         } catch (JoinRefusedException e) {
@@ -202,9 +213,9 @@ public final class ClusterKeeper implements AutoCloseable {
         MetaRepair repair = MetaRepair.before(negotiation, bus.child().storeGuard(), config.repairsDisk());
         try (RouteMeeting meeting = bus.child().meet()) {
             ServiceManager.notifyReady(); // the other hosts may not even be set up yet
-            ClusterAdmission admitted = negotiation.await(new RouteMeetingAdapter(meeting), config.bootstrapTimeout());
+            ClusterAdmission admitted = negotiation.await(meeting, config.bootstrapTimeout());
             whenAdmitted.accept(meeting.connection());
-repair.approve();
+            repair.approve();
             return admitted;
         }
     }
@@ -214,28 +225,6 @@ repair.approve();
                 record.cluster().orElse(record.disk()),
                 record.served(),
                 record.served() ? Set.of() : Set.of(record.disk()));
-    }
-
-    private record RouteMeetingAdapter(RouteMeeting routes) implements JoinNegotiation.Meeting {
-        @Override
-        public Connection connection() {
-            return routes.connection();
-        }
-
-        @Override
-        public String serverId() {
-            return routes.serverId();
-        }
-
-        @Override
-        public boolean isOver() {
-            return routes.isClosed();
-        }
-
-        @Override
-        public List<String> troubles() {
-            return routes.troubles();
-        }
     }
 
     private DiskRecordFile disk() {
@@ -310,7 +299,8 @@ repair.approve();
      */
     public void awaitReads(Store store, BooleanSupplier hasFailed) {
         try {
-            new StoreWarmUp(store).await(config.bootstrapTimeout(), () -> isClosed() || hasFailed.getAsBoolean());
+            new StoreWarmUp(store, TimeSource.system())
+                    .await(config.bootstrapTimeout(), () -> isClosed() || hasFailed.getAsBoolean());
         } catch (StoreUnusableException e) {
             throw new FatalException(ExitCode.CONFIGURATION, String.valueOf(e.getMessage()), e);
         }
@@ -415,8 +405,9 @@ repair.approve();
         return heartbeats;
     }
 
-    public ClusterSurvey survey() {
-        return new ClusterSurvey(bus);
+    /** Returns the names of the servers to which each of the named ones has a route. */
+    public Map<String, Set<String>> links(List<String> names) {
+        return servers.routesOf(names);
     }
 
     private synchronized void startPart(AutoCloseable part, Runnable start) {

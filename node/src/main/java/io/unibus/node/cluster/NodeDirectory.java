@@ -4,7 +4,6 @@ import io.unibus.bootstrap.health.Heartbeat;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.protocol.BusNode;
 import io.unibus.protocol.BusNodes;
-import io.unibus.protocol.MalformedException;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
 import java.net.URI;
@@ -87,8 +86,6 @@ public final class NodeDirectory {
                     URI.create(heartbeat.nats()),
                     urls(heartbeat.otherNats()),
                     Optional.of(heartbeat.serverId()).filter(id -> !id.isEmpty())));
-        } catch (MalformedException e) {
-            return Optional.empty();
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }

@@ -10,20 +10,22 @@ import io.unibus.node.disk.StreamKinds;
 import io.unibus.store.kv.ConnectionSource;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Asks the servers for the streams of both accounts together. Thread-safe; each call has a time limit. */
-final class ServerSurveys {
+/** Asks the servers for the streams of both accounts. Needs no quorum. Thread-safe; each call has a time limit. */
+public final class ServerSurveys {
+    /** Allows for the reports of some thousand histories. */
     private static final Duration LIMIT = Duration.ofSeconds(3);
 
     private final SystemAccountMonitor control;
     private final SystemAccountMonitor history;
 
-    ServerSurveys(ConnectionSource system) {
+    public ServerSurveys(ConnectionSource system) {
         this.control = new SystemAccountMonitor(system, NodeBus.CONTROL);
         this.history = new SystemAccountMonitor(system, NodeBus.HISTORY);
     }
@@ -52,6 +54,16 @@ final class ServerSurveys {
     /** Returns the names of the servers to which this node's has a route. */
     Set<String> others() {
         return control.connectedPeers().orElse(Set.of());
+    }
+
+    /** Returns the replicas of the buckets on all servers that answer. */
+    public ReplicaSurvey buckets() throws InterruptedException {
+        return ReplicaSurvey.take(control::reports);
+    }
+
+    /** Returns the replicas of the histories. Waits only for the named servers. */
+    public ReplicaSurvey histories(Collection<String> servers) throws InterruptedException {
+        return ReplicaSurvey.take(() -> history.reportsOf(servers, LIMIT));
     }
 
     ReplicaSurvey replicas() throws InterruptedException {

@@ -7,6 +7,7 @@ import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.damage.KnownDamage;
+import io.unibus.node.damage.ServerSurveys;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.thread.PeriodicService;
 import io.unibus.streams.file.FileIndex;
@@ -44,6 +45,7 @@ public final class HistoryCensus implements AutoCloseable {
 
     private final String ownName;
     private final JetStreamClient client;
+    private final ServerSurveys surveys;
     private final FileIndex files;
     private final SharedHistories shared;
     private final long fileMaxBytes;
@@ -70,6 +72,7 @@ public final class HistoryCensus implements AutoCloseable {
         this.damage = damage;
         this.ownName = config.name();
         this.client = new JetStreamClient(() -> bus.child().historyConnection(), System::nanoTime);
+        this.surveys = new ServerSurveys(bus.child()::systemConnection);
         this.files = files;
         this.shared = shared;
         this.fileMaxBytes = config.fileLimits().totalBytes();
@@ -122,7 +125,7 @@ public final class HistoryCensus implements AutoCloseable {
         if (servers.isEmpty() && latest.isEmpty()) {
             return Optional.empty();
         }
-        ReplicaSurvey survey = keeper.survey().histories(servers);
+        ReplicaSurvey survey = surveys.histories(servers);
         Map<String, HistoryState> found = new HashMap<>();
         for (Map.Entry<String, HistoryState> stream : byStream.entrySet()) {
             HistoryState known = stream.getValue();

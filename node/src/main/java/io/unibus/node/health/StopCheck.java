@@ -4,11 +4,10 @@ import io.unibus.bootstrap.PeerId;
 import io.unibus.bootstrap.health.ReplicaGroup;
 import io.unibus.bootstrap.health.ReplicaSurvey;
 import io.unibus.node.bus.NodeBus;
-import io.unibus.node.cluster.ClusterKeeper;
-import io.unibus.node.cluster.ClusterSurvey;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.damage.DiskRequest;
 import io.unibus.node.damage.KnownDamage;
+import io.unibus.node.damage.ServerSurveys;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
 import io.unibus.store.kv.ConnectionSource;
@@ -22,15 +21,15 @@ import javax.inject.Inject;
 public final class StopCheck {
     private final String ownName;
     private final KnownDamage damage;
- private final ConnectionSource control;
-    private final Optional<ClusterKeeper> cluster;
+    private final ConnectionSource control;
+    private final Optional<ServerSurveys> cluster;
 
     @Inject
-    public StopCheck(NodeConfig config, Optional<ClusterKeeper> cluster, KnownDamage damage, NodeBus bus) {
- this.control = bus.child()::controlConnection;
+    public StopCheck(NodeConfig config, KnownDamage damage, NodeBus bus) {
+        this.control = bus.child()::controlConnection;
         this.damage = damage;
         this.ownName = config.name();
-        this.cluster = cluster.filter(keeper -> config.cluster().isPresent());
+        this.cluster = config.cluster().map(it -> new ServerSurveys(bus.child()::systemConnection));
     }
 
     /**
@@ -45,7 +44,7 @@ public final class StopCheck {
                     : Outcome.refused(new Rejection.NodeNotFound(node));
         }
         try {
-            ClusterSurvey survey = cluster.get().survey();
+            ServerSurveys survey = cluster.get();
             ReplicaSurvey buckets = survey.buckets();
             if (buckets.meta().filter(meta -> isKnownToLack(meta, node)).isPresent()) {
                 return Outcome.refused(new Rejection.NodeNotFound(node));
@@ -53,7 +52,9 @@ public final class StopCheck {
             ReplicaSurvey histories = survey.histories(buckets.servers());
             List<String> reasons = new ArrayList<>(DamageFindings.againstStop(node, damage.all(), buckets, histories));
             reasons.addAll(StopVerdict.of(node, buckets, histories).reasons());
-            return takesLease && reasons.isEmpty() ? lease(node, buckets.servers()) : new Outcome.Done<>(new StopVerdict(node, reasons));
+            return takesLease && reasons.isEmpty()
+                    ? lease(node, buckets.servers())
+                    : new Outcome.Done<>(new StopVerdict(node, reasons));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return unsafe(node, "The node that was asked is stopping.");
@@ -62,7 +63,9 @@ public final class StopCheck {
 
     /** Takes the lease, and judges again, since a repair may have begun just before. */
     private Outcome<StopVerdict> lease(String node, Set<String> running) throws InterruptedException {
-        List<String> others = running.stream().filter(other -> !PeerId.of(other).equals(PeerId.of(node))).toList();
+        List<String> others = running.stream()
+                .filter(other -> !PeerId.of(other).equals(PeerId.of(node)))
+                .toList();
         return DiskRequest.of(DiskRequest.Action.LEASE)
                 .busyAmong(others, control)
                 .map(busy -> unsafe(node, "Node " + busy + " is about to restart its nats-server, or does not answer."))

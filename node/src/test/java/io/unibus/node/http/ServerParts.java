@@ -153,9 +153,10 @@ public final class ServerParts {
         ReadinessCheck readiness = new ReadinessCheck(store, bus, System::nanoTime, config);
         StoreIndex index = new StoreIndex(store, System::nanoTime);
         StopKeeper restarts = new StopKeeper(bus, clock, System::nanoTime);
-this.metrics = new HttpMetrics(
+        this.metrics = new HttpMetrics(
                 info,
-                bus, restarts,
+                bus,
+                restarts,
                 Optional.empty(),
                 denials,
                 readiness,
@@ -190,7 +191,8 @@ this.metrics = new HttpMetrics(
                         Optional.empty(),
                         readiness,
                         new HealthCheck(config, Optional.empty(), census, tls, Optional.empty(), damage, clock),
-                        new StopCheck(config, Optional.empty(), damage, bus), restarts,
+                        new StopCheck(config, damage, bus),
+                        restarts,
                         metrics,
                         denials,
                         store,

@@ -41,7 +41,7 @@ final class ClusterAnswer {
         state.metaLeader().ifPresent(leader -> json.field("meta_leader", leader));
         json.strings("problems", keeper.problems());
         json.since(ApiLevel.V2, later -> later.object("record_level", keeper.recordGate()::writeFields));
-        Map<String, Set<String>> links = keeper.survey().links(state.servers());
+        Map<String, Set<String>> links = keeper.links(state.servers());
         Map<String, Duration> clocks = keeper.heartbeats().clockOffsets();
         json.array("nodes", nodes(), (node, object) -> {
             writeNode(node, object);

@@ -21,12 +21,12 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class PeriodicTaskIT {
+class ClusterMonitoringIT {
     private final List<AutoCloseable> closers = new ArrayList<>();
     private final PeerProbes probes = new PeerProbes(Optional::empty);
     private final TestCluster cluster;
 
-    PeriodicTaskIT() throws IOException {
+    ClusterMonitoringIT() throws IOException {
         cluster = new TestCluster(3);
     }
 
@@ -79,12 +79,13 @@ class PeriodicTaskIT {
     }
 
     private ReplicaKeeper keeper(int index) throws Exception {
+        SystemAccountMonitor servers = new SystemAccountMonitor(cluster.system(index), "CONTROL");
         ReplicaKeeper keeper = new ReplicaKeeper(
                 TestCluster.name(index),
                 3,
-                new SystemAccountMonitor(cluster.system(index), "CONTROL"),
-                cluster.control(index),
-                heartbeats(index, TestCluster.name(index), "i" + index, "1", Duration.ZERO),
+                servers,
+                new JetStreamBucketAdmin(cluster.control(index), TestCluster.name(index), servers::roundTrip),
+                heartbeats(index, TestCluster.name(index), "i" + index, "1", Duration.ZERO)::alive,
                 InstantSource.system());
         closers.add(keeper);
         keeper.start();
@@ -165,8 +166,6 @@ class PeriodicTaskIT {
         }
         createBuckets(3);
         SystemAccountMonitor queries = new SystemAccountMonitor(cluster.system(0), "CONTROL");
-        TestCluster.await(
-                "health", HangLimit.DURATION, () -> queries.ownTrouble().isEmpty());
         TestCluster.await("reports", HangLimit.DURATION, () -> queries.reports().size() == 3);
         assertThat(queries.connectedPeers()).contains(Set.of("n2", "n3"));
         assertThat(queries.ownId()).contains(cluster.serverId(0));
