@@ -14,9 +14,8 @@ import io.unibus.node.http.transport.AddressQuota;
 import io.unibus.node.http.transport.DnsRebindingFilter;
 import io.unibus.node.http.transport.HttpLimits;
 import io.unibus.node.http.transport.HttpListeners;
-import io.unibus.node.http.transport.HttpVersionFilter;
 import io.unibus.node.http.transport.ProblemResponses;
-import io.unibus.node.http.transport.TransferEncodingFilter;
+import io.unibus.node.http.transport.RequestFramingFilter;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -76,7 +75,7 @@ public final class HttpServer implements AutoCloseable {
 
     private HttpHandler handler(HostPort address, OwnAuthorities authorities) {
         HttpHandler own = new DnsRebindingFilter(address, authorities, limits, drain);
-        return new ProblemResponses(limits, new HttpVersionFilter(limits, new TransferEncodingFilter(limits, own)));
+        return new ProblemResponses(limits, new RequestFramingFilter(limits, own));
     }
 
     /**

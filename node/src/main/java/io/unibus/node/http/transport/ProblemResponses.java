@@ -4,7 +4,6 @@ import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.StatusCodes;
 import io.unibus.node.http.exchange.Problem;
-import org.jspecify.annotations.Nullable;
 
 /** Adds a problem document to the errors that Undertow answers by itself, without a body. */
 public final class ProblemResponses implements HttpHandler {
@@ -23,22 +22,16 @@ public final class ProblemResponses implements HttpHandler {
     }
 
     private boolean fill(HttpServerExchange exchange) {
-        @Nullable
-        Problem problem = switch (exchange.getStatusCode()) {
+        int status = exchange.getStatusCode();
+        if (status < 400) {
+            return false;
+        }
+        Problem problem = switch (status) {
             case StatusCodes.SERVICE_UNAVAILABLE ->
                 Problem.of(503, "busy", "This node is stopping, or has too many requests under way; try again.");
             case StatusCodes.REQUEST_ENTITY_TOO_LARGE -> BodyReader.BODY_TOO_LARGE;
-            default ->
-                exchange.getStatusCode() < 400
-                        ? null
-                        : Problem.of(
-                                exchange.getStatusCode(),
-                                "http-" + exchange.getStatusCode(),
-                                StatusCodes.getReason(exchange.getStatusCode()) + ".");
+            default -> Problem.of(status, "http-" + status, StatusCodes.getReason(status) + ".");
         };
-        if (problem == null) {
-            return false;
-        }
         AnswerSender.send(exchange, problem.answer(), limits);
         return true;
     }

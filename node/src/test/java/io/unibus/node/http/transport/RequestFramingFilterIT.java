@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * proxy and the node disagreed on the end of the first, a client could send requests in the name of another. So the
  * node must refuse an ambiguous request, and answer nothing after it.
  */
-class TransferEncodingFilterIT {
+class RequestFramingFilterIT {
     private static final String SECOND = "GET /livez HTTP/1.1\\r\\nHost: 127.0.0.1\\r\\n\\r\\n";
     private static final Pattern ANSWER = Pattern.compile("HTTP/1\\.[01] [0-9]{3} ");
     private static final Duration LONG = Duration.ofHours(1);
