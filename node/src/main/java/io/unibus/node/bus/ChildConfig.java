@@ -44,8 +44,7 @@ final class ChildConfig {
     ServerConfig forMeeting(ClusterKey key) {
         NodeConfig.ClusterConfig cluster = config.cluster()
                 .orElseThrow(() -> new IllegalStateException("a node without a cluster has nobody to meet"));
-        ServerConfig.Builder builder = ServerConfig.builder(config.name())
-                .cluster(clusterOf(key, cluster, routeCertificate(key).orElseThrow()));
+        ServerConfig.Builder builder = ServerConfig.builder(config.name()).cluster(clusterOf(key, cluster));
         BusAccounts.withoutStreams(
                         BusKeys.user(key, BusAccounts.SYS),
                         BusKeys.user(key, BusAccounts.CONTROL),
@@ -59,9 +58,7 @@ final class ChildConfig {
     /** Returns the configuration of the server that serves peers. */
     ServerConfig forService(ClusterKey key, OwnKeys own) {
         ServerConfig.Builder builder = ServerConfig.builder(config.name());
-        config.cluster()
-                .ifPresent(cluster -> builder.cluster(
-                        clusterOf(key, cluster, routeCertificate(key).orElseThrow())));
+        config.cluster().ifPresent(cluster -> builder.cluster(clusterOf(key, cluster)));
         clientTls().ifPresent(builder::clientTls);
         BusAccounts.of(own.sys(), own.control(), own.history(), own.peers()).forEach(builder::account);
         return BusAccounts.linkHistories(builder, config.name())
@@ -84,15 +81,6 @@ final class ChildConfig {
         return routeCertificate.map(ClusterAuthority.Leaf::context);
     }
 
-    /** Returns the certificate for routes, always the same: the probes of other nodes keep its TLS context. */
-    private Optional<ClusterAuthority.Leaf> routeCertificate(ClusterKey key) {
-        if (routeCertificate.isEmpty()) {
-            routeCertificate = config.cluster()
-                    .map(cluster -> ClusterAuthority.of(key).issue(config.name(), routeHosts(cluster), random));
-        }
-        return routeCertificate;
-    }
-
     /** Issues the certificate for clients with {@code --tls auto}. */
     TlsPair issue(ClusterKey key, Collection<String> hosts) {
         ClusterAuthority.Leaf leaf = ClusterAuthority.of(key).issue(config.name(), hosts, random);
@@ -103,10 +91,6 @@ final class ChildConfig {
     /** Returns the present certificate for clients; empty without TLS. */
     Optional<ClientTls> clientTls() {
         return tls.present().map(pair -> new ClientTls(pair.certificatePem(), pair.keyPem()));
-    }
-
-    private static MutualTls mutualTls(ClusterAuthority.Leaf leaf) {
-        return new MutualTls(leaf.certificatePem(), leaf.keyPem(), leaf.authorityPem());
     }
 
     /**
@@ -121,13 +105,16 @@ final class ChildConfig {
         return hosts;
     }
 
-    private static ClusterConfig clusterOf(
-            ClusterKey key, NodeConfig.ClusterConfig cluster, ClusterAuthority.Leaf certificate) {
+    private ClusterConfig clusterOf(ClusterKey key, NodeConfig.ClusterConfig cluster) {
+        // The certificate is issued only once, since the probes of other nodes keep its TLS context.
+        ClusterAuthority.Leaf leaf = routeCertificate.orElseGet(
+                () -> ClusterAuthority.of(key).issue(config.name(), routeHosts(cluster), random));
+        routeCertificate = Optional.of(leaf);
         return new ClusterConfig(
                 cluster.name(),
                 cluster.listen(),
                 cluster.others(),
                 Optional.of(new NatsUser.Password(ROUTE_USER, Secret.of(key.deriveText("route password")))),
-                Optional.of(mutualTls(certificate)));
+                Optional.of(new MutualTls(leaf.certificatePem(), leaf.keyPem(), leaf.authorityPem())));
     }
 }

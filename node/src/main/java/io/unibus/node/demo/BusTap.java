@@ -1,18 +1,17 @@
 package io.unibus.node.demo;
 
-import io.nats.client.AuthHandler;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Subscription;
 import io.unibus.client.Identity;
+import io.unibus.node.bus.keys.KeyLogin;
 import io.unibus.node.bus.system.ConnectionOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Subscribes to one subject of the bus over a plain NATS connection that has no room keys, to show the bytes that the
@@ -30,7 +29,9 @@ final class BusTap implements AutoCloseable {
     }
 
     static BusTap connect(String bus, Identity member, String subject) throws IOException, InterruptedException {
-        Connection connection = Nats.connect(ConnectionOptions.of(bus, "unibus demo", new Login(member))
+        // This signs whatever the server sends, so the server must be trusted.
+        KeyLogin login = new KeyLogin(member.endpoint().nkey(), member::sign);
+        Connection connection = Nats.connect(ConnectionOptions.of(bus, "unibus demo", login)
                 .connectionTimeout(LIMIT)
                 .noReconnect()
                 .errorListener(new ErrorListener() {})
@@ -56,24 +57,6 @@ final class BusTap implements AutoCloseable {
             connection.close();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Signs the server's nonce with a peer's identity. Use it only with a trusted server. */
-    private record Login(Identity identity) implements AuthHandler {
-        @Override
-        public byte[] sign(byte[] nonce) {
-            return identity.sign(nonce);
-        }
-
-        @Override
-        public char[] getID() {
-            return identity.endpoint().nkey().toCharArray();
-        }
-
-        @Override
-        public char @Nullable [] getJWT() {
-            return null;
         }
     }
 }

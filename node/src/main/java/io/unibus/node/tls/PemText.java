@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads and writes PEM (RFC 7468): labelled blocks of base64. Text between blocks is ignored. */
-final class PemText {
+public final class PemText {
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
     private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
@@ -73,7 +73,7 @@ final class PemText {
         }
     }
 
-    static String of(String kind, byte[] der) {
+    public static String of(String kind, byte[] der) {
         return "-----BEGIN " + kind + "-----\n" + LINES.encodeToString(der) + "\n-----END " + kind + "-----\n";
     }
 }

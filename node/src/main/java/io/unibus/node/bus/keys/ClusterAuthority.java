@@ -1,10 +1,10 @@
 package io.unibus.node.bus.keys;
 
+import io.unibus.node.tls.PemText;
 import io.unibus.protocol.digest.Sha256Digest;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
@@ -14,7 +14,6 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.Date;
 import java.util.HexFormat;
@@ -119,7 +118,7 @@ public final class ClusterAuthority {
 
     /** Returns the authority's own certificate. */
     public String certificatePem() {
-        return pem("CERTIFICATE", certificate);
+        return PemText.of("CERTIFICATE", certificate);
     }
 
     /** Returns the SHA-256 of the authority's own certificate, in the form that people compare: {@code 0C:E7:...}. */
@@ -179,26 +178,24 @@ public final class ClusterAuthority {
         }
 
         public String certificatePem() {
-            return pem("CERTIFICATE", certificate);
+            return PemText.of("CERTIFICATE", certificate);
         }
 
         public String authorityPem() {
-            return pem("CERTIFICATE", authority);
+            return PemText.of("CERTIFICATE", authority);
         }
 
         /** Returns the private key as PKCS #8. */
         public String keyPem() {
-            return pem("PRIVATE KEY", key);
+            return PemText.of("PRIVATE KEY", key);
         }
 
         /** Returns a TLS context that presents this certificate and trusts the authority; always the same instance. */
         public synchronized SSLContext context() {
-            SSLContext made = context;
-            if (made == null) {
-                made = newContext();
-                context = made;
+            if (context == null) {
+                context = newContext();
             }
-            return made;
+            return context;
         }
 
         private SSLContext newContext() {
@@ -274,11 +271,7 @@ public final class ClusterAuthority {
     private byte[] sign(byte[] content) throws IOException {
         ECDSASigner signer = new ECDSASigner(new HMacDSAKCalculator(new SHA256Digest()));
         signer.init(true, new ECPrivateKeyParameters(key, DOMAIN));
-        SHA256Digest digest = new SHA256Digest();
-        digest.update(content, 0, content.length);
-        byte[] hash = new byte[digest.getDigestSize()];
-        digest.doFinal(hash, 0);
-        BigInteger[] signature = signer.generateSignature(hash);
+        BigInteger[] signature = signer.generateSignature(Sha256Digest.of(content));
         return new DERSequence(new ASN1Encodable[] {new ASN1Integer(signature[0]), new ASN1Integer(signature[1])})
                 .getEncoded(ASN1Encoding.DER);
     }
@@ -302,11 +295,5 @@ public final class ClusterAuthority {
         byte[] identifier = new byte[digest.getDigestSize()];
         digest.doFinal(identifier, 0);
         return new SubjectKeyIdentifier(identifier);
-    }
-
-    private static String pem(String kind, byte[] der) {
-        String lines = Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII))
-                .encodeToString(der);
-        return "-----BEGIN " + kind + "-----\n" + lines + "\n-----END " + kind + "-----\n";
     }
 }

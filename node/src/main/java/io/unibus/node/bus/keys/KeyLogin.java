@@ -1,24 +1,23 @@
 package io.unibus.node.bus.keys;
 
 import io.nats.client.AuthHandler;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Logs in to the server with a key, by signing its nonce. */
-public final class KeyLogin implements AuthHandler {
-    private final BusKeys user;
-
+public record KeyLogin(String publicKey, UnaryOperator<byte[]> signer) implements AuthHandler {
     public KeyLogin(BusKeys user) {
-        this.user = user;
+        this(user.publicKey(), user::signNonce);
     }
 
     @Override
     public byte[] sign(byte[] nonce) {
-        return user.signNonce(nonce);
+        return signer.apply(nonce);
     }
 
     @Override
     public char[] getID() {
-        return user.publicKey().toCharArray();
+        return publicKey.toCharArray();
     }
 
     @Override
