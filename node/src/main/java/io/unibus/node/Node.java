@@ -99,7 +99,7 @@ public final class Node {
         NodeBus bus = components.bus();
         shutdown.add("nats-server", LONG_STEP_LIMIT, bus::close);
         DamageKeeper damage = components.damageKeeper();
-Optional<ClusterKeeper> cluster = components.clusterKeeper();
+        Optional<ClusterKeeper> cluster = components.clusterKeeper();
         cluster.ifPresent(keeper -> {
             directory.reserveForBuckets();
             shutdown.add("bootstrap", STEP_LIMIT, keeper::close);
@@ -107,9 +107,9 @@ Optional<ClusterKeeper> cluster = components.clusterKeeper();
         });
         CompletableFuture<Void> busStarted = inBackground("bus-start", () -> times.measure("nats-server", bus::start));
         ServerWatch server = components.serverWatch();
- shutdown.add("server monitor", STEP_LIMIT, server::close);
- server.start();
-if (cluster.isPresent()) { // the store is on the bus
+        shutdown.add("server monitor", STEP_LIMIT, server::close);
+        server.start();
+        if (cluster.isPresent()) { // the store is on the bus
             shutdown.add("disk repair", STEP_LIMIT, damage::close);
             await(busStarted);
             damage.start();
@@ -334,17 +334,8 @@ if (cluster.isPresent()) { // the store is on the bus
     }
 
     private static CompletableFuture<Void> inBackground(String name, Runnable work) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        Thread thread = DaemonThreads.create(name, () -> {
-            try {
-                work.run();
-                done.complete(null);
-            } catch (Throwable e) {
-                done.completeExceptionally(e);
-            }
-        });
-        thread.start();
-        return done;
+        return CompletableFuture.runAsync(
+                work, task -> DaemonThreads.create(name, task).start());
     }
 
     private static void await(CompletableFuture<Void> work) {

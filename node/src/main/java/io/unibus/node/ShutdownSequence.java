@@ -4,8 +4,8 @@ import io.unibus.store.thread.DaemonThreads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -48,19 +48,15 @@ final class ShutdownSequence {
         synchronized (this) {
             begun = true;
         }
-        runSteps();
-    }
-
-    synchronized boolean hasBegun() {
-        return begun;
-    }
-
-    private void runSteps() {
         synchronized (steps) {
             while (!steps.isEmpty()) {
                 run(steps.pop());
             }
         }
+    }
+
+    synchronized boolean hasBegun() {
+        return begun;
     }
 
     /** Runs one step and logs its failure. Throws nothing, so that the next step runs in any case. */
@@ -94,19 +90,10 @@ final class ShutdownSequence {
      * which does not keep the process alive.
      */
     private static boolean runWithin(Step step) throws InterruptedException, ExecutionException {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        Thread thread = DaemonThreads.create("shutdown-" + step.name(), () -> {
-            try {
-                step.action().run();
-                done.complete(null);
-            } catch (RuntimeException | Error e) {
-                done.completeExceptionally(e);
-            }
-        });
-        thread.start();
+        FutureTask<Boolean> done = new FutureTask<>(step.action(), true);
+        DaemonThreads.create("shutdown-" + step.name(), done).start();
         try {
-            done.get(step.limit().toMillis(), TimeUnit.MILLISECONDS);
-            return true;
+            return done.get(step.limit().toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             return false;
         }

@@ -34,7 +34,7 @@ public final class DirectoryWatch implements AutoCloseable {
     private Optional<OwnJar> jar = Optional.empty();
 
     /**
-     * @param onLoss is called at most once, on the thread of the watch, with the reason why the node cannot continue
+     * @param onLoss is called at each check after a loss, on the thread of the watch, with the reason why the node cannot continue
      */
     public DirectoryWatch(Path directory, Consumer<FatalException> onLoss) {
         this.directory = directory;

@@ -120,7 +120,7 @@ public final class MigrateCommand extends BaseCommand implements Callable<Intege
         SnapshotStores.ofDatabase(path).close(); // reports problems of the source first
         requireOwner(path);
         Path key = Optional.ofNullable(clusterKey).orElseGet(() -> path.resolveSibling("cluster.key"));
-        DirectoryLock lock = check ? DirectoryLock.NONE : DirectoryLock.acquire(path, online);
+        Optional<DataDirectory> lock = check ? Optional.empty() : lockDirectoryOf(path);
         try (ControlAccount account = ControlAccount.logIn(natsUrl, key, ca.file())) {
             ClusterBuckets buckets = ClusterBuckets.over(account.connection());
             ClusterBuckets.Inventory inventory = buckets.inventory();
@@ -138,7 +138,7 @@ public final class MigrateCommand extends BaseCommand implements Callable<Intege
                 return migrate(replaceUsers ? migration.replacingUsers() : migration, bus);
             }
         } finally {
-            lock.close();
+            lock.ifPresent(DataDirectory::close);
         }
     }
 
@@ -276,33 +276,22 @@ public final class MigrateCommand extends BaseCommand implements Callable<Intege
                 + " of the records were written, and are refused from now on";
     }
 
-    /** Holds the lock of the source's data directory, so that no node writes to it meanwhile. */
-    private record DirectoryLock(Optional<DataDirectory> directory) implements AutoCloseable {
-        /** Holds no lock, for work that a running node does not mind. */
-        static final DirectoryLock NONE = new DirectoryLock(Optional.empty());
-
-        /** @param online whether a node may be running, which then has the lock */
-        static DirectoryLock acquire(Path database, boolean online) {
-            Path path = Optional.ofNullable(database.getParent()).orElseGet(() -> Path.of("."));
-            if (!path.resolve("lock").toFile().exists()
-                    || (online && DataDirectory.findRunning(path).isPresent())) {
-                return NONE;
-            }
-            DataDirectory.findRunning(path).ifPresent(node -> {
-                throw new FatalException(
-                        ExitCode.TRY_AGAIN,
-                        "the node in " + path + " is running (process " + node.pid()
-                                + "), and its writes during the migration would be lost: stop it first, or give"
-                                + " --online");
-            });
-            DataDirectory directory = DataDirectory.open(path);
-            directory.lock();
-            return new DirectoryLock(Optional.of(directory));
+    /** Locks the source's data directory against writes of nodes. Online, a running node has the lock instead. */
+    private Optional<DataDirectory> lockDirectoryOf(Path source) {
+        Path path = Optional.ofNullable(source.getParent()).orElseGet(() -> Path.of("."));
+        if (!path.resolve("lock").toFile().exists()
+                || (online && DataDirectory.findRunning(path).isPresent())) {
+            return Optional.empty();
         }
-
-        @Override
-        public void close() {
-            directory.ifPresent(DataDirectory::close);
-        }
+        DataDirectory.findRunning(path).ifPresent(node -> {
+            throw new FatalException(
+                    ExitCode.TRY_AGAIN,
+                    "the node in " + path + " is running (process " + node.pid()
+                            + "), and its writes during the migration would be lost: stop it first, or give"
+                            + " --online");
+        });
+        DataDirectory directory = DataDirectory.open(path);
+        directory.lock();
+        return Optional.of(directory);
     }
 }
