@@ -22,6 +22,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -69,22 +70,19 @@ public final class NodeConfigLoader {
         HostPort http = option(NodeOption.HTTP, new HostPort("127.0.0.1", 8420), NodeConfigLoader::clientAddress);
         HostPort nats = option(NodeOption.NATS, new HostPort("127.0.0.1", 4222), NodeConfigLoader::clientAddress);
         Map<FeatureFlag, NodeConfig.EffectiveState> features = featureStates();
-        StoreKind store = Optional.ofNullable(features.get(FeatureFlag.DECENTRALIZED))
-                .filter(flag -> flag.state().equals("on"))
-                .map(flag -> StoreKind.KV)
-                .orElse(StoreKind.SQLITE);
+        StoreKind store = stateOf(FeatureFlag.DECENTRALIZED, features).equals("on") ? StoreKind.KV : StoreKind.SQLITE;
         Optional<NodeConfig.ClusterConfig> cluster = cluster(store);
         NodeConfig config = new NodeConfig(
                 dataDir,
                 option(NodeOption.NAME, hostName(), NodeConfigLoader::name),
                 http,
-                option(NodeOption.HTTP_NAMES, List.of(), NodeConfigLoader::httpNames),
+                listOption(NodeOption.HTTP_NAMES, name -> httpName(name.toLowerCase(Locale.ROOT))),
                 option(NodeOption.BUS_ORIGINS, List.of(), WebOrigin::parseList),
                 option(NodeOption.ADMIN, defaultAdminListener(http), text -> Optional.of(loopbackAddress(text))),
                 option(NodeOption.METRICS_TOKEN, Optional.empty(), text -> Optional.of(BearerToken.in(Path.of(text)))),
                 nats,
-                option(NodeOption.NATS_NAMES, List.of(), NodeConfigLoader::natsNames),
-                busAuth(features),
+                listOption(NodeOption.NATS_NAMES, name -> natsName(name.toLowerCase(Locale.ROOT))),
+                BusAuth.parse(stateOf(FeatureFlag.BUS_AUTH, features)),
                 tls(features),
                 option(NodeOption.CLUSTER_KEY, dataDir.resolve("cluster.key"), NodeConfigLoader::keyFile)
                         .toAbsolutePath(),
@@ -122,7 +120,7 @@ public final class NodeConfigLoader {
     private Optional<NodeConfig.ClusterConfig> cluster(StoreKind store) {
         Optional<OptionValues.Given> given = values.get(NodeOption.CLUSTER);
         String name = option(NodeOption.CLUSTER_NAME, "unibus", NodeConfigLoader::name);
-        List<HostPort> routes = option(NodeOption.ROUTES, List.of(), NodeConfigLoader::hostPorts);
+        List<HostPort> routes = listOption(NodeOption.ROUTES, NodeConfigLoader::fixedHostPort);
         if (given.isEmpty()) {
             values.get(NodeOption.ROUTES)
                     .ifPresent(alone -> problem(
@@ -204,6 +202,17 @@ public final class NodeConfigLoader {
         return Optional.of(new BackupConfig(directory.toAbsolutePath().normalize(), every, keep));
     }
 
+    private <T> List<T> listOption(NodeOption option, Function<String, T> parse) {
+        return option(
+                option,
+                List.of(),
+                text -> Arrays.stream(text.split(",", -1))
+                        .map(String::strip)
+                        .map(parse)
+                        .distinct()
+                        .toList());
+    }
+
     private <T> T option(NodeOption option, T defaultValue, Function<String, T> parse) {
         Optional<OptionValues.Given> given = values.get(option);
         if (given.isEmpty()) {
@@ -233,10 +242,7 @@ public final class NodeConfigLoader {
     }
 
     private TlsConfig tls(Map<FeatureFlag, NodeConfig.EffectiveState> features) {
-        TlsMode byFlag = Optional.ofNullable(features.get(FeatureFlag.BUS_TLS))
-                .filter(flag -> flag.state().equals("on"))
-                .map(flag -> TlsMode.AUTO)
-                .orElse(TlsMode.OFF);
+        TlsMode byFlag = stateOf(FeatureFlag.BUS_TLS, features).equals("on") ? TlsMode.AUTO : TlsMode.OFF;
         TlsMode mode = option(NodeOption.TLS, byFlag, TlsMode::parse);
         Optional<Path> certificate = tlsFile(NodeOption.TLS_CERT, mode);
         Optional<Path> key = tlsFile(NodeOption.TLS_KEY, mode);
@@ -310,34 +316,17 @@ public final class NodeConfigLoader {
         }
     }
 
-    private static BusAuth busAuth(Map<FeatureFlag, NodeConfig.EffectiveState> features) {
-        return Optional.ofNullable(features.get(FeatureFlag.BUS_AUTH))
-                .map(flag -> BusAuth.parse(flag.state()))
-                .orElse(BusAuth.OFF);
+    private static String stateOf(FeatureFlag flag, Map<FeatureFlag, NodeConfig.EffectiveState> features) {
+        return Objects.requireNonNull(features.get(flag)).state();
     }
 
-    /** Parses names in the form that requests have in the field {@code Host}: in lower case, without spaces. */
-    private static List<String> httpNames(String text) {
-        return Arrays.stream(text.split(",", -1))
-                .map(name -> name.strip().toLowerCase(Locale.ROOT))
-                .map(NodeConfigLoader::httpName)
-                .distinct()
-                .toList();
-    }
-
+    /** Checks a name in the form that requests have in the field {@code Host}: in lower case, without spaces. */
     private static String httpName(String text) {
         if (!HTTP_NAME.matcher(text).matches()) {
             throw new IllegalArgumentException(
                     "it must be names like bus.example or bus.example:8443, with commas; a URL cannot have one with an underscore");
         }
         return text;
-    }
-
-    private static List<HostPort> natsNames(String text) {
-        return Arrays.stream(text.split(",", -1))
-                .map(name -> natsName(name.strip().toLowerCase(Locale.ROOT)))
-                .distinct()
-                .toList();
     }
 
     private static HostPort natsName(String text) {
@@ -404,14 +393,6 @@ public final class NodeConfigLoader {
             throw new IllegalArgumentException("the other nodes must know the port: it cannot be 0");
         }
         return address;
-    }
-
-    private static List<HostPort> hostPorts(String text) {
-        return Arrays.stream(text.split(",", -1))
-                .map(String::strip)
-                .map(NodeConfigLoader::fixedHostPort)
-                .distinct()
-                .toList();
     }
 
     private static StoreKind storeKind(String text) {
