@@ -1,7 +1,7 @@
 package io.unibus.node.cli;
 
 import io.unibus.cli.options.BaseCommand;
-import java.util.Arrays;
+import java.util.stream.Stream;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -22,19 +22,13 @@ import picocli.CommandLine.TypeConversionException;
 final class CompletionCommand extends BaseCommand {
     @Parameters(paramLabel = "bash|zsh|fish", converter = ToShell.class, description = "The shell.")
     @SuppressWarnings("NullAway.Init") // set by picocli
-    private Shell shell;
+    private String shell;
 
-    enum Shell {
-        BASH,
-        ZSH,
-        FISH
-    }
-
-    static final class ToShell implements ITypeConverter<Shell> {
+    static final class ToShell implements ITypeConverter<String> {
         @Override
-        public Shell convert(String text) {
-            return Arrays.stream(Shell.values())
-                    .filter(shell -> shell.name().equalsIgnoreCase(text))
+        public String convert(String text) {
+            return Stream.of("bash", "zsh", "fish")
+                    .filter(text::equalsIgnoreCase)
                     .findFirst()
                     .orElseThrow(() -> new TypeConversionException("there are no completions for '" + text + "'"));
         }
@@ -43,7 +37,7 @@ final class CompletionCommand extends BaseCommand {
     @Override
     public void run() {
         CommandLine unibus = spec.root().commandLine();
-        String script = shell == Shell.FISH
+        String script = shell.equals("fish")
                 ? FishCompletion.of(unibus)
                 : AutoComplete.bash(unibus.getCommandName(), unibus); // which zsh can read
         out().println(script.stripTrailing());

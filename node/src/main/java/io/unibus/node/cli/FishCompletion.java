@@ -52,15 +52,8 @@ final class FishCompletion {
     }
 
     private void line(String condition, String what, String description) {
-        script.append("complete -c ")
-                .append(program)
-                .append(" -n ")
-                .append(quoted(condition))
-                .append(' ')
-                .append(what)
-                .append(" -d ")
-                .append(quoted(description))
-                .append('\n');
+        script.append(
+                "complete -c %s -n %s %s -d %s\n".formatted(program, quoted(condition), what, quoted(description)));
     }
 
     private static String describe(CommandSpec command) {

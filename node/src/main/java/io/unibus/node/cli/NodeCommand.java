@@ -10,6 +10,7 @@ import io.unibus.node.config.OptionValues;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -68,14 +69,13 @@ final class NodeCommand extends BaseCommand implements Callable<Integer> {
         OptionValues values = OptionValues.resolve(flags, System.getenv());
         NodeConfig config = NodeConfigLoader.load(values);
         NodeLogging.forNode(config);
-        config.risks()
-                .forEach(risk -> LoggerFactory.getLogger(NodeCommand.class).warn("insecure: {}", risk));
-        values.warnings().forEach(LoggerFactory.getLogger(NodeCommand.class)::warn);
+        Logger log = LoggerFactory.getLogger(NodeCommand.class);
+        config.risks().forEach(risk -> log.warn("insecure: {}", risk));
+        values.warnings().forEach(log::warn);
         if (!values.ofServices().isEmpty()) {
-            LoggerFactory.getLogger(NodeCommand.class)
-                    .info(
-                            "ignored environment variables that Kubernetes sets for a Service: {}",
-                            String.join(", ", values.ofServices()));
+            log.info(
+                    "ignored environment variables that Kubernetes sets for a Service: {}",
+                    String.join(", ", values.ofServices()));
         }
         return NodeProcess.run(new Node(config), stopWhenReady);
     }

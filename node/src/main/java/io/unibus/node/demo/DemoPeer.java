@@ -31,17 +31,16 @@ final class DemoPeer implements AutoCloseable {
     private final String name;
     private final Identity identity;
     private final Path seedFile;
-    private final Path stateDirectory;
+
     private final BlockingQueue<RoomMessage> read = new LinkedBlockingQueue<>();
     private final CompletableFuture<BusRoom> joined = new CompletableFuture<>();
     private final CompletableFuture<RoomId> left = new CompletableFuture<>();
     private Optional<UnibusClient> client = Optional.empty();
 
-    private DemoPeer(String name, Identity identity, Path seedFile, Path stateDirectory) {
+    private DemoPeer(String name, Identity identity, Path seedFile) {
         this.name = name;
         this.identity = identity;
         this.seedFile = seedFile;
-        this.stateDirectory = stateDirectory;
     }
 
     /**
@@ -50,7 +49,7 @@ final class DemoPeer implements AutoCloseable {
      * @param seedFile the file to create; beside it, its client keeps what it has verified
      */
     static DemoPeer of(String name, Path seedFile) {
-        return new DemoPeer(name, Identity.create(seedFile), seedFile, StateDirectory.pathBeside(seedFile));
+        return new DemoPeer(name, Identity.create(seedFile), seedFile);
     }
 
     /** Returns the handle in the allowlist. */
@@ -87,7 +86,7 @@ final class DemoPeer implements AutoCloseable {
     UnibusClient connect(URI node, Endpoint... inviters) {
         UnibusClient connected = UnibusClient.builder(node)
                 .identity(identity)
-                .state(stateDirectory)
+                .state(StateDirectory.pathBeside(seedFile))
                 .listener(new QuietListener())
                 .connect();
         client = Optional.of(connected);
