@@ -2,7 +2,7 @@ package io.unibus.bootstrap;
 
 import io.unibus.protocol.JsonObject;
 import io.unibus.store.errors.StoreUnusableException;
-import io.unibus.store.transfer.AtomicFile;
+import io.unibus.store.file.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.unibus.node;
 
+import io.unibus.store.file.AtomicFile;
 import io.unibus.store.thread.PeriodicService;
-import io.unibus.store.transfer.AtomicFile;
 import io.unibus.streams.keeper.NodeClock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

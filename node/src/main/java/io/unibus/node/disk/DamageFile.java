@@ -6,7 +6,7 @@ import io.unibus.node.disk.DamageEntry.Phase;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.StoredFormat;
-import io.unibus.store.transfer.AtomicFile;
+import io.unibus.store.file.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -88,7 +88,12 @@ public final class DamageFile {
             return false;
         }
         known.ifPresent(entry -> all.addAll(entry.phase() == Phase.ACCEPTED ? all.size() : 0, entry.faults()));
-        Phase phase = known.map(DamageEntry::phase).filter(it -> it == Phase.LOST && faults.stream().allMatch(fault -> !fault.hasRecords() || known.get().covers(fault))).orElse(Phase.DAMAGED);
+        Phase phase = known.map(DamageEntry::phase)
+                .filter(it -> it == Phase.LOST
+                        && faults.stream()
+                                .allMatch(fault ->
+                                        !fault.hasRecords() || known.get().covers(fault)))
+                .orElse(Phase.DAMAGED);
         DamageEntry entry = new DamageEntry(stream, all, clock.instant().truncatedTo(ChronoUnit.MILLIS), phase);
         entries.put(
                 stream,

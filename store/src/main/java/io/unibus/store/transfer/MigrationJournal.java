@@ -4,6 +4,7 @@ import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.StoredFormat;
+import io.unibus.store.file.AtomicFile;
 import io.unibus.store.snapshot.SnapshotException;
 import io.unibus.store.sqlite.MigrationMarkers;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.unibus.store.transfer;
+package io.unibus.store.file;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,7 +34,7 @@ public final class AtomicFile {
         syncDirectoryOf(file);
     }
 
-    static void delete(Path file) throws IOException {
+    public static void delete(Path file) throws IOException {
         if (Files.deleteIfExists(file)) {
             syncDirectoryOf(file);
         }
