@@ -23,7 +23,8 @@ public final class FakeBuckets implements BucketAdmin {
     int servers = 3;
     boolean metaLeader = true;
     public boolean quorum = true;
-    public int confirmations;
+    public Duration writeTime = Duration.ZERO;
+public int confirmations;
     boolean formed;
     long lag;
     int layout = BucketLayout.CURRENT;
@@ -70,10 +71,10 @@ public final class FakeBuckets implements BucketAdmin {
     @Override
     public boolean confirm(Bucket bucket, Duration limit) {
         confirmations++;
-        if (!quorum) {
-            silence.accept(limit);
-        }
-        return quorum;
+ if (!quorum) {
+ silence.accept(limit);
+}
+ return quorum && limit.compareTo(writeTime) >= 0;
     }
 
     @Override

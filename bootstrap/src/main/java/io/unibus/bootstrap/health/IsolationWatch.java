@@ -30,6 +30,9 @@ public final class IsolationWatch implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofMillis(500);
     private static final Duration CONFIRM_LIMIT = Duration.ofMillis(500);
 
+    /** The limit on a node that has routes to a majority, whose writes may only be slow. */
+    private static final Duration PATIENT_LIMIT = Duration.ofSeconds(4);
+
     /** Gives a starting server the time to make its routes. */
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
 
@@ -52,6 +55,7 @@ public final class IsolationWatch implements AutoCloseable {
 
     // Used by the checks alone.
     private int nextBucket;
+ private boolean reachesMajority;
     private OptionalLong suspectSince = OptionalLong.empty();
 
     /** Probes the route ports of the other nodes. */
@@ -135,7 +139,7 @@ public final class IsolationWatch implements AutoCloseable {
 
     private boolean confirm() {
         long begun = timing.nanoTime().getAsLong();
-        if (buckets.confirm(CONFIRMING.get(nextBucket), CONFIRM_LIMIT)) {
+        if (buckets.confirm(CONFIRMING.get(nextBucket), reachesMajority && suspectSince.isPresent() ? PATIENT_LIMIT : CONFIRM_LIMIT)) {
             recordWrite(begun);
             return true;
         }
@@ -148,6 +152,7 @@ public final class IsolationWatch implements AutoCloseable {
         List<ProbeResult> probed = missing > 0 ? probes.probe() : List.of();
         long stopped = count(probed, ProbeResult.Status.REFUSED);
         int majority = Quorum.majority(size);
+ reachesMajority = connected + 1 >= majority;
         boolean isCutOff = Math.min(missing, count(probed, ProbeResult.Status.UNREACHABLE)) >= majority;
         if (!isCutOff && (missing <= stopped || size - 1 - stopped < majority)) {
             clear();

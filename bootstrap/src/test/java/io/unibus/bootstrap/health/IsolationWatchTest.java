@@ -48,6 +48,17 @@ final class IsolationWatchTest {
     }
 
     @Test
+    void majorityWithSlowDisksKeepsItsPeersWhileAHostIsOff() throws InterruptedException {
+        watch.opened();
+        loseQuorum(1, "REACHABLE UNREACHABLE");
+        buckets.quorum = true;
+        buckets.writeTime = Duration.ofSeconds(2);
+        for (int second = 0; second < 30; second++) {
+            assertThat(isIsolatedAfter(1)).isFalse();
+        }
+    }
+
+    @Test
     void openingNodeIsIsolatedWithoutAWrite() throws InterruptedException {
         loseQuorum(0, "UNREACHABLE UNREACHABLE");
         assertThat(isIsolatedAfter(1)).isTrue();
