@@ -29,7 +29,8 @@ public final class ClusterBuckets {
 
     /** Manages the buckets over a connection to the account that owns them, which the caller closes. */
     public static ClusterBuckets over(Connection connection) {
-        return new ClusterBuckets(new JetStreamBucketAdmin(() -> connection, "command", () -> ROUND_TRIP), TimeSource.system());
+        return new ClusterBuckets(
+                new JetStreamBucketAdmin(() -> connection, "command", () -> ROUND_TRIP), TimeSource.system());
     }
 
     /**

@@ -44,7 +44,10 @@ final class MissingPeers implements Supplier<String> {
         }
         try {
             String missing = sentence(
-                    connected.get(), probes.latest(peers, WAIT_MILLIS), servers.ownId().orElse(""), ownName);
+                    connected.get(),
+                    probes.latest(peers, WAIT_MILLIS),
+                    servers.ownId().orElse(""),
+                    ownName);
             return missing.isEmpty() ? tooFewNodes(connected.get().size() + 1, replicas) : missing;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -24,7 +24,7 @@ public final class FakeBuckets implements BucketAdmin {
     boolean metaLeader = true;
     public boolean quorum = true;
     public Duration writeTime = Duration.ZERO;
-public int confirmations;
+    public int confirmations;
     boolean formed;
     long lag;
     int layout = BucketLayout.CURRENT;
@@ -71,10 +71,10 @@ public int confirmations;
     @Override
     public boolean confirm(Bucket bucket, Duration limit) {
         confirmations++;
- if (!quorum) {
- silence.accept(limit);
-}
- return quorum && limit.compareTo(writeTime) >= 0;
+        if (!quorum) {
+            silence.accept(limit);
+        }
+        return quorum && limit.compareTo(writeTime) >= 0;
     }
 
     @Override

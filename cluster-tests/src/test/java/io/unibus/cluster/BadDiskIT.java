@@ -95,7 +95,9 @@ final class BadDiskIT {
         for (ClusterNode node : damaged) {
             assertThat(blockOf(node.dataDirectory(), room))
                     .hasSize(Files.size(blockOf(cluster.node(3).dataDirectory(), room)));
-            assertThat(node.dataDirectory().resolve("jetstream/damaged")).as("the original, which a manual repair keeps").isDirectoryRecursivelyContaining("glob:**/kept-*/*/msgs/*.blk");
+            assertThat(node.dataDirectory().resolve("jetstream/damaged"))
+                    .as("the original, which a manual repair keeps")
+                    .isDirectoryRecursivelyContaining("glob:**/kept-*/*/msgs/*.blk");
         }
 
         assertDamagedListOfStreamsIsCopiedAtTheStart(cluster, cluster.node(3));

@@ -35,14 +35,19 @@ final class DistantStreamsIT {
 
     @Test
     void eachNodeReadsWhatOneHasWritten() throws IOException {
-        Cluster cluster = scenario.aCluster().withPartitions().with("--history-streams", "1").start().awaitReady();
+        Cluster cluster = scenario.aCluster()
+                .withPartitions()
+                .with("--history-streams", "1")
+                .start()
+                .awaitReady();
         cluster.awaitReplicas(cluster.size());
         UnibusClient writer = connect(cluster.node(1));
         cluster.slowAll();
 
         BusRoom own = roomWithMessage(writer);
         BusRoom shared = roomWithMessage(writer);
-        assertThat(RawHistory.isShared(cluster.node(1).client(owner), shared.id())).isTrue();
+        assertThat(RawHistory.isShared(cluster.node(1).client(owner), shared.id()))
+                .isTrue();
         BusRoom queue = writer.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withQueue(KEPT));
         queue.upgrade();
         queue.values().put("name", "value");
@@ -70,7 +75,8 @@ final class DistantStreamsIT {
     }
 
     private UnibusClient connect(ClusterNode node) {
-        UnibusClient client = UnibusClient.builder(node.url()).identity(owner).stateless().connect();
+        UnibusClient client =
+                UnibusClient.builder(node.url()).identity(owner).stateless().connect();
         scenario.closeAfterwards(client);
         return client;
     }

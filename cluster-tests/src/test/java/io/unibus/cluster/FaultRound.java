@@ -14,7 +14,12 @@ import java.util.stream.Collectors;
 final class FaultRound {
     /** The faults during which the nats-servers of the victims still count for the quorum. */
     private static final Set<FaultKind> LEAVES_SERVERS = Set.of(
-            FaultKind.KILL_CHILD, FaultKind.PAUSE_JVM, FaultKind.UNREAD_LOG, FaultKind.WRONG_CLOCK, FaultKind.CONGEST, FaultKind.SLOW_LINKS);
+            FaultKind.KILL_CHILD,
+            FaultKind.PAUSE_JVM,
+            FaultKind.UNREAD_LOG,
+            FaultKind.WRONG_CLOCK,
+            FaultKind.CONGEST,
+            FaultKind.SLOW_LINKS);
 
     /** The faults that leave the victims running without a quorum. */
     private static final Set<FaultKind> CUTS_OFF =

@@ -101,7 +101,10 @@ final class FileTraffic implements PeerTraffic {
     @Override
     public void judgeRestored(UnibusClient reader) {
         RoomFiles files = reader.room(rooms.get(0).id()).files();
-        assertThat(files.list()).filteredOn(file -> !unsure.contains(file.name())).map(StoredFile::id).containsExactlyInAnyOrderElementsOf(kept.keySet());
+        assertThat(files.list())
+                .filteredOn(file -> !unsure.contains(file.name()))
+                .map(StoredFile::id)
+                .containsExactlyInAnyOrderElementsOf(kept.keySet());
         kept.forEach((id, text) -> assertThat(read(files, id)).isEqualTo(text));
     }
 }

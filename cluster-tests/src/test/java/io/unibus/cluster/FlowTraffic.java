@@ -107,7 +107,8 @@ final class FlowTraffic implements PeerTraffic {
     private void finish(BusRoom room, JobHandle parent, String text) {
         int number = Retries.value("a number for " + text, PeerWorkload.LIMIT, () -> draw(room.values(), text));
         numbers.put(text, number);
-        Retries.change("the signal for " + text, "job-ended", PeerWorkload.LIMIT, () -> parent.signal(SIGNAL, "#" + number));
+        Retries.change(
+                "the signal for " + text, "job-ended", PeerWorkload.LIMIT, () -> parent.signal(SIGNAL, "#" + number));
         assertThat(parent.await(PeerWorkload.LIMIT).text()).isEqualTo(childrenOf(text) + "#" + number);
     }
 

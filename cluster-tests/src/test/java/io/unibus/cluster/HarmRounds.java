@@ -96,7 +96,8 @@ final class HarmRounds {
         nodes.get(1).stop();
         victim.stop();
         SortedMap<Long, Integer> original = StoredRecord.hashesIn(history(victim));
-        StoredRecord cut = StoredRecord.nearest(history(victim), original.lastKey() / 2).orElseThrow();
+        StoredRecord cut =
+                StoredRecord.nearest(history(victim), original.lastKey() / 2).orElseThrow();
         assertThat(cut.damage(DiskHarm.Way.CUT, random)).isTrue();
         harms++;
         long struck = System.nanoTime();
@@ -112,7 +113,14 @@ final class HarmRounds {
 
         awaitWhole();
         workload.history()
-                .add(new Fault("disk harm in an absence", Set.of(1, 2, 3), Set.of(), begin, struck, healing, System.nanoTime()));
+                .add(new Fault(
+                        "disk harm in an absence",
+                        Set.of(1, 2, 3),
+                        Set.of(),
+                        begin,
+                        struck,
+                        healing,
+                        System.nanoTime()));
         assertThat(victim.log().substring(logged)).as("the log of %s", victim).contains(DamageReports.FINDING);
         assertThat(repairsBeside(victim)).as("repairs of whole replicas").isEqualTo(repairsOfOthers);
         requireEqualHistories(original);
@@ -140,7 +148,10 @@ final class HarmRounds {
     /** Requires the original records on each disk, and the same later ones without a gap. */
     private void requireEqualHistories(SortedMap<Long, Integer> original) {
         SortedMap<Long, Integer> first = StoredRecord.hashesIn(history(cluster.node(1)));
-        assertThat(first).as("the records of node1").containsAllEntriesOf(original).hasSize(first.lastKey().intValue());
+        assertThat(first)
+                .as("the records of node1")
+                .containsAllEntriesOf(original)
+                .hasSize(first.lastKey().intValue());
         for (ClusterNode node : cluster.others(cluster.node(1))) {
             Await.until(node + " to have the records of node1", Cluster.RECOVERY_LIMIT, () -> {
                 Await.pause(POLL);

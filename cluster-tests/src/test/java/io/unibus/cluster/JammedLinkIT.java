@@ -35,7 +35,8 @@ final class JammedLinkIT {
         ClusterNode leader = cluster.awaitLeader(Bucket.ROOMS);
         cluster.others(leader).forEach(other -> connect(cluster, other).subscribe("ballast"));
         Connection source = connect(cluster, leader);
-        List<Proc> servers = cluster.nodes().stream().map(node -> node.process().child()).toList();
+        List<Proc> servers =
+                cluster.nodes().stream().map(node -> node.process().child()).toList();
         Identity owner = Identity.generate(Randoms.secure(Settings.random()));
         Rooms rooms = new Rooms(cluster.others(leader).get(0).client(owner), owner);
         AtomicBoolean isOver = new AtomicBoolean();
@@ -48,7 +49,8 @@ final class JammedLinkIT {
                     Await.pause(Duration.ofMillis(100));
                 }
             });
-            Timeline.print("the others recovered from the jam after " + awaitSteadyWrites(rooms).toMillis() + " ms");
+            Timeline.print("the others recovered from the jam after "
+                    + awaitSteadyWrites(rooms).toMillis() + " ms");
             isOver.set(true);
             ballast.awaitEnd();
         }

@@ -56,7 +56,9 @@ final class JobTraffic implements PeerTraffic {
                 JobRequest.to(SERVICE).text(text).key(text).lease(LEASE).attempts(ATTEMPTS);
         // The key makes it safe to submit again.
         JobHandle job = Retries.value(
-                "job " + text + " to be accepted", PeerWorkload.LIMIT, () -> rooms.get(peer).jobs().submit(request));
+                "job " + text + " to be accepted",
+                PeerWorkload.LIMIT,
+                () -> rooms.get(peer).jobs().submit(request));
         results.put(job.id(), job.await(PeerWorkload.LIMIT).text());
     }
 

@@ -58,7 +58,8 @@ final class MessageTraffic implements PeerTraffic {
         for (BusRoom room : rooms) {
             Queue<String> heard = new ConcurrentLinkedQueue<>();
             room.subscribe(
-                    speakers.size() % 2 == 0 ? From.beginning() : From.now(), message -> heard.add(message.text().strip()));
+                    speakers.size() % 2 == 0 ? From.beginning() : From.now(),
+                    message -> heard.add(message.text().strip()));
             speakers.add(new Speaker(room, new ConcurrentLinkedQueue<>(), heard));
         }
         return new MessageTraffic(speakers);

@@ -217,7 +217,10 @@ final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
         start(List.of("ip", "netns", "exec", name + "bridge", "python3", program.toString(), "delay", millis));
         List<String> forwards =
                 List.of("sh", "-c", "ip -d -n " + name + "bridge link show delay | grep -q 'state forwarding'");
-        Await.until("the port that delays packets", HangLimit.DURATION, () -> Command.problemOf(forwards).isEmpty());
+        Await.until(
+                "the port that delays packets",
+                HangLimit.DURATION,
+                () -> Command.problemOf(forwards).isEmpty());
     }
 
     private void limitLink(int node, String shape) {

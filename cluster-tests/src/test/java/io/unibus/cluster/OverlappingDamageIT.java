@@ -52,7 +52,8 @@ final class OverlappingDamageIT {
         two = cluster.node(2);
         three = cluster.node(3);
         try (UnibusClient client = connect()) {
-            BusRoom made = client.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofDays(1), 16 << 20)));
+            BusRoom made = client.createRoom(
+                    Optional.empty(), RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofDays(1), 16 << 20)));
             TEXTS.forEach(text -> assertThat(made.publish(text)).succeedsWithin(HangLimit.DURATION));
             room = made.id();
         }
@@ -87,7 +88,8 @@ final class OverlappingDamageIT {
         cluster.start();
 
         awaitLog(one, "is set aside");
-        Await.until("a replica to be put back", HangLimit.DURATION, () -> (one.log() + two.log()).contains("is put back"));
+        Await.until(
+                "a replica to be put back", HangLimit.DURATION, () -> (one.log() + two.log()).contains("is put back"));
         awaitLog(one, "is whole again");
         awaitLog(two, "is whole again");
         assertThat(readThrough("7")).startsWith(TEXTS.toArray(String[]::new));
@@ -107,7 +109,8 @@ final class OverlappingDamageIT {
         three.start();
 
         if (way == DiskHarm.Way.FLIP) { // a copy stalls at such a record
-cluster.others(three).forEach(node -> awaitLog(node, "is put back"));}
+            cluster.others(three).forEach(node -> awaitLog(node, "is put back"));
+        }
         cluster.awaitReady();
         publish("7");
         assertThat(readThrough("7")).containsExactly(rest.split(" ", -1));
@@ -123,10 +126,19 @@ cluster.others(three).forEach(node -> awaitLog(node, "is put back"));}
         one.restart();
         two.awaitReady();
 
-        Await.until("the advice", HangLimit.DURATION, () -> run(two, "verify").output().lines().filter(line -> line.contains("Only if that does not help")).count() == 2);
+        Await.until(
+                "the advice",
+                HangLimit.DURATION,
+                () -> run(two, "verify")
+                                .output()
+                                .lines()
+                                .filter(line -> line.contains("Only if that does not help"))
+                                .count()
+                        == 2);
         assertThat(run(two, "verify", "--accept-loss").output()).contains("Accepted loss");
 
-        Await.until("a replica to be put back", HangLimit.DURATION, () -> (one.log() + two.log()).contains("is put back"));
+        Await.until(
+                "a replica to be put back", HangLimit.DURATION, () -> (one.log() + two.log()).contains("is put back"));
         publish("7");
         assertThat(readThrough("7")).containsExactly("1", "2", "3", "5", "6", "7");
     }
@@ -159,7 +171,10 @@ cluster.others(three).forEach(node -> awaitLog(node, "is put back"));}
         one.stop();
         three.killHost();
         two.stop();
-        assertThat(StoredRecord.newestSnapshot(raftFolderOf(one)).orElseThrow().damage(DiskHarm.Way.FLIP, new Random(1))).isTrue();
+        assertThat(StoredRecord.newestSnapshot(raftFolderOf(one))
+                        .orElseThrow()
+                        .damage(DiskHarm.Way.FLIP, new Random(1)))
+                .isTrue();
         two.start();
         one.restart();
         awaitLog(one, "is set aside");
@@ -198,11 +213,15 @@ cluster.others(three).forEach(node -> awaitLog(node, "is put back"));}
         assertThat(run(three, "cluster", "safe-to-stop", "--wait").exitCode()).isZero();
         damage(one, DiskHarm.Way.FLIP);
 
-        Await.until("the repair to wait", HangLimit.DURATION, () -> run(one, "verify").output().contains("an operator is about to stop"));
+        Await.until(
+                "the repair to wait",
+                HangLimit.DURATION,
+                () -> run(one, "verify").output().contains("an operator is about to stop"));
         assertThat(one.log()).doesNotContain("restarts its nats-server");
 
         awaitLog(one, "is whole again");
-        assertThat(run(one, "status").output()).containsPattern("Restarted nats-server at .*: damaged replicas are copied again");
+        assertThat(run(one, "status").output())
+                .containsPattern("Restarted nats-server at .*: damaged replicas are copied again");
     }
 
     @Test
@@ -232,8 +251,10 @@ cluster.others(three).forEach(node -> awaitLog(node, "is put back"));}
     }
 
     private void damage(ClusterNode node, DiskHarm.Way way) throws IOException {
-        assertThat(StoredRecord.nearest(folderOf(node), 4).orElseThrow().damage(way, new Random(1))).isTrue();
-        if (way == DiskHarm.Way.FLIP && !node.isRunning()) { // only a running node finds a flip, so leave its finding as 0.4 does
+        assertThat(StoredRecord.nearest(folderOf(node), 4).orElseThrow().damage(way, new Random(1)))
+                .isTrue();
+        if (way == DiskHarm.Way.FLIP
+                && !node.isRunning()) { // only a running node finds a flip, so leave its finding as 0.4 does
             Files.writeString(node.dataDirectory().resolve("jetstream/damage.json"), """
                     {"format_version":1,"streams":[{"stream":"ROOM_%s","found_at":"2026-12-30T10:00:00Z","phase":"damaged",
                      "faults":[{"text":"a record in block 1 has a wrong checksum or length","first":4,"last":4}]}]}
@@ -242,11 +263,17 @@ cluster.others(three).forEach(node -> awaitLog(node, "is put back"));}
     }
 
     private static void awaitLog(ClusterNode node, String text) {
-        Await.until("\"" + text + "\" in the log of " + node, HangLimit.DURATION, () -> node.log().contains(text));
+        Await.until(
+                "\"" + text + "\" in the log of " + node,
+                HangLimit.DURATION,
+                () -> node.log().contains(text));
     }
 
     private Unibus.Result run(ClusterNode node, String... command) {
-        return cluster.on(node, Stream.concat(Stream.of(command), Stream.of("--data-dir=" + node.dataDirectory())).toArray(String[]::new));
+        return cluster.on(
+                node,
+                Stream.concat(Stream.of(command), Stream.of("--data-dir=" + node.dataDirectory()))
+                        .toArray(String[]::new));
     }
 
     private UnibusClient connect() {
@@ -256,14 +283,16 @@ cluster.others(three).forEach(node -> awaitLog(node, "is put back"));}
     private void publish(String text) {
         Await.until("the node to serve", HangLimit.DURATION, one::isReady);
         try (UnibusClient client = Retries.value("a connection", this::connect)) {
-            assertThat(Retries.value("the room", () -> client.room(room)).publish(text)).succeedsWithin(HangLimit.DURATION);
+            assertThat(Retries.value("the room", () -> client.room(room)).publish(text))
+                    .succeedsWithin(HangLimit.DURATION);
         }
     }
 
     private List<String> readThrough(String last) {
         List<String> texts = new CopyOnWriteArrayList<>();
         try (UnibusClient client = Retries.value("a connection", this::connect)) {
-            var unused = Retries.value("the room", () -> client.room(room)).subscribe(From.beginning(), message -> texts.add(message.text()));
+            var unused = Retries.value("the room", () -> client.room(room))
+                    .subscribe(From.beginning(), message -> texts.add(message.text()));
             Await.until("message " + last, HangLimit.DURATION, () -> texts.contains(last));
         }
         return texts;

@@ -49,7 +49,9 @@ final class PartitionIT {
         Cluster cluster = start(prepare(size));
         ClusterNode leader = cluster.awaitLeader(Bucket.USERS);
         List<ClusterNode> majority = cluster.others(leader).subList(0, cluster.quorum());
-        List<ClusterNode> minority = cluster.nodes().stream().filter(node -> !majority.contains(node)).toList();
+        List<ClusterNode> minority = cluster.nodes().stream()
+                .filter(node -> !majority.contains(node))
+                .toList();
         List<Proc> servers = serversOf(cluster);
         BusRoom moving = connect(leader).createRoom(Optional.of(new Subject(SUBJECT)), new RoomPolicy(false));
         moving.invite(revoked.endpoint());
@@ -75,13 +77,15 @@ final class PartitionIT {
         Await.pause(AFTERMATH); // the minority raises its terms
         for (ClusterNode node : minority) {
             assertThatThrownBy(() -> node.patientClient(revoked).roomsOf(revoked.endpoint()))
-                    .isInstanceOfSatisfying(ProblemException.class, e -> assertThat(e.code()).isEqualTo("quorum-unconfirmed"));
+                    .isInstanceOfSatisfying(
+                            ProblemException.class, e -> assertThat(e.code()).isEqualTo("quorum-unconfirmed"));
         }
         assertThat(doomed).noneMatch(BusMember::isConnected);
         assertThat(waiting).noneMatch(BusMember::isConnected);
 
         healUnderWrites(cluster, majority.get(0));
-        Await.until("the held logins", HangLimit.DURATION, () -> waiting.stream().allMatch(BusMember::isConnected));
+        Await.until(
+                "the held logins", HangLimit.DURATION, () -> waiting.stream().allMatch(BusMember::isConnected));
         Timeline.print("the peers that waited are back");
         Await.until("the refusals", HangLimit.DURATION, () -> doomed.stream().allMatch(BusMember::isClosed));
         assertThat(spared).allMatch(member -> member.losses() == 0);
@@ -117,14 +121,20 @@ final class PartitionIT {
     private static void dialOneWay(Cluster cluster) {
         for (ClusterNode node : cluster.nodes()) {
             for (int lower = 1; lower < node.number(); lower++) {
-                String rule = "ip rule add to " + NamespaceNetwork.NETWORK + lower + " ipproto tcp dport " + ClusterNetwork.CLUSTER_PORT + " prohibit";
-                Command.run(Stream.concat(node.here().stream(), Stream.of(rule.split(" ", -1))).toList());
+                String rule = "ip rule add to " + NamespaceNetwork.NETWORK + lower + " ipproto tcp dport "
+                        + ClusterNetwork.CLUSTER_PORT + " prohibit";
+                Command.run(Stream.concat(node.here().stream(), Stream.of(rule.split(" ", -1)))
+                        .toList());
             }
         }
     }
 
     private Cluster prepare(int size) {
-        return scenario.aCluster().withNodes(size).withPartitions().with("--bus-auth", "enforce").prepare();
+        return scenario.aCluster()
+                .withNodes(size)
+                .withPartitions()
+                .with("--bus-auth", "enforce")
+                .prepare();
     }
 
     private Cluster start(Cluster cluster) {
@@ -141,14 +151,16 @@ final class PartitionIT {
     }
 
     private UnibusClient connect(ClusterNode node) {
-        UnibusClient client = UnibusClient.builder(node.url()).identity(admin).stateless().connect();
+        UnibusClient client =
+                UnibusClient.builder(node.url()).identity(admin).stateless().connect();
         scenario.closeAfterwards(client);
         return client;
     }
 
     /** Connects one foreign client to each node, which knows of no other. */
     private List<BusMember> pin(List<ClusterNode> nodes, Identity user) {
-        List<BusMember> members = nodes.stream().map(node -> BusMember.of(node.nats(), user)).toList();
+        List<BusMember> members =
+                nodes.stream().map(node -> BusMember.of(node.nats(), user)).toList();
         members.forEach(scenario::closeAfterwards);
         Await.until("the logins", HangLimit.DURATION, () -> members.stream().allMatch(BusMember::isConnected));
         return members;

@@ -195,7 +195,8 @@ final class PeerWorkload implements AutoCloseable {
         }
         long invited = System.nanoTime();
         return members.stream()
-                .map(member -> Retries.value("room " + room.id() + " to open", LIMIT, () -> open(member, room.id(), invited)))
+                .map(member ->
+                        Retries.value("room " + room.id() + " to open", LIMIT, () -> open(member, room.id(), invited)))
                 .toList();
     }
 

@@ -88,7 +88,9 @@ final class QueueTraffic implements PeerTraffic {
                 .attempts(ATTEMPTS);
         // The key makes it safe to submit again.
         JobHandle job = Retries.value(
-                "job " + text + " to be accepted", PeerWorkload.LIMIT, () -> rooms.get(peer).jobs().submit(request));
+                "job " + text + " to be accepted",
+                PeerWorkload.LIMIT,
+                () -> rooms.get(peer).jobs().submit(request));
         assertThat(accepted.add(job.id())).as("a new id for job " + text).isTrue();
         bytes.addAndGet(padding);
         try {

@@ -35,7 +35,8 @@ final class Scenario implements BeforeAllCallback, BeforeEachCallback, AfterEach
     private static final Pattern TROUBLE =
             Pattern.compile("^\\S+Z ERROR .*|^Exception in thread .*|.*unexpected failure; please report.*");
     private static final Pattern WARNING = Pattern.compile("^\\S+Z (WARN|ERROR) ");
-    private static final Pattern ACTION = Pattern.compile("(WARN|ERROR) +(\\w+Guard|Supervisor|StopKeeper|IsolationWatch) ");
+    private static final Pattern ACTION =
+            Pattern.compile("(WARN|ERROR) +(\\w+Guard|Supervisor|StopKeeper|IsolationWatch) ");
     private static final int SHOWN_ACTIONS = 8;
     private static final int SHOWN_WARNINGS = 40;
     private static final Duration END_LIMIT = TierLimit.ofSeconds(5);

@@ -40,7 +40,10 @@ final class Settings {
         String names = System.getProperty("unibus.phases", "");
         return names.isEmpty()
                 ? phase != SuitePhase.ABSENCE || FullTier.isRunning()
-                : Stream.of(names.split(",", -1)).map(SuitePhase::valueOf).toList().contains(phase);
+                : Stream.of(names.split(",", -1))
+                        .map(SuitePhase::valueOf)
+                        .toList()
+                        .contains(phase);
     }
 
     /** Returns how long the clients of a {@link Workload} rest after each request: less loads the nodes more. */

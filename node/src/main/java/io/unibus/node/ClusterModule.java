@@ -20,7 +20,8 @@ final class ClusterModule {
 
     @Provides
     @Singleton
-    static Optional<ClusterKeeper> clusterKeeper(NodeConfig config, NodeInfo info, NodeBus bus, StreamDamage damage, InstantSource clock) {
+    static Optional<ClusterKeeper> clusterKeeper(
+            NodeConfig config, NodeInfo info, NodeBus bus, StreamDamage damage, InstantSource clock) {
         return config.store() == StoreKind.KV
                 ? Optional.of(new ClusterKeeper(config, info, bus, damage, clock))
                 : Optional.empty();

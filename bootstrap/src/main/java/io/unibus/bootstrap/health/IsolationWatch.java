@@ -55,7 +55,7 @@ public final class IsolationWatch implements AutoCloseable {
 
     // Used by the checks alone.
     private int nextBucket;
- private boolean reachesMajority;
+    private boolean reachesMajority;
     private OptionalLong suspectSince = OptionalLong.empty();
 
     /** Probes the route ports of the other nodes. */
@@ -139,7 +139,9 @@ public final class IsolationWatch implements AutoCloseable {
 
     private boolean confirm() {
         long begun = timing.nanoTime().getAsLong();
-        if (buckets.confirm(CONFIRMING.get(nextBucket), reachesMajority && suspectSince.isPresent() ? PATIENT_LIMIT : CONFIRM_LIMIT)) {
+        if (buckets.confirm(
+                CONFIRMING.get(nextBucket),
+                reachesMajority && suspectSince.isPresent() ? PATIENT_LIMIT : CONFIRM_LIMIT)) {
             recordWrite(begun);
             return true;
         }
@@ -152,7 +154,7 @@ public final class IsolationWatch implements AutoCloseable {
         List<ProbeResult> probed = missing > 0 ? probes.probe() : List.of();
         long stopped = count(probed, ProbeResult.Status.REFUSED);
         int majority = Quorum.majority(size);
- reachesMajority = connected + 1 >= majority;
+        reachesMajority = connected + 1 >= majority;
         boolean isCutOff = Math.min(missing, count(probed, ProbeResult.Status.UNREACHABLE)) >= majority;
         if (!isCutOff && (missing <= stopped || size - 1 - stopped < majority)) {
             clear();

@@ -52,7 +52,8 @@ public final class Leaderships {
         try {
             for (Account account : accounts) {
                 SystemAccountMonitor servers = new SystemAccountMonitor(system, account.name());
-                Optional<String> own = servers.ownReport().filter(Leaderships::leadsAny).map(ServerReport::name);
+                Optional<String> own =
+                        servers.ownReport().filter(Leaderships::leadsAny).map(ServerReport::name);
                 if (own.isEmpty()) {
                     continue;
                 }
@@ -75,7 +76,8 @@ public final class Leaderships {
 
     private static boolean leadsAny(ServerReport report) {
         return report.leadsMeta()
-                || report.streams().values().stream().anyMatch(stream -> stream.leader().equals(report.name()));
+                || report.streams().values().stream()
+                        .anyMatch(stream -> stream.leader().equals(report.name()));
     }
 
     /** Asks the followers themselves, since a leader also calls one current that still fetches a snapshot. */

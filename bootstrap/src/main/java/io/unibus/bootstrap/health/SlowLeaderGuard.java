@@ -57,7 +57,8 @@ public final class SlowLeaderGuard implements AutoCloseable {
         this(
                 writes::sinceConfirmed,
                 servers::hasSlowRoute,
-                () -> isCongested(servers.latencies(), nodeName, replicas.membership().size()),
+                () -> isCongested(
+                        servers.latencies(), nodeName, replicas.membership().size()),
                 leaderships::giveUp,
                 System::nanoTime);
     }

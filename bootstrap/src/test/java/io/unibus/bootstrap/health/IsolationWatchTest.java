@@ -1,5 +1,7 @@
 package io.unibus.bootstrap.health;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.unibus.bootstrap.FakeBuckets;
 import io.unibus.bootstrap.FakeServers;
 import io.unibus.bootstrap.FakeTime;
@@ -10,7 +12,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,8 +37,8 @@ final class IsolationWatchTest {
         "0, PAUSED PAUSED, false, true",
         "0, UNKNOWN UNKNOWN, false, true"
     })
-    void nodeWithoutQuorumIsIsolatedIfAMajorityMayWorkOutOfReach(int routes, String probes, boolean atOnce, boolean inTheEnd)
-            throws InterruptedException {
+    void nodeWithoutQuorumIsIsolatedIfAMajorityMayWorkOutOfReach(
+            int routes, String probes, boolean atOnce, boolean inTheEnd) throws InterruptedException {
         watch.opened();
         loseQuorum(routes, probes);
         assertThat(isIsolatedAfter(1)).isEqualTo(atOnce);

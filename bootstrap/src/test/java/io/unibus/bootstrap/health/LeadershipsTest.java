@@ -28,7 +28,8 @@ final class LeadershipsTest {
     void jammedLeaderChoosesByAcknowledgements() {
         Map<String, StreamReport> own = Map.of("a", at(50));
 
-        assertThat(knowing("b").successor("a", "stream", ReplicaGroup.of(own, own))).contains("c");
+        assertThat(knowing("b").successor("a", "stream", ReplicaGroup.of(own, own)))
+                .contains("c");
     }
 
     private static Leaderships knowing(String damaged) {
@@ -43,7 +44,8 @@ final class LeadershipsTest {
     /** Returns a report of a group whose leader calls both followers current. */
     private static StreamReport at(long sequence) {
         List<ReplicaReport> followers = List.of(
-                new ReplicaReport("b", true, false, Duration.ZERO, 0), new ReplicaReport("c", true, false, Duration.ZERO, 0));
+                new ReplicaReport("b", true, false, Duration.ZERO, 0),
+                new ReplicaReport("c", true, false, Duration.ZERO, 0));
         return new StreamReport("a", 3, followers, new StreamReport.Digest(sequence, 1, 1, sequence, 1, 0));
     }
 }

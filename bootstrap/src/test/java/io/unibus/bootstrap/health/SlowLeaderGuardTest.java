@@ -14,12 +14,8 @@ final class SlowLeaderGuardTest {
     private long nanos;
     private Duration surveyTime = Duration.ZERO;
     private int stepDowns;
-    private final SlowLeaderGuard guard = new SlowLeaderGuard(
-            () -> unconfirmed,
-            () -> true,
-            this::survey,
-            () -> ++stepDowns,
-            () -> nanos);
+    private final SlowLeaderGuard guard =
+            new SlowLeaderGuard(() -> unconfirmed, () -> true, this::survey, () -> ++stepDowns, () -> nanos);
 
     @Test
     void slowLeaderStepsDownAtTheSecondFindingAndThenRests() throws InterruptedException {

@@ -171,7 +171,8 @@ final class BlockReader implements AutoCloseable {
         Optional<StreamIndex> index = StreamIndex.read(file.resolveSibling(StreamIndex.FILE), owner);
         boolean wasStored = index.filter(it -> it.last() >= expected).isPresent();
         boolean isRunaway = sequence - expected > MAX_HARMLESS_GAP
-                || index.filter(it -> it.last() > MAX_LISTABLE_SEQUENCE && highest < it.first()).isPresent();
+                || index.filter(it -> it.last() > MAX_LISTABLE_SEQUENCE && highest < it.first())
+                        .isPresent();
         byte[] block = StoreFiles.read(file);
         return !wasStored
                 && !isRunaway

@@ -69,7 +69,7 @@ public final class BlockScan {
                     accept(block, kind == BlockReader.Kind.MESSAGE);
                 }
                 case TOMBSTONE -> {
- lastErased = Math.max(lastErased, block.sequence());
+                    lastErased = Math.max(lastErased, block.sequence());
                     highest = Math.max(highest, block.sequence());
                     pageOf(block.sequence()).clear((int) (block.sequence() % PAGE));
                 }
@@ -175,6 +175,5 @@ public final class BlockScan {
                         .filter(sequence -> sequence >= first && sequence <= last)
                         .count())
                 .sum();
-        
     }
 }

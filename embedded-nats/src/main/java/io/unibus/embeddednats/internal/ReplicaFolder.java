@@ -197,7 +197,9 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
      * A whole stream can have such a block too.
      */
     public boolean mayHaveRunawayCut(long first, long last) throws IOException {
-        return !isRaft && last > BlockReader.MAX_LISTABLE_SEQUENCE && anyBlock(block -> block.nextLive(first) == Kind.END);
+        return !isRaft
+                && last > BlockReader.MAX_LISTABLE_SEQUENCE
+                && anyBlock(block -> block.nextLive(first) == Kind.END);
     }
 
     @FunctionalInterface

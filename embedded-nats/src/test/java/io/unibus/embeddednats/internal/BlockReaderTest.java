@@ -83,6 +83,7 @@ final class BlockReaderTest {
         covered.putLong(sequence).putLong(7).put(data);
         ByteBuffer record = ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
         record.putInt(size).putLong(sequence).putLong(7).putShort((short) 0).put(data);
-        return record.putLong(new HighwayHash("S-2").of(covered.array(), 0, covered.capacity())).array();
+        return record.putLong(new HighwayHash("S-2").of(covered.array(), 0, covered.capacity()))
+                .array();
     }
 }

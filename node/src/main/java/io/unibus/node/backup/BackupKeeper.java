@@ -115,7 +115,8 @@ public final class BackupKeeper implements AutoCloseable {
                 + backup.failures().size() + " parts, among them "
                 + backup.failures().stream()
                         .limit(MAX_NAMED)
-                        .map(failure -> (failure.isOfRecords() ? "damaged records" : "room " + failure.room()) + " (" + failure.reason() + ")")
+                        .map(failure -> (failure.isOfRecords() ? "damaged records" : "room " + failure.room()) + " ("
+                                + failure.reason() + ")")
                         .collect(Collectors.joining(", "));
     }
 

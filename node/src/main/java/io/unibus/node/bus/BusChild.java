@@ -70,7 +70,6 @@ public final class BusChild {
     private final ChildConfig childConfig;
     private final ClusterTroubles troubles;
     private final StoreGuard storeGuard;
-    
 
     private volatile @Nullable Running running;
     private volatile @Nullable RouteMeeting meeting;
@@ -89,7 +88,7 @@ public final class BusChild {
                 SharedSubjects.ofNode(config.name()).receipts());
         this.storeGuard = new StoreGuard(config.dataDir(), InstantSource.system(), !config.repairsDisk());
         this.troubles = new ClusterTroubles(nanoTime);
-        
+
         this.config = config;
         this.tls = tls;
         this.childConfig = new ChildConfig(config, tls, random);
@@ -164,7 +163,6 @@ public final class BusChild {
     private void childSaid(LogLine line) {
         troubles.said(line);
         storeGuard.said(line);
-        
     }
 
     /**

@@ -109,8 +109,7 @@ public final class NodeBus implements AutoCloseable {
         this.sweep = new PeerSweep(servers, child::askableServer);
         this.fence = config.store() == StoreKind.KV
                 ? Optional.empty()
-                : Optional.of(
-                        new MigrationFence(config.dataDir().resolve("unibus.db"), gate, sweep));
+                : Optional.of(new MigrationFence(config.dataDir().resolve("unibus.db"), gate, sweep));
         this.clock = clock;
     }
 
@@ -203,7 +202,8 @@ public final class NodeBus implements AutoCloseable {
 
     /** Returns the number of logins that wait for a decision; empty unless bus-auth is {@code enforce}. */
     public OptionalLong waitingLogins() {
-        return enforced.map(access -> OptionalLong.of((long) access.waitingLogins() + gate.waiting())).orElse(OptionalLong.empty());
+        return enforced.map(access -> OptionalLong.of((long) access.waitingLogins() + gate.waiting()))
+                .orElse(OptionalLong.empty());
     }
 
     /**

@@ -99,7 +99,7 @@ public enum NodeOption {
             "auto|manual",
             "auto",
             "Whether a node of a cluster copies a damaged replica again by itself, or only at `unibus verify --repair`."
- + " With manual, it still does so at a start or to protect a whole replica, and keeps the original."),
+                    + " With manual, it still does so at a start or to protect a whole replica, and keeps the original."),
     BACKUP_DIR("DIR", "none", "Directory for regular, verified snapshots."),
     BACKUP_EVERY("TIME", "6h", "Time between them, such as 30m or 1d."),
     BACKUP_KEEP("N", "28", "How many of them are kept."),

@@ -93,7 +93,8 @@ final class DamageExchange implements AutoCloseable {
     }
 
     private void publishOwn(List<DamagedReplica> replicas, Connection connection) {
-        connection.publish(REPORTS, JsonWriter.object(new DiskReport(ownName, replicas, List.of(), 0, false)::writeFields));
+        connection.publish(
+                REPORTS, JsonWriter.object(new DiskReport(ownName, replicas, List.of(), 0, false)::writeFields));
     }
 
     /** Exchanges reports over the server of the join, long enough for another node to move on to its real one. */

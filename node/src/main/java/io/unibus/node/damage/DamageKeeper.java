@@ -91,12 +91,23 @@ public final class DamageKeeper implements AutoCloseable {
                 servers,
                 config.cluster()
                         .map(it -> new ReplicaComparison(
-                                ownName, servers::all, servers::inLogOrder, known::imperfectNodes, this::isWholeOn, clock)),
+                                ownName,
+                                servers::all,
+                                servers::inLogOrder,
+                                known::imperfectNodes,
+                                this::isWholeOn,
+                                clock)),
                 truncations,
                 Optional.of(config.dataDir().resolve(DamageEntry.DATABASE))
                         .filter(file -> config.store() != StoreKind.KV));
         this.repair = config.cluster()
-                .map(it -> new ReplicaRepair(config, child, servers, known, new RepairCheck(guard, servers, known, check, this::isWholeOn), stops));
+                .map(it -> new ReplicaRepair(
+                        config,
+                        child,
+                        servers,
+                        known,
+                        new RepairCheck(guard, servers, known, check, this::isWholeOn),
+                        stops));
         this.stops = stops;
         this.suspicions = new SuspicionCheck(guard, check);
         this.stalls = new StallWatch(ownName);
@@ -136,7 +147,10 @@ public final class DamageKeeper implements AutoCloseable {
         exchange.start();
         service.useThreads(repair.isPresent() ? 6 : 4); // one for each loop, since any of them can wait long
         repeat("the ends of the streams", this::checkEnds, ENDS_MILLIS);
-        repeat("the growth", new EmptiedBlockWatch(child, servers, truncations::latestReport, stops)::look, GROWTH_MILLIS);
+        repeat(
+                "the growth",
+                new EmptiedBlockWatch(child, servers, truncations::latestReport, stops)::look,
+                GROWTH_MILLIS);
         if (repair.isPresent()) {
             repeat("the leads", repair.get()::yieldLeads, LEAD_MILLIS);
             repeat("the repairs", repair.get()::advance, REPAIR_MILLIS);

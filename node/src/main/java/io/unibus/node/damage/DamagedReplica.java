@@ -47,7 +47,7 @@ public record DamagedReplica(
             case DAMAGED -> isLost ? State.LOST : State.DAMAGED;
             case COPYING -> isLost ? State.LOST : State.COPYING;
             case LOST -> State.LOST;
-case ACCEPTED -> State.ACCEPTED;
+            case ACCEPTED -> State.ACCEPTED;
         };
         return new DamagedReplica(
                 node,
@@ -95,9 +95,14 @@ case ACCEPTED -> State.ACCEPTED;
                         + (obstacle.isEmpty()
                                 ? "The node copies the data again from a whole replica."
                                 : "The repair waits, because " + obstacle + ".");
-            case COPYING -> "Check the disk of " + node + ", and stop no other node. "
-                + (obstacle.isEmpty() ? "The node is copying the data again." : "The copy waits, because " + obstacle + ".")
-                + (mayBeGivenUp() ? " Start all nodes. Only if that does not help, go on without the damaged data: unibus verify --accept-loss" : "");
+            case COPYING ->
+                "Check the disk of " + node + ", and stop no other node. "
+                        + (obstacle.isEmpty()
+                                ? "The node is copying the data again."
+                                : "The copy waits, because " + obstacle + ".")
+                        + (mayBeGivenUp()
+                                ? " Start all nodes. Only if that does not help, go on without the damaged data: unibus verify --accept-loss"
+                                : "");
             case LOST ->
                 StreamKinds.decidesAccess(stream)
                         ? "No whole copy is left, and the damaged records admit nobody. Replace the disk, and import"

@@ -127,8 +127,11 @@ final class DiskCheck {
     private void forgetPastDamage(String stream, long first) {
         guard.damage()
                 .find(stream)
-                .filter(entry -> (entry.phase() == Phase.ACCEPTED && entry.summary().last() < first)
-                        || (comparison.isEmpty() && guard.hasFoundSinceStart(stream) && entry.faults().stream().allMatch(FileFault::isReadError)))
+                .filter(entry ->
+                        (entry.phase() == Phase.ACCEPTED && entry.summary().last() < first)
+                                || (comparison.isEmpty()
+                                        && guard.hasFoundSinceStart(stream)
+                                        && entry.faults().stream().allMatch(FileFault::isReadError)))
                 .ifPresent(guard.damage()::remove);
     }
 

@@ -36,7 +36,12 @@ public record DiskReport(
 
     /** Returns whether the node has checked its own replica of a stream, as it was asked to, and found it whole. */
     boolean vouchesFor(String stream) {
-        return unchecked.isEmpty() && replicas.stream().noneMatch(it -> it.node().equals(node) && it.stream().equals(stream) && it.isOpen() && it.lacksRecords());
+        return unchecked.isEmpty()
+                && replicas.stream()
+                        .noneMatch(it -> it.node().equals(node)
+                                && it.stream().equals(stream)
+                                && it.isOpen()
+                                && it.lacksRecords());
     }
 
     /** Returns this report with the damage that a later one tells of. */

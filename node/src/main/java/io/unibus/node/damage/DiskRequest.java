@@ -92,7 +92,9 @@ public record DiskRequest(Action action, List<String> streams) {
     public Optional<String> busyAmong(Collection<String> nodes, ConnectionSource control) throws InterruptedException {
         for (String node : nodes) {
             try {
-                if (ask(control.connection(), node, QUICK_ANSWER, CheckProgress.NONE).filter(DiskReport::isRepairing).isPresent()) {
+                if (ask(control.connection(), node, QUICK_ANSWER, CheckProgress.NONE)
+                        .filter(DiskReport::isRepairing)
+                        .isPresent()) {
                     return Optional.of(node);
                 }
             } catch (IOException | StoreException e) {
@@ -136,8 +138,10 @@ public record DiskRequest(Action action, List<String> streams) {
 
     byte[] toJson() {
         return JsonWriter.object(json -> {
-            json.field("action", (action == Action.LEASE ? Action.REPORT : action).name().toLowerCase(Locale.ROOT));
- json.field("lease", action == Action.LEASE);
+            json.field(
+                    "action",
+                    (action == Action.LEASE ? Action.REPORT : action).name().toLowerCase(Locale.ROOT));
+            json.field("lease", action == Action.LEASE);
             json.strings("streams", streams);
         });
     }
@@ -145,6 +149,9 @@ public record DiskRequest(Action action, List<String> streams) {
     static DiskRequest parse(byte[] bytes) {
         JsonObject json = JsonObject.parse(bytes);
         return new DiskRequest(
-                json.bool("lease").orElse(false) ? Action.LEASE : Action.valueOf(json.requiredString("action").toUpperCase(Locale.ROOT)), json.strings("streams"));
+                json.bool("lease").orElse(false)
+                        ? Action.LEASE
+                        : Action.valueOf(json.requiredString("action").toUpperCase(Locale.ROOT)),
+                json.strings("streams"));
     }
 }

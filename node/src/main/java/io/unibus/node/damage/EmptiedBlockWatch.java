@@ -34,16 +34,16 @@ final class EmptiedBlockWatch {
     private static final long GROWTH_IN_SILENCE_KIB = 64 << 10;
 
     private final BusChild child;
- private final StopKeeper stops;
+    private final StopKeeper stops;
     private final StoreGuard guard;
     private final ServerSurveys servers;
     private final Supplier<Optional<ServerReport>> latestReport;
     private long leastKib = Long.MAX_VALUE;
-    
 
     /** @param latestReport returns the last report of this node's server, without waiting */
-    EmptiedBlockWatch(BusChild child, ServerSurveys servers, Supplier<Optional<ServerReport>> latestReport, StopKeeper stops) {
- this.stops = stops;
+    EmptiedBlockWatch(
+            BusChild child, ServerSurveys servers, Supplier<Optional<ServerReport>> latestReport, StopKeeper stops) {
+        this.stops = stops;
         this.child = child;
         this.guard = child.storeGuard();
         this.servers = servers;
@@ -52,20 +52,20 @@ final class EmptiedBlockWatch {
 
     void look() throws InterruptedException {
         StopKeeper.Observation observation = stops.observe();
-Optional<String> server = child.serverId();
+        Optional<String> server = child.serverId();
         Optional<ServerReport> report = latestReport.get().filter(it -> server.equals(Optional.of(it.id())));
         try {
- observation.report(StopCause.RUNAWAY, report.isPresent() && hasGrown() && findEmptiedBlock(report.get()));
+            observation.report(StopCause.RUNAWAY, report.isPresent() && hasGrown() && findEmptiedBlock(report.get()));
         } catch (IOException e) {
             log.debug("the growth of the server cannot be checked: {}", e.getMessage());
         }
     }
 
     private long residentKib() {
- return ProcessCounters.residentKib(child.pid().orElse(0));
-}
+        return ProcessCounters.residentKib(child.pid().orElse(0));
+    }
 
- private boolean hasGrown() {
+    private boolean hasGrown() {
         long residentKib = residentKib();
         boolean hasGrown = residentKib - leastKib > GROWTH_BETWEEN_CHECKS_KIB;
         leastKib = hasGrown ? residentKib : Math.min(leastKib, residentKib);

@@ -38,10 +38,16 @@ final class RepairCheck {
 
     private record Answer(boolean value, Deadline end) {}
 
-    private interface Reading { boolean run() throws IOException, InterruptedException;
+    private interface Reading {
+        boolean run() throws IOException, InterruptedException;
     }
 
-    RepairCheck(StoreGuard guard, ServerSurveys servers, KnownDamage known, DiskCheck check, ReplicaComparison.RemoteCheck remote) {
+    RepairCheck(
+            StoreGuard guard,
+            ServerSurveys servers,
+            KnownDamage known,
+            DiskCheck check,
+            ReplicaComparison.RemoteCheck remote) {
         this.guard = guard;
         this.servers = servers;
         this.known = known;
@@ -85,14 +91,18 @@ final class RepairCheck {
         } else if (entry.phase() == Phase.COPYING && source.isPresent()) {
             if (policy.keepsUp(stream) && isVerified(source.get(), stream)) {
                 checkCopy(entry);
-            } 
-        } else if (entry.phase() != Phase.ACCEPTED && (entry.phase() != Phase.LOST || originalEnd(stream) == 0)
+            }
+        } else if (entry.phase() != Phase.ACCEPTED
+                && (entry.phase() != Phase.LOST || originalEnd(stream) == 0)
                 && policy.keepsUp(stream)
                 && policy.endOf(stream) >= originalEnd(stream)
                 && countsAgree(stream)
-                && recent( List.of(entry), () -> hasProvedFalse(entry))) {
+                && recent(List.of(entry), () -> hasProvedFalse(entry))) {
             end(entry);
-        } else if (entry.phase() == Phase.LOST && source.isPresent() && originalEnd(stream) == 0 && differsFromOthers(stream)) {
+        } else if (entry.phase() == Phase.LOST
+                && source.isPresent()
+                && originalEnd(stream) == 0
+                && differsFromOthers(stream)) {
             guard.damage().change(entry, Phase.DAMAGED);
         }
     }
@@ -100,7 +110,8 @@ final class RepairCheck {
     private void checkCopy(DamageEntry entry) throws IOException, InterruptedException {
         if (check.run(entry.stream()::equals, CheckProgress.NONE).unchecked().isEmpty()) {
             long end = originalEnd(entry.stream());
-            if ((end > 0 && countsOf(entry.stream()).lastSequence() < end) || (StreamKinds.isLog(entry.stream()) && lacksRange(entry))) {
+            if ((end > 0 && countsOf(entry.stream()).lastSequence() < end)
+                    || (StreamKinds.isLog(entry.stream()) && lacksRange(entry))) {
                 guard.damage().change(entry, Phase.LOST); // the source lacks these records too
             } else {
                 end(entry);
@@ -116,20 +127,29 @@ final class RepairCheck {
     }
 
     private List<StreamReport> reportsOf(String stream) {
-        return servers.all().stream().flatMap(report -> Stream.ofNullable(report.streams().get(stream))).toList();
+        return servers.all().stream()
+                .flatMap(report -> Stream.ofNullable(report.streams().get(stream)))
+                .toList();
     }
 
     private boolean countsAgree(String stream) {
         List<StreamReport> held = reportsOf(stream);
         return held.size() > 1
                 && held.size() >= held.get(0).configured()
-                && held.stream().map(it -> List.of(it.digest().messages(), it.digest().lastSequence())).distinct().count() == 1;
+                && held.stream()
+                                .map(it -> List.of(
+                                        it.digest().messages(), it.digest().lastSequence()))
+                                .distinct()
+                                .count()
+                        == 1;
     }
 
     /** Returns false if the replica that looks whole may only have copied this one's hole. */
     private boolean differsFromOthers(String stream) throws IOException, InterruptedException {
         Digest own = countsOf(stream);
-        return reportsOf(stream).stream().map(StreamReport::digest).anyMatch(it -> it.lastSequence() == own.lastSequence() && it.messages() > own.messages())
+        return reportsOf(stream).stream()
+                        .map(StreamReport::digest)
+                        .anyMatch(it -> it.lastSequence() == own.lastSequence() && it.messages() > own.messages())
                 || !recent(List.of(stream), () -> readsWhole(stream));
     }
 
@@ -146,15 +166,18 @@ final class RepairCheck {
     /** Returns whether the files read whole, and have each record that any node misses, as after a replay of Raft's log. */
     private boolean hasProvedFalse(DamageEntry entry) throws IOException, InterruptedException {
         if (guard.hasWriteFailed() || guard.hasStuckStream() || !readsWhole(entry.stream())) {
- return false;
-}
- List<FileFault> missed = known.replicasOf(entry.stream()).stream().map(DamagedReplica::fault).toList();
+            return false;
+        }
+        List<FileFault> missed = known.replicasOf(entry.stream()).stream()
+                .map(DamagedReplica::fault)
+                .toList();
         return missed.stream().noneMatch(FileFault::hasRecords) || holdsAll(entry.stream(), missed);
     }
 
     private boolean holdsAll(String stream, List<FileFault> ranges) throws IOException, InterruptedException {
         BlockScan scan = scan(stream);
-        return ranges.stream().allMatch(range -> scan.messagesIn(range.first(), range.last()) > range.last() - range.first());
+        return ranges.stream()
+                .allMatch(range -> scan.messagesIn(range.first(), range.last()) > range.last() - range.first());
     }
 
     /** Returns whether a history has no record of a range that is not trimmed. A restored one may rightly lack some. */
@@ -181,6 +204,7 @@ final class RepairCheck {
         return ReplicaFolder.of(stream, guard.store()).stream()
                 .filter(folder -> !folder.isRaft())
                 .findAny()
-                .orElseThrow(() -> new IOException("the stream has no folder")).scan(Map.of(), ReadListener.NONE);
+                .orElseThrow(() -> new IOException("the stream has no folder"))
+                .scan(Map.of(), ReadListener.NONE);
     }
 }

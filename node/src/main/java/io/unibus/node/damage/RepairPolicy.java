@@ -24,7 +24,9 @@ record RepairPolicy(String ownName, ReplicaSurvey survey, Function<String, Set<S
     static final Set<StopCause> PUT_BACK = Set.of(StopCause.NO_WHOLE_COPY, StopCause.NO_LEADER);
 
     /** The causes that {@link #repair} and {@link #putBack} return. */
-    static final List<StopCause> CAUSES = Stream.concat(Stream.of(StopCause.ORDERED_REPAIR, StopCause.HOLE, StopCause.RAFT_DAMAGE), PUT_BACK.stream()).toList();
+    static final List<StopCause> CAUSES = Stream.concat(
+                    Stream.of(StopCause.ORDERED_REPAIR, StopCause.HOLE, StopCause.RAFT_DAMAGE), PUT_BACK.stream())
+            .toList();
 
     private Stream<ReplicaState> replicasOf(String stream) {
         return groupOf(stream).stream().flatMap(group -> group.replicas().stream());
@@ -85,16 +87,24 @@ record RepairPolicy(String ownName, ReplicaSurvey survey, Function<String, Set<S
     /** Returns whether a hole could reach a whole replica, since none that is present can take the lead. */
     boolean isExposed(DamageEntry entry) {
         String stream = entry.stream();
-        
-        return entry.hasHole() && StartRule.setsAside(entry.phase(), configured(stream), imperfectNodes.apply(stream).size())
+
+        return entry.hasHole()
+                && StartRule.setsAside(
+                        entry.phase(),
+                        configured(stream),
+                        imperfectNodes.apply(stream).size())
                 && replicasOf(stream)
                         .filter(replica -> isWhole(stream, replica.server()))
-                        .noneMatch(replica -> hasNoLeader(stream) ? replica.lastSequence().orElse(0L) >= endOf(stream) : replica.keepsUp());
+                        .noneMatch(replica -> hasNoLeader(stream)
+                                ? replica.lastSequence().orElse(0L) >= endOf(stream)
+                                : replica.keepsUp());
     }
 
     /** Returns whether a hole is on a server that does not answer, which could be elected the moment that it does. */
     boolean isUnwatched(DamageEntry entry) {
-        return entry.phase() == Phase.DAMAGED && entry.hasHole() && !survey.servers().contains(ownName);
+        return entry.phase() == Phase.DAMAGED
+                && entry.hasHole()
+                && !survey.servers().contains(ownName);
     }
 
     /**
@@ -109,7 +119,8 @@ record RepairPolicy(String ownName, ReplicaSurvey survey, Function<String, Set<S
         }
         return switch (entry.phase()) {
             case DAMAGED -> isLost(entry.stream()) ? Phase.LOST : Phase.DAMAGED;
-            case LOST -> StreamKinds.isLog(entry.stream()) && source(entry.stream()).isPresent() ? Phase.DAMAGED : Phase.LOST;
+            case LOST ->
+                StreamKinds.isLog(entry.stream()) && source(entry.stream()).isPresent() ? Phase.DAMAGED : Phase.LOST;
             case COPYING, ACCEPTED -> entry.phase();
         };
     }

@@ -90,7 +90,8 @@ final class ReplicaComparison {
             String doubt = stream + " has more records on " + witness + ", whose replica is not verified";
             try {
                 if (!differsInLogOrder(stream, witness)) {
-                    unchecked.accept(stream + " has more records on " + witness + ", which may be behind with its purges");
+                    unchecked.accept(
+                            stream + " has more records on " + witness + ", which may be behind with its purges");
                 } else if (remote.isWhole(witness, stream)) {
                     faults.put(stream, lasting.getValue().fault());
                 } else {
@@ -105,10 +106,12 @@ final class ReplicaComparison {
 
     /** Returns whether the difference also shows at a moment when the witness has applied all that this replica has. */
     private boolean differsInLogOrder(String stream, String witness) {
-        return IntStream.range(0, LOOKS).anyMatch(look -> inLogOrder
-                .apply(stream, witness)
-                .filter(both -> lacks(stream, both.own().digest(), both.other()) || gone(both.own()) > gone(both.other()))
-                .isPresent());
+        return IntStream.range(0, LOOKS)
+                .anyMatch(look -> inLogOrder
+                        .apply(stream, witness)
+                        .filter(both -> lacks(stream, both.own().digest(), both.other())
+                                || gone(both.own()) > gone(both.other()))
+                        .isPresent());
     }
 
     /** Returns how many sequences have no record. That number never falls along Raft's log. */

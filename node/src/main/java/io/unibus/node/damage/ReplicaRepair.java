@@ -49,7 +49,13 @@ final class ReplicaRepair {
     private final Map<String, String> obstacles = new ConcurrentHashMap<>();
     private volatile Optional<RepairPolicy> latest = Optional.empty();
 
-    ReplicaRepair(NodeConfig config, BusChild child, ServerSurveys servers, KnownDamage known, RepairCheck check, StopKeeper stops) {
+    ReplicaRepair(
+            NodeConfig config,
+            BusChild child,
+            ServerSurveys servers,
+            KnownDamage known,
+            RepairCheck check,
+            StopKeeper stops) {
         this.ownName = config.name();
         this.isAutomatic = config.repairsDisk();
         this.child = child;
@@ -76,8 +82,10 @@ final class ReplicaRepair {
 
     /** Returns whether a copy is under way. One without a source or space may wait for ever, and must not hold up other nodes. */
     boolean isCopying() {
-        return !guard.hasWriteFailed() && streamsIn(Phase.COPYING).stream()
-                .anyMatch(stream -> latest.map(it -> it.source(stream).isPresent() && !it.keepsUp(stream)).orElse(true));
+        return !guard.hasWriteFailed()
+                && streamsIn(Phase.COPYING).stream()
+                        .anyMatch(stream -> latest.map(it -> it.source(stream).isPresent() && !it.keepsUp(stream))
+                                .orElse(true));
     }
 
     private List<String> streamsIn(Phase phase) {
@@ -94,11 +102,13 @@ final class ReplicaRepair {
     /** Keeps each damaged replica from leading. It must not wait behind a check, since readers wait for it. */
     void yieldLeads() throws InterruptedException {
         StopKeeper.Observation observation = stops.observe();
-        List<DamageEntry> open = guard.damage().entries().stream().filter(entry -> entry.phase() != Phase.ACCEPTED).toList();
+        List<DamageEntry> open = guard.damage().entries().stream()
+                .filter(entry -> entry.phase() != Phase.ACCEPTED)
+                .toList();
         if (open.isEmpty()) {
             latest = Optional.empty();
             observation.report(StopCause.EXPOSED_HOLE, false);
-observation.report(StopCause.SILENT_HOLE, false);
+            observation.report(StopCause.SILENT_HOLE, false);
             return;
         }
         RepairPolicy policy = policy();
@@ -112,8 +122,10 @@ observation.report(StopCause.SILENT_HOLE, false);
                 stepDown(entry.stream(), successor.get());
             }
         }
-        observation.report(StopCause.EXPOSED_HOLE,  open.stream().anyMatch(policy::isExposed));
-observation.report(StopCause.SILENT_HOLE, open.stream().anyMatch(policy::isUnwatched) && servers.own().isEmpty());
+        observation.report(StopCause.EXPOSED_HOLE, open.stream().anyMatch(policy::isExposed));
+        observation.report(
+                StopCause.SILENT_HOLE,
+                open.stream().anyMatch(policy::isUnwatched) && servers.own().isEmpty());
     }
 
     private int attemptsAt(String stream) {
@@ -144,21 +156,29 @@ observation.report(StopCause.SILENT_HOLE, open.stream().anyMatch(policy::isUnwat
             RepairPolicy policy = policy();
             for (DamageEntry entry : entries) {
                 try {
-                    needOf(entry, policy).ifPresent(cause -> needs.computeIfAbsent(cause, first -> new HashSet<>()).add(entry.stream()));
+                    needOf(entry, policy)
+                            .ifPresent(cause -> needs.computeIfAbsent(cause, first -> new HashSet<>())
+                                    .add(entry.stream()));
                 } catch (IOException e) {
                     obstacles.put(entry.stream(), String.valueOf(e.getMessage()));
                 }
             }
             for (Map.Entry<StopCause, Set<String>> need : needs.entrySet()) {
                 Decision decision = observation.claim(need.getKey(), policy.keepsQuorum());
-                String obstacle = (decision == Decision.CLAIMED ? confirm(observation, need.getKey(), need.getValue()) : decision).obstacle();
+                String obstacle = (decision == Decision.CLAIMED
+                                ? confirm(observation, need.getKey(), need.getValue())
+                                : decision)
+                        .obstacle();
                 need.getValue().forEach(stream -> obstacles.put(stream, obstacle));
             }
         }
-        RepairPolicy.CAUSES.stream().filter(cause -> !needs.containsKey(cause)).forEach(cause -> observation.report(cause, false));
+        RepairPolicy.CAUSES.stream()
+                .filter(cause -> !needs.containsKey(cause))
+                .forEach(cause -> observation.report(cause, false));
     }
 
-    private Optional<StopCause> needOf(DamageEntry entry, RepairPolicy policy) throws IOException, InterruptedException {
+    private Optional<StopCause> needOf(DamageEntry entry, RepairPolicy policy)
+            throws IOException, InterruptedException {
         String stream = entry.stream();
         boolean isInPlace = entry.phase() == Phase.DAMAGED;
         String obstacle = isInPlace ? obstacleTo(stream, policy) : obstacleToCopy(entry, policy);
@@ -191,13 +211,22 @@ observation.report(StopCause.SILENT_HOLE, open.stream().anyMatch(policy::isUnwat
         if (!check.hasSpace(policy.bytesOf(stream))) {
             return "the disk has no space for a second copy";
         }
-        return check.isVerified(source.get(), stream) ? "" : "its leader " + source.get() + " is not verified: upgrade or check that node";
+        return check.isVerified(source.get(), stream)
+                ? ""
+                : "its leader " + source.get() + " is not verified: upgrade or check that node";
     }
 
     /** Asks the other nodes, and then the servers, so that a node which has left in between is missed by the survey. */
-    private Decision confirm(StopKeeper.Observation observation, StopCause cause, Set<String> streams) throws InterruptedException {
-        boolean isOtherRepairing = DiskRequest.of(Action.REPORT).busyAmong(servers.others(), child::controlConnection).isPresent();
-        Decision decision = observation.confirm(cause, policy().keepsQuorum(), isOtherRepairing, () -> guard.approveMove(streams, RepairPolicy.PUT_BACK.contains(cause)));
+    private Decision confirm(StopKeeper.Observation observation, StopCause cause, Set<String> streams)
+            throws InterruptedException {
+        boolean isOtherRepairing = DiskRequest.of(Action.REPORT)
+                .busyAmong(servers.others(), child::controlConnection)
+                .isPresent();
+        Decision decision = observation.confirm(
+                cause,
+                policy().keepsQuorum(),
+                isOtherRepairing,
+                () -> guard.approveMove(streams, RepairPolicy.PUT_BACK.contains(cause)));
         if (isOtherRepairing) {
             Thread.sleep(ThreadLocalRandom.current().nextInt(MAX_JITTER_MILLIS));
         }

@@ -20,11 +20,11 @@ final class RunawayWatch {
     private static final int REST_FACTOR = 10;
 
     private final BusChild child;
- private final StopKeeper stops;
+    private final StopKeeper stops;
     private Deadline rest = Deadline.in(Duration.ZERO, System::nanoTime);
 
     RunawayWatch(BusChild child, StopKeeper stops) {
- this.stops = stops;
+        this.stops = stops;
         this.child = child;
     }
 

@@ -35,7 +35,6 @@ final class SuspicionCheck implements AutoCloseable {
     SuspicionCheck(StoreGuard guard, DiskCheck check) {
         this.guard = guard;
         this.check = check;
-        
     }
 
     void start() {

@@ -60,7 +60,8 @@ public record DamageEntry(String stream, List<FileFault> faults, Instant foundAt
 
     /** Returns whether the stream itself is damaged, and not only its Raft folder. */
     public boolean hasHole() {
-        return !stream.equals(ReplicaFolder.META) && faults.stream().anyMatch(fault -> !fault.text().startsWith(IN_RAFT));
+        return !stream.equals(ReplicaFolder.META)
+                && faults.stream().anyMatch(fault -> !fault.text().startsWith(IN_RAFT));
     }
 
     public boolean hasRaftDamage() {
@@ -92,6 +93,8 @@ public record DamageEntry(String stream, List<FileFault> faults, Instant foundAt
                                 fault.requiredString("text"), fault.requiredLong("first"), fault.requiredLong("last")))
                         .toList(),
                 json.requiredInstant("found_at"),
-                json.bool("lost").orElse(false) ? Phase.LOST : Phase.valueOf(json.requiredString("phase").toUpperCase(Locale.ROOT)));
+                json.bool("lost").orElse(false)
+                        ? Phase.LOST
+                        : Phase.valueOf(json.requiredString("phase").toUpperCase(Locale.ROOT)));
     }
 }

@@ -22,17 +22,28 @@ record ReplicaMover(Path store, DamageFile damage, SetAsideArea area) {
      * Sets a replica of a cluster aside if it must or may go, and returns whether it did. The meta group needs an approval,
      * since no stream works without it.
      */
-    boolean setAside(DamageEntry entry, boolean isApproved, int imperfectOthers) throws IOException, InterruptedException {
+    boolean setAside(DamageEntry entry, boolean isApproved, int imperfectOthers)
+            throws IOException, InterruptedException {
         String stream = entry.stream();
-        
+
         List<ReplicaFolder> folders = new ArrayList<>(ReplicaFolder.of(stream, store));
-        Optional<ReplicaFolder> raft = folders.stream().filter(ReplicaFolder::isRaft).findAny();
-        Optional<ReplicaFolder> records = folders.stream().filter(it -> !it.isRaft()).findAny();
+        Optional<ReplicaFolder> raft =
+                folders.stream().filter(ReplicaFolder::isRaft).findAny();
+        Optional<ReplicaFolder> records =
+                folders.stream().filter(it -> !it.isRaft()).findAny();
         boolean goes = (isApproved && entry.phase() == Phase.DAMAGED)
-                || ((raft.isPresent() || !area.copiesOf(stream).isEmpty()) && records.isPresent() && StartRule.setsAside(entry.phase(), records.get().replicas(), imperfectOthers))
+                || ((raft.isPresent() || !area.copiesOf(stream).isEmpty())
+                        && records.isPresent()
+                        && StartRule.setsAside(entry.phase(), records.get().replicas(), imperfectOthers))
                 || (raft.isPresent() && raft.get().hasRunawaySequence()); // the server would hang in it
         if (goes) {
-            if (raft.isPresent() && records.isPresent() && keepsRaft(entry, raft.get(), records.get(), StartRule.mayHaveLastLog(isApproved, records.get().replicas(), imperfectOthers))) {
+            if (raft.isPresent()
+                    && records.isPresent()
+                    && keepsRaft(
+                            entry,
+                            raft.get(),
+                            records.get(),
+                            StartRule.mayHaveLastLog(isApproved, records.get().replicas(), imperfectOthers))) {
                 folders.remove(raft.get());
             }
             Path copy = area.add(stream, folders);
@@ -46,24 +57,33 @@ record ReplicaMover(Path store, DamageFile damage, SetAsideArea area) {
         if (!area.copiesOf(entry.stream()).isEmpty()) {
             area.putBack(entry.stream());
             damage.change(entry.stream(), entry.phase() == Phase.ACCEPTED ? Phase.ACCEPTED : Phase.LOST);
-            log.warn("the damaged replica of {} is put back, since it cannot be copied from a whole one", entry.stream());
+            log.warn(
+                    "the damaged replica of {} is put back, since it cannot be copied from a whole one",
+                    entry.stream());
         }
     }
 
     /** Judges a Raft folder. A server that notices a hole cuts its traces off, so one that still shows is in no snapshot. */
-    private boolean keepsRaft(DamageEntry entry, ReplicaFolder raft, ReplicaFolder records, boolean mayHaveLastLog) throws IOException, InterruptedException {
+    private boolean keepsRaft(DamageEntry entry, ReplicaFolder raft, ReplicaFolder records, boolean mayHaveLastLog)
+            throws IOException, InterruptedException {
         StoppedCheck check = StoppedCheck.of(store);
         List<FileFault> shown = check.whole(records, ReadListener.NONE);
         boolean isUnnoticed = !shown.isEmpty()
                 && shown.stream().noneMatch(BlockScan::isGap)
                 && entry.faults().stream()
                         .filter(FileFault::hasRecords)
-                        .allMatch(known -> shown.stream().anyMatch(it -> it.within(known.first(), known.last()).hasRecords()));
-        boolean mayListHole = raft.hasSnapshot() && (!isUnnoticed || !area.copiesOf(entry.stream()).isEmpty());
+                        .allMatch(known -> shown.stream()
+                                .anyMatch(it ->
+                                        it.within(known.first(), known.last()).hasRecords()));
+        boolean mayListHole = raft.hasSnapshot()
+                && (!isUnnoticed || !area.copiesOf(entry.stream()).isEmpty());
         if (mayListHole) {
-            damage.add(entry.stream(), List.of(FileFault.withoutRecords(DamageEntry.IN_RAFT + "a snapshot may list a hole")));
+            damage.add(
+                    entry.stream(),
+                    List.of(FileFault.withoutRecords(DamageEntry.IN_RAFT + "a snapshot may list a hole")));
         }
-        return StartRule.keepsRaft(entry.hasRaftDamage() || !check.whole(raft, ReadListener.NONE).isEmpty(), mayListHole, mayHaveLastLog);
+        return StartRule.keepsRaft(
+                entry.hasRaftDamage() || !check.whole(raft, ReadListener.NONE).isEmpty(), mayListHole, mayHaveLastLog);
     }
 
     /**
@@ -73,7 +93,9 @@ record ReplicaMover(Path store, DamageFile damage, SetAsideArea area) {
     void clean(DamageEntry entry) throws IOException {
         Path originals = area.directoryOf(entry.stream());
         for (ReplicaFolder folder : ReplicaFolder.of(entry.stream(), store)) {
-            boolean isLoss = entry.phase() == Phase.ACCEPTED || folder.isWrittenThrough() || (entry.phase() != Phase.COPYING && !folder.isIndexCurrent());
+            boolean isLoss = entry.phase() == Phase.ACCEPTED
+                    || folder.isWrittenThrough()
+                    || (entry.phase() != Phase.COPYING && !folder.isIndexCurrent());
             if (!folder.isRaft()
                     && (isLoss || folder.hasRunawaySequence())
                     && BlockCleaner.clean(folder, isLoss ? entry.summary().last() : 0, originals)) {

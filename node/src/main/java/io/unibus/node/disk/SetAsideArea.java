@@ -33,7 +33,6 @@ public final class SetAsideArea {
     public List<Path> copiesOf(String stream) {
         return Stream.ofNullable(directoryOf(stream).toFile().listFiles((parent, name) -> name.matches("\\d+")))
                 .flatMap(Stream::of)
-                
                 .map(File::toPath)
                 .toList();
     }
@@ -50,7 +49,9 @@ public final class SetAsideArea {
     /** Moves folders here, that of Raft first: if the node dies in between, the stream still shows its damage. */
     Path add(String stream, List<ReplicaFolder> folders) throws IOException {
         Path copy = Files.createTempDirectory(Files.createDirectories(directoryOf(stream)), "");
-        for (ReplicaFolder folder : folders.stream().sorted(Comparator.comparing(it -> !it.isRaft())).toList()) {
+        for (ReplicaFolder folder : folders.stream()
+                .sorted(Comparator.comparing(it -> !it.isRaft()))
+                .toList()) {
             Files.move(folder.path(), copy.resolve(folder.owner()), StandardCopyOption.ATOMIC_MOVE);
         }
         return copy;
@@ -58,7 +59,7 @@ public final class SetAsideArea {
 
     /** Exchanges the unfinished copy of a stream for its longest original, and so too a Raft folder that has remained empty. */
     void putBack(String stream) throws IOException, InterruptedException {
- Path original = originalsOf(stream).lastEntry().getValue();
+        Path original = originalsOf(stream).lastEntry().getValue();
         Path unfinished = Files.createTempDirectory(directoryOf(stream), "unfinished-");
         for (ReplicaFolder folder : ReplicaFolder.of(stream, store)) {
             Path source = original.resolve(folder.owner());

@@ -55,7 +55,7 @@ public final class StoreGuard implements StoreListener, LogListener {
     private final AtomicLong repairs = new AtomicLong();
     private volatile Optional<Approval> approval = Optional.empty();
     private volatile boolean hasWriteFailed;
- private final Set<String> foundSinceStart = ConcurrentHashMap.newKeySet();
+    private final Set<String> foundSinceStart = ConcurrentHashMap.newKeySet();
     private volatile Optional<ToIntFunction<String>> imperfectOthers = Optional.empty();
     private volatile boolean hasStuckStream;
     private final Set<BadRecordLine> badRecords = ConcurrentHashMap.newKeySet();
@@ -139,11 +139,11 @@ public final class StoreGuard implements StoreListener, LogListener {
     }
 
     /** Notes that the present child can no longer write a stream as it should. */
- public void foundStuckStream() {
- hasStuckStream = true;
-}
+    public void foundStuckStream() {
+        hasStuckStream = true;
+    }
 
-public boolean hasStuckStream() {
+    public boolean hasStuckStream() {
         return hasStuckStream;
     }
 
@@ -153,8 +153,8 @@ public boolean hasStuckStream() {
     }
 
     public boolean hasFoundSinceStart(String stream) {
- return foundSinceStart.contains(stream);
-}
+        return foundSinceStart.contains(stream);
+    }
 
     /** Returns how often this process has found damage. */
     public long findings() {
@@ -191,7 +191,8 @@ public boolean hasStuckStream() {
         Set<String> present = folders.stream().map(ReplicaFolder::stream).collect(Collectors.toSet());
         damage.entries().stream()
                 .filter(entry -> entry.phase() != Phase.COPYING
-                        && setAside.copiesOf(entry.stream()).isEmpty() && !entry.stream().equals(DamageEntry.DATABASE)
+                        && setAside.copiesOf(entry.stream()).isEmpty()
+                        && !entry.stream().equals(DamageEntry.DATABASE)
                         && !present.contains(entry.stream()))
                 .forEach(damage::remove);
     }
@@ -217,7 +218,8 @@ public boolean hasStuckStream() {
 
     /** Lets the next start set damaged replicas aside in any case, or put back those that are set aside, if it comes soon. */
     public void approveMove(Set<String> streams, boolean isBack) {
-        approval = Optional.of(new Approval(Set.copyOf(streams), isBack, Deadline.in(APPROVAL_LIFETIME, System::nanoTime)));
+        approval = Optional.of(
+                new Approval(Set.copyOf(streams), isBack, Deadline.in(APPROVAL_LIFETIME, System::nanoTime)));
     }
 
     @Override
@@ -225,7 +227,8 @@ public boolean hasStuckStream() {
         Optional<Approval> given = approval.filter(it -> !it.end().hasPassed());
         approval = Optional.empty();
         checkBeforeStart();
-        damage.entries().forEach(entry -> prepare(entry, given.filter(it -> it.streams().contains(entry.stream()))));
+        damage.entries()
+                .forEach(entry -> prepare(entry, given.filter(it -> it.streams().contains(entry.stream()))));
         isChecked.set(false);
         hasWriteFailed = false;
         foundSinceStart.clear();
@@ -249,7 +252,10 @@ public boolean hasStuckStream() {
             }
             mover.clean(damage.find(entry.stream()).orElse(entry));
         } catch (IOException e) {
-            log.error("the damaged files of {} cannot be moved: {}. To do: free space, or replace the disk", entry.stream(), e.toString());
+            log.error(
+                    "the damaged files of {} cannot be moved: {}. To do: free space, or replace the disk",
+                    entry.stream(),
+                    e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -271,9 +277,7 @@ public boolean hasStuckStream() {
         return hasWriteFailed;
     }
 
-    
-
-/** Returns what the children have said of bad records since the last call. */
+    /** Returns what the children have said of bad records since the last call. */
     public List<BadRecordLine> takeBadRecords() {
         List<BadRecordLine> lines = List.copyOf(badRecords);
         lines.forEach(badRecords::remove);

@@ -44,12 +44,13 @@ public final class ServerWatch implements AutoCloseable {
 
     private void look() {
         if (child.serverId().isEmpty()) {
- return;
-}
-StopKeeper.Observation observation = stops.observe();
+            return;
+        }
+        StopKeeper.Observation observation = stops.observe();
         observation.report(StopCause.FAILED_WRITES, child.storeGuard().hasWriteFailed() && hasSpace());
         long loaded = loadedBytes();
-        observation.report(StopCause.SILENCE, server.ownReport(ANSWER_LIMIT).isEmpty() && loadedBytes() - loaded < PROBE_BYTES);
+        observation.report(
+                StopCause.SILENCE, server.ownReport(ANSWER_LIMIT).isEmpty() && loadedBytes() - loaded < PROBE_BYTES);
     }
 
     /** Returns how much the server has read from disks. In a cluster it goes on loading its store after it has opened its ports. */

@@ -7,7 +7,7 @@ public enum StopCause {
     SILENT_HOLE(Urgency.UNASKED, 5, "it does not answer, so nothing keeps a damaged replica from leading"),
     SILENCE(Urgency.UNASKED, 60, "it has not answered for 60 s"),
     FAILED_WRITES(Urgency.UNASKED, 5, "it has failed to write, and its disk has space again"),
-    
+
     /** Only on a single node. The delay leaves the server to the command or the backup that has found the damage. */
     BAD_RECORDS(Urgency.UNASKED, 60, "bad records are taken out of its streams"),
     /** Only on a single node. */

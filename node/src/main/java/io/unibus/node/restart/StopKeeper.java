@@ -87,14 +87,17 @@ public final class StopKeeper {
 
         /** Ends a claim; see {@link StopPolicy#confirm}. */
         public Decision confirm(StopCause cause, boolean keepsQuorum, boolean isOtherRepairing, Runnable prepare) {
-            Decision decision = decide(observed, rules -> rules.confirm(millis.getAsLong(), cause, keepsQuorum, isOtherRepairing));
+            Decision decision =
+                    decide(observed, rules -> rules.confirm(millis.getAsLong(), cause, keepsQuorum, isOtherRepairing));
             act(cause, decision, prepare);
             return decision;
         }
     }
 
     private synchronized Decision decide(Optional<String> observed, Function<StopPolicy, Decision> question) {
-        return observed.isPresent() && observed.equals(child.serverId()) ? question.apply(policy()) : Decision.TOO_EARLY;
+        return observed.isPresent() && observed.equals(child.serverId())
+                ? question.apply(policy())
+                : Decision.TOO_EARLY;
     }
 
     private synchronized void withdraw(StopCause cause) {

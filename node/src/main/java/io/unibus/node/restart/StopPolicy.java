@@ -58,7 +58,7 @@ public final class StopPolicy {
 
     private final Map<StopCause, Report> reports = new EnumMap<>(StopCause.class);
     private Optional<StopCause> lastCause = Optional.empty();
-private long backoff;
+    private long backoff;
     private long backoffEnd;
     private long leasedAt = -MAINTENANCE;
     private boolean isClaimed;
@@ -103,7 +103,9 @@ private long backoff;
 
     private boolean isWorthTheQuorum(StopCause cause, Report report) {
         return cause.urgency == Urgency.ORDERED
-                || (cause.urgency == Urgency.SOON && report.unsafeFor() >= ABSENCE && report.at() - leasedAt >= MAINTENANCE);
+                || (cause.urgency == Urgency.SOON
+                        && report.unsafeFor() >= ABSENCE
+                        && report.at() - leasedAt >= MAINTENANCE);
     }
 
     /** Ends a claim, by what the other nodes have answered since it was made. */
@@ -114,8 +116,9 @@ private long backoff;
     }
 
     private Decision restart(long now, StopCause cause) {
- lastCause = Optional.of(cause);
-        backoff = now - backoffEnd > CALM ? FIRST_BACKOFF : Math.max(FIRST_BACKOFF, Math.min(2 * backoff, LAST_BACKOFF));
+        lastCause = Optional.of(cause);
+        backoff =
+                now - backoffEnd > CALM ? FIRST_BACKOFF : Math.max(FIRST_BACKOFF, Math.min(2 * backoff, LAST_BACKOFF));
         backoffEnd = now + backoff;
         isRestarting = true;
         return Decision.RESTART;

@@ -82,7 +82,8 @@ public final class NodeSnapshots {
             Connection control = bus.child().controlConnection();
             return SnapshotStores.readCluster(control, checks.ofBuckets(control), work);
         }
-        try (SnapshotSource records = SnapshotStores.salvageDatabase(config.dataDir().resolve("unibus.db"))) {
+        try (SnapshotSource records =
+                SnapshotStores.salvageDatabase(config.dataDir().resolve("unibus.db"))) {
             return work.apply(records);
         }
     }

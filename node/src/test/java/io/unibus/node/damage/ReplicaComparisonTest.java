@@ -105,7 +105,7 @@ final class ReplicaComparisonTest {
                 .filter(node -> new ReplicaComparison(
                                 node,
                                 List::of,
-(name, other) -> Optional.empty(),
+                                (name, other) -> Optional.empty(),
                                 any -> imperfect,
                                 (other, name) -> true,
                                 InstantSource.fixed(Instant.EPOCH))

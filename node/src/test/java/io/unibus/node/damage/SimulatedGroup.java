@@ -24,11 +24,14 @@ final class SimulatedGroup {
 
     final String name;
     final List<Replica> replicas = new ArrayList<>();
-    @Nullable Replica leader;
-    boolean isLossAccepted;
- boolean hasDroppedLastLog;
 
-private long committed = 100;
+    @Nullable
+    Replica leader;
+
+    boolean isLossAccepted;
+    boolean hasDroppedLastLog;
+
+    private long committed = 100;
     private int leaderless;
 
     static final class Replica {
@@ -36,13 +39,13 @@ private long committed = 100;
         boolean answers = true;
         long log = 100;
         long last = 100;
- long snapshotEnd = 50;
+        long snapshotEnd = 50;
         boolean hasHole;
         boolean isRaftDamaged;
         boolean listsHole;
         boolean hasGivenUpSoundLog;
         boolean isPutBackInDeadlock;
-int servedHole;
+        int servedHole;
         int fetched;
 
         Replica(String node) {
@@ -61,7 +64,9 @@ int servedHole;
     }
 
     void acceptLoss() {
-        assertThat(replicas).as("an operator must give up %s beside a whole copy", name).noneMatch(this::isWholeAndCurrent);
+        assertThat(replicas)
+                .as("an operator must give up %s beside a whole copy", name)
+                .noneMatch(this::isWholeAndCurrent);
         isLossAccepted = true;
     }
 
@@ -89,7 +94,7 @@ int servedHole;
         leaderless = 0;
         long before = source.log;
         hasDroppedLastLog = false;
-committed = before + (random.nextInt(4) == 0 ? 1 : 0);
+        committed = before + (random.nextInt(4) == 0 ? 1 : 0);
         replicas.stream().filter(it -> it.answers).forEach(it -> follow(it, source, before));
     }
 
@@ -113,7 +118,8 @@ committed = before + (random.nextInt(4) == 0 ? 1 : 0);
 
     /** Erases records. That is allowed only if no replica has all acknowledged ones, and the damaged one could not wait for the operator. */
     private void erase(Replica replica, Replica source) {
-        assertThat(replica.isWhole() && (source.isPutBackInDeadlock || replicas.stream().anyMatch(this::isWholeAndCurrent)))
+        assertThat(replica.isWhole()
+                        && (source.isPutBackInDeadlock || replicas.stream().anyMatch(this::isWholeAndCurrent)))
                 .as("a hole in %s erases the whole copy on %s", name, replica.node)
                 .isFalse();
         replica.hasHole = true;
@@ -131,28 +137,41 @@ committed = before + (random.nextInt(4) == 0 ? 1 : 0);
         for (Replica candidate : candidates) {
             if (isMajority(voter -> voter.log > 0 && voter.log <= candidate.log)
                     || replicas.stream().allMatch(voter -> voter.answers && voter.log <= candidate.log)) {
-                assertThat(candidate.log < committed && (candidate.log == 0 || replicas.stream().anyMatch(this::isWholeAndCurrent)))
+                assertThat(candidate.log < committed
+                                && (candidate.log == 0 || replicas.stream().anyMatch(this::isWholeAndCurrent)))
                         .as("%s leads %s without acknowledged records", candidate.node, name)
                         .isFalse();
-                assertThat(candidate.log < committed && hasDroppedLastLog).as("%s has lost the last log with acknowledged records", name).isFalse();
-leader = candidate;
+                assertThat(candidate.log < committed && hasDroppedLastLog)
+                        .as("%s has lost the last log with acknowledged records", name)
+                        .isFalse();
+                leader = candidate;
                 return;
             }
         }
-        assertThat(candidates.stream().anyMatch(this::isWholeAndCurrent) && isMajority(it -> it.log > 0 || it.hasGivenUpSoundLog))
+        assertThat(candidates.stream().anyMatch(this::isWholeAndCurrent)
+                        && isMajority(it -> it.log > 0 || it.hasGivenUpSoundLog))
                 .as("%s lacks a vote that was thrown away", name)
                 .isFalse();
     }
 
     void handOver(String node) {
-        replicas.stream().filter(it -> it.node.equals(node) && it.answers && it.last >= committed).forEach(it -> leader = it);
+        replicas.stream()
+                .filter(it -> it.node.equals(node) && it.answers && it.last >= committed)
+                .forEach(it -> leader = it);
     }
 
     @Override
     public String toString() {
-        return name + replicas.stream().map(it -> it.node + (it.equals(leader) ? " leads" : it.answers ? "" : " away")
-                + (it.log == 0 ? " no-log" : it.log < committed ? " behind" : "") + (it.last == 0 ? " empty" : "")
-                + (it.hasHole ? " hole" : "") + (it.listsHole ? " listed" : "") + (it.isRaftDamaged ? " bad-log" : "")).toList();
+        return name
+                + replicas.stream()
+                        .map(it -> it.node
+                                + (it.equals(leader) ? " leads" : it.answers ? "" : " away")
+                                + (it.log == 0 ? " no-log" : it.log < committed ? " behind" : "")
+                                + (it.last == 0 ? " empty" : "")
+                                + (it.hasHole ? " hole" : "")
+                                + (it.listsHole ? " listed" : "")
+                                + (it.isRaftDamaged ? " bad-log" : ""))
+                        .toList();
     }
 
     /** Returns what the server of a replica says of it. */
@@ -162,6 +181,7 @@ leader = candidate;
                 .filter(it -> !it.equals(leading))
                 .map(it -> new ReplicaReport(it.node, it.answers, !it.answers, Duration.ZERO, 0))
                 .toList();
-        return new StreamReport(leading == null ? "" : leading.node, replicas.size(), followers, Replicas.range(1, own.last, 0));
+        return new StreamReport(
+                leading == null ? "" : leading.node, replicas.size(), followers, Replicas.range(1, own.last, 0));
     }
 }

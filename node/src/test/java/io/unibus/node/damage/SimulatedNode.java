@@ -41,7 +41,9 @@ final class SimulatedNode {
     private final Map<SimulatedGroup, Replica> originals = new HashMap<>();
     private final Set<SimulatedGroup> approved = new HashSet<>();
     private Optional<Map.Entry<StopCause, Set<SimulatedGroup>>> claim = Optional.empty();
-    private int startsAt; private int restsUntil; private StopCause approvedCause = StopCause.HOLE;
+    private int startsAt;
+    private int restsUntil;
+    private StopCause approvedCause = StopCause.HOLE;
     private int endsAt = -1;
 
     /** The rest of the cluster, as a node can see it. */
@@ -69,7 +71,10 @@ final class SimulatedNode {
 
     boolean isBusy() {
         return policy.isLeaving()
-                || findings.values().stream().anyMatch(it -> it.phase() == Phase.COPYING && rules().source(it.stream()).isPresent() && !rules().keepsUp(it.stream()));
+                || findings.values().stream()
+                        .anyMatch(it -> it.phase() == Phase.COPYING
+                                && rules().source(it.stream()).isPresent()
+                                && !rules().keepsUp(it.stream()));
     }
 
     /** Ends the node and its server. */
@@ -117,7 +122,8 @@ final class SimulatedNode {
     }
 
     private void note(SimulatedGroup group, Phase phase, boolean isInRaft) {
-        List<FileFault> faults = !own(group).hasHole ? List.of(IN_RAFT) : isInRaft ? List.of(HOLE, IN_RAFT) : List.of(HOLE);
+        List<FileFault> faults =
+                !own(group).hasHole ? List.of(IN_RAFT) : isInRaft ? List.of(HOLE, IN_RAFT) : List.of(HOLE);
         findings.put(group, new DamageEntry(group.name, faults, Instant.EPOCH, phase));
     }
 
@@ -135,24 +141,26 @@ final class SimulatedNode {
         Replica original = originals.get(group);
         int size = group.replicas.size();
         cluster.damage().put(name, report());
- int others = unfitNodes(group.name).size();
+        int others = unfitNodes(group.name).size();
         boolean isApproved = approved.contains(group);
         if (isApproved && RepairPolicy.PUT_BACK.contains(approvedCause) && original != null) {
             copy(original, own, own.log == 0);
             own.isPutBackInDeadlock = own.listsHole && others < size - 1 && approvedCause == StopCause.NO_LEADER;
-originals.remove(group);
+            originals.remove(group);
             change(group, entry.phase() == Phase.ACCEPTED ? Phase.ACCEPTED : Phase.LOST);
         } else if ((isApproved && entry.phase() == Phase.DAMAGED) || StartRule.setsAside(entry.phase(), size, others)) {
-            originals.merge(group, copy(own, new Replica(name), true), (one, other) -> one.last > other.last ? one : other);
-            boolean keepsRaft = StartRule.keepsRaft(own.isRaftDamaged, own.listsHole, StartRule.mayHaveLastLog(isApproved, size, others));
+            originals.merge(
+                    group, copy(own, new Replica(name), true), (one, other) -> one.last > other.last ? one : other);
+            boolean keepsRaft = StartRule.keepsRaft(
+                    own.isRaftDamaged, own.listsHole, StartRule.mayHaveLastLog(isApproved, size, others));
             group.hasDroppedLastLog |= !keepsRaft && !own.isRaftDamaged && !isApproved && others >= size / 2;
-own.hasGivenUpSoundLog = !keepsRaft && !own.isRaftDamaged && !own.listsHole;
+            own.hasGivenUpSoundLog = !keepsRaft && !own.isRaftDamaged && !own.listsHole;
             note(group, Phase.COPYING, own.isRaftDamaged || own.listsHole);
-Replica empty = new Replica(name);
+            Replica empty = new Replica(name);
             empty.last = 0;
-            empty.log = 0; empty.snapshotEnd = 0;
+            empty.log = 0;
+            empty.snapshotEnd = 0;
             copy(empty, own, !keepsRaft);
-            
         }
         if (own.isRaftDamaged) { // the server cuts its log at the bad entry
             own.log = Math.min(own.log, own.snapshotEnd);
@@ -164,7 +172,8 @@ Replica empty = new Replica(name);
         to.last = from.last;
         to.hasHole = from.hasHole;
         if (withRaft) {
-            to.log = from.log; to.snapshotEnd = from.snapshotEnd;
+            to.log = from.log;
+            to.snapshotEnd = from.snapshotEnd;
             to.isRaftDamaged = from.isRaftDamaged;
             to.listsHole = from.listsHole;
         }
@@ -172,14 +181,17 @@ Replica empty = new Replica(name);
     }
 
     private RepairPolicy rules() {
-        return new RepairPolicy(name, cluster.survey(), this::unfitNodes); }
+        return new RepairPolicy(name, cluster.survey(), this::unfitNodes);
+    }
 
     private Set<String> unfitNodes(String stream) {
         return cluster.damage().unfitFor(name, stream);
     }
 
     List<DamagedReplica> report() {
-        return findings.values().stream().map(it -> DamagedReplica.of(name, it, false, List.of(), "")).toList();
+        return findings.values().stream()
+                .map(it -> DamagedReplica.of(name, it, false, List.of(), ""))
+                .toList();
     }
 
     /** Does what the status advises an operator to do as the last resort. */
@@ -199,28 +211,38 @@ Replica empty = new Replica(name);
         report(now, StopCause.SILENCE, !answers(now));
         report(now, StopCause.FAILED_WRITES, hasWriteFailed);
         report(now, StopCause.SILENT_HOLE, findings.values().stream().anyMatch(entry -> rules().isUnwatched(entry)));
-if (!answers(now)) {
+        if (!answers(now)) {
             return;
         }
         if ((now + index) % 8 == 0) {
             cluster.groups().forEach(this::check);
         }
         claim.ifPresent(need -> {
-            if (act(now, need.getKey(), policy.confirm(now * 1_000L, need.getKey(), rules().keepsQuorum(), cluster.isAnyRepairingBut(name)))) {
+            if (act(
+                    now,
+                    need.getKey(),
+                    policy.confirm(
+                            now * 1_000L, need.getKey(), rules().keepsQuorum(), cluster.isAnyRepairingBut(name)))) {
                 approved.addAll(need.getValue());
-                isRepairing = true; approvedCause = need.getKey();
+                isRepairing = true;
+                approvedCause = need.getKey();
             }
         });
         if (claim.isPresent()) {
-            claim = Optional.empty(); restsUntil = now + 1 + random.nextInt(4);
+            claim = Optional.empty();
+            restsUntil = now + 1 + random.nextInt(4);
         }
         Map<StopCause, Set<SimulatedGroup>> needs = new EnumMap<>(StopCause.class);
-        new LinkedHashMap<>(findings).forEach((group, entry) -> needOf(group, entry)
-                .ifPresent(cause -> needs.computeIfAbsent(cause, first -> new HashSet<>()).add(group)));
+        new LinkedHashMap<>(findings)
+                .forEach((group, entry) -> needOf(group, entry)
+                        .ifPresent(cause -> needs.computeIfAbsent(cause, first -> new HashSet<>())
+                                .add(group)));
         report(now, StopCause.EXPOSED_HOLE, findings.values().stream().anyMatch(entry -> rules().isExposed(entry)));
         RepairPolicy.CAUSES.stream().filter(cause -> !needs.containsKey(cause)).forEach(policy::withdraw);
         needs.forEach((cause, groups) -> {
-            if (claim.isEmpty() && now >= restsUntil && policy.report(now * 1_000L, cause, rules().keepsQuorum()) == Decision.CLAIMED) {
+            if (claim.isEmpty()
+                    && now >= restsUntil
+                    && policy.report(now * 1_000L, cause, rules().keepsQuorum()) == Decision.CLAIMED) {
                 claim = Optional.of(Map.entry(cause, groups));
             }
         });
@@ -234,7 +256,9 @@ if (!answers(now)) {
         boolean isVerified = hasSource && leader != null && !leader.hasHole;
         change(group, rules.phaseOf(entry, original != null));
         rules.successor(group.name).ifPresent(group::handOver);
-        if (entry.phase() == Phase.DAMAGED && isVerified) { return Optional.of(RepairPolicy.repair(entry, false)); }
+        if (entry.phase() == Phase.DAMAGED && isVerified) {
+            return Optional.of(RepairPolicy.repair(entry, false));
+        }
         if (rules.keepsUp(group.name) && own(group).isWhole() && (isVerified || !hasSource)) {
             findings.remove(group);
             originals.remove(group);

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class StopSimulationTest {
     private static final int STORMY_SECONDS = 600;
     private static final int CALM_SECONDS = 1_800;
- private static final int MAX_WAIT_SECONDS = 120;
+    private static final int MAX_WAIT_SECONDS = 120;
 
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
@@ -42,11 +42,11 @@ final class StopSimulationTest {
         private final List<SimulatedNode> nodes;
         private final KnownDamage damage = new KnownDamage(() -> this.now * 1_000_000_000L);
         private final Map<StopPolicy, List<Integer>> writeRestarts = new HashMap<>();
- private List<StopPolicy> grantors = List.of();
+        private List<StopPolicy> grantors = List.of();
         private Optional<ReplicaSurvey> survey = Optional.empty();
         private final Map<SimulatedGroup, String> traced = new HashMap<>();
-private final Map<SimulatedNode, Integer> waitedFor = new HashMap<>();
-private int now;
+        private final Map<SimulatedNode, Integer> waitedFor = new HashMap<>();
+        private int now;
         private int maintained;
         private int operatorStopsAt = -1;
         private int maintenanceEnd;
@@ -54,7 +54,9 @@ private int now;
         Run(int size, Random random) {
             this.random = random;
             this.groups = List.of(new SimulatedGroup("ROOM_a", size), new SimulatedGroup("ROOM_b", size));
-            this.nodes = IntStream.range(0, size).mapToObj(index -> new SimulatedNode(index, this)).toList();
+            this.nodes = IntStream.range(0, size)
+                    .mapToObj(index -> new SimulatedNode(index, this))
+                    .toList();
         }
 
         void play() {
@@ -69,26 +71,39 @@ private int now;
                 nodes.forEach(node -> node.stepServer(now));
                 groups.forEach(group -> group.step(random));
                 trace();
-survey = Optional.empty();
+                survey = Optional.empty();
                 answering().forEach(node -> damage.put(node.name, node.report()));
- if (now == STORMY_SECONDS + CALM_SECONDS / 2) { nodes.forEach(SimulatedNode::acceptLosses); }
+                if (now == STORMY_SECONDS + CALM_SECONDS / 2) {
+                    nodes.forEach(SimulatedNode::acceptLosses);
+                }
                 nodes.forEach(node -> node.stepDetectors(now, random));
                 nodes.forEach(this::judgeWait);
-if (hasOperator && now < STORMY_SECONDS && now > maintenanceEnd) {
+                if (hasOperator && now < STORMY_SECONDS && now > maintenanceEnd) {
                     askToStop((maintained + 1) % nodes.size());
                 }
             }
             assertThat(nodes).as("servers at the end").allMatch(node -> node.answers(now) && !node.hasWriteFailed);
             for (SimulatedGroup group : groups) {
                 assertThat(group.leader).as("the leader of %s", group.name).isNotNull();
-                if (!group.isLossAccepted) { assertThat(group.wholeCopies()).as("whole copies of %s", group.name).isIn(0L, (long) nodes.size()); }
+                if (!group.isLossAccepted) {
+                    assertThat(group.wholeCopies())
+                            .as("whole copies of %s", group.name)
+                            .isIn(0L, (long) nodes.size());
+                }
             }
         }
 
         /** Prints each change of a run that was chosen by its seed. */
         private void trace() {
-            for (SimulatedGroup group : Long.getLong("unibus.seed") == null || Long.getLong("unibus.seeds") != null ? List.<SimulatedGroup>of() : groups) {
-                String state = group + " " + nodes.stream().map(node -> Optional.ofNullable(node.findings.get(group)).map(it -> it.phase().name()).orElse("-")).toList();
+            for (SimulatedGroup group : Long.getLong("unibus.seed") == null || Long.getLong("unibus.seeds") != null
+                    ? List.<SimulatedGroup>of()
+                    : groups) {
+                String state = group + " "
+                        + nodes.stream()
+                                .map(node -> Optional.ofNullable(node.findings.get(group))
+                                        .map(it -> it.phase().name())
+                                        .orElse("-"))
+                                .toList();
                 if (!state.equals(traced.put(group, state))) {
                     System.out.println(now + " " + state);
                 }
@@ -119,12 +134,19 @@ if (hasOperator && now < STORMY_SECONDS && now > maintenanceEnd) {
 
         /** Requires that a hole beside a whole leader is repaired in some minutes, however long other nodes and streams are out. */
         private void judgeWait(SimulatedNode node) {
-            boolean waits = node.answers(now) && node.badWritesUntil == 0 && maintenanceEnd == 0 && node.findings.entrySet().stream()
-                    .anyMatch(it -> it.getValue().phase() == Phase.DAMAGED
-                            && Optional.ofNullable(it.getKey().leader).filter(Replica::isWhole).isPresent()
-                            && (it.getValue().hasHole() || answering().count() == nodes.size()));
+            boolean waits = node.answers(now)
+                    && node.badWritesUntil == 0
+                    && maintenanceEnd == 0
+                    && node.findings.entrySet().stream()
+                            .anyMatch(it -> it.getValue().phase() == Phase.DAMAGED
+                                    && Optional.ofNullable(it.getKey().leader)
+                                            .filter(Replica::isWhole)
+                                            .isPresent()
+                                    && (it.getValue().hasHole() || answering().count() == nodes.size()));
             int waited = waitedFor.merge(node, 0, (before, none) -> waits ? before + 1 : 0);
-            if (waited > MAX_WAIT_SECONDS) { throw new AssertionError("second " + now + ": the repair of " + node.name + " still waits"); }
+            if (waited > MAX_WAIT_SECONDS) {
+                throw new AssertionError("second " + now + ": the repair of " + node.name + " still waits");
+            }
         }
 
         private void askToStop(int index) {
@@ -136,7 +158,10 @@ if (hasOperator && now < STORMY_SECONDS && now > maintenanceEnd) {
                 maintained = index;
                 operatorStopsAt = now + 1 + random.nextInt(20);
                 maintenanceEnd = operatorStopsAt + 5 + random.nextInt(90);
-                grantors = nodes.stream().filter(node -> !node.equals(next)).map(node -> node.policy).toList();
+                grantors = nodes.stream()
+                        .filter(node -> !node.equals(next))
+                        .map(node -> node.policy)
+                        .toList();
             }
         }
 
@@ -146,17 +171,28 @@ if (hasOperator && now < STORMY_SECONDS && now > maintenanceEnd) {
             String what = "second " + now + ": " + node.name + " restarts for " + cause;
             boolean costsQuorum = answering().count() - 1 <= nodes.size() / 2;
             switch (cause) {
-                case SILENCE -> assertThat(node.pausedUntil).as("%s, although it does not hang", what).isEqualTo(Integer.MAX_VALUE);
+                case SILENCE ->
+                    assertThat(node.pausedUntil)
+                            .as("%s, although it does not hang", what)
+                            .isEqualTo(Integer.MAX_VALUE);
                 case FAILED_WRITES -> {
                     List<Integer> times = writeRestarts.computeIfAbsent(node.policy, first -> new ArrayList<>());
                     times.add(now);
-                    assertThat(times.stream().filter(at -> at > now - 90)).as("%s, without a backoff", what).hasSizeLessThan(7);
+                    assertThat(times.stream().filter(at -> at > now - 90))
+                            .as("%s, without a backoff", what)
+                            .hasSizeLessThan(7);
                 }
-                case EXPOSED_HOLE, SILENT_HOLE -> assertThat(groups).as(what).anyMatch(group -> group.replicas.get(index).hasHole);
+                case EXPOSED_HOLE, SILENT_HOLE ->
+                    assertThat(groups).as(what).anyMatch(group -> group.replicas.get(index).hasHole);
                 default -> {
-                    assertThat(nodes).as("%s beside another repair", what).noneMatch(it -> it.isRepairing && it.answers(now));
-                    assertThat(costsQuorum && cause == StopCause.RAFT_DAMAGE).as("%s, and costs the quorum", what).isFalse();
-                    assertThat(grantors.contains(node.policy) && (now <= operatorStopsAt || (costsQuorum && now < maintenanceEnd)))
+                    assertThat(nodes)
+                            .as("%s beside another repair", what)
+                            .noneMatch(it -> it.isRepairing && it.answers(now));
+                    assertThat(costsQuorum && cause == StopCause.RAFT_DAMAGE)
+                            .as("%s, and costs the quorum", what)
+                            .isFalse();
+                    assertThat(grantors.contains(node.policy)
+                                    && (now <= operatorStopsAt || (costsQuorum && now < maintenanceEnd)))
                             .as("%s beside an operator's stop", what)
                             .isFalse();
                 }
@@ -178,7 +214,9 @@ if (hasOperator && now < STORMY_SECONDS && now > maintenanceEnd) {
         }
 
         private ServerReport reportOf(SimulatedNode node) {
-            String leader = answering().count() > nodes.size() / 2 ? answering().findFirst().orElseThrow().name : "";
+            String leader = answering().count() > nodes.size() / 2
+                    ? answering().findFirst().orElseThrow().name
+                    : "";
             List<ReplicaReport> followers = nodes.stream()
                     .filter(it -> !it.name.equals(leader))
                     .map(it -> new ReplicaReport(it.name, true, !it.answers(now), Duration.ZERO, 0))
@@ -189,7 +227,8 @@ if (hasOperator && now < STORMY_SECONDS && now > maintenanceEnd) {
         }
 
         @Override
-        public KnownDamage damage() { return damage;
+        public KnownDamage damage() {
+            return damage;
         }
 
         @Override

@@ -29,12 +29,15 @@ final class StopPolicyTest {
 
     @Test
     void allCausesShareOneBackoffThatNeverGivesUpAndEndsWithCalm() {
-        assertThat(IntStream.range(0, 9).map(round -> secondsToRestart(round % 2 == 0 ? StopCause.HOLE : StopCause.FAILED_WRITES, true)))
+        assertThat(IntStream.range(0, 9)
+                        .map(round ->
+                                secondsToRestart(round % 2 == 0 ? StopCause.HOLE : StopCause.FAILED_WRITES, true)))
                 .containsExactly(0, 5, 10, 20, 40, 80, 160, 300, 300);
         assertThat(secondsToRestart(StopCause.RUNAWAY, true)).isZero();
 
         now += 400_000;
-        assertThat(IntStream.range(0, 2).map(round -> secondsToRestart(StopCause.HOLE, true))).containsExactly(0, 5);
+        assertThat(IntStream.range(0, 2).map(round -> secondsToRestart(StopCause.HOLE, true)))
+                .containsExactly(0, 5);
     }
 
     @ParameterizedTest
@@ -63,7 +66,8 @@ final class StopPolicyTest {
     private int secondsToRestart(StopCause cause, boolean keepsQuorum) {
         for (int seconds = 0; seconds < NEVER; seconds++) {
             Decision decision = policy.report(now, cause, keepsQuorum);
-            if ((decision == Decision.CLAIMED ? policy.confirm(now, cause, keepsQuorum, false) : decision) == Decision.RESTART) {
+            if ((decision == Decision.CLAIMED ? policy.confirm(now, cause, keepsQuorum, false) : decision)
+                    == Decision.RESTART) {
                 policy.serverStarted();
                 return seconds;
             }

@@ -88,7 +88,8 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
     public Optional<BucketEntry> readReplica(KvBucket bucket, String key) {
         return read(
                 bucket,
-                () -> repeat(bucket, limit -> decodeDirect(bucket, ask(() -> requestReplica(bucket, key, limit), limit))),
+                () -> repeat(
+                        bucket, limit -> decodeDirect(bucket, ask(() -> requestReplica(bucket, key, limit), limit))),
                 limit -> entryOfLeader(bucket, key, limit));
     }
 
@@ -150,8 +151,8 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
     private Attempt<Map<String, BucketEntry>> askLeader(
             KvBucket bucket, Set<String> open, Map<String, BucketEntry> found, Duration limit)
             throws InterruptedException {
-        Map<String, Attempt<Optional<BucketEntry>>> answers =
-                requestEach(open, limit, key -> requestLeader(bucket, key, limit), outcome -> decodeLeader(bucket, outcome));
+        Map<String, Attempt<Optional<BucketEntry>>> answers = requestEach(
+                open, limit, key -> requestLeader(bucket, key, limit), outcome -> decodeLeader(bucket, outcome));
         answers.forEach((key, outcome) -> {
             Optional<BucketEntry> entry = outcome.value();
             if (entry != null) {
@@ -335,7 +336,8 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
         List<String> queries = LongStream.range(first, first + revisions)
                 .mapToObj(revision -> "{\"seq\":" + revision + ",\"next_by_subj\":\">\"}")
                 .toList();
-        List<CompletableFuture<RequestOutcome>> asked = List.copyOf(askAll(queries, request, limit).values());
+        List<CompletableFuture<RequestOutcome>> asked =
+                List.copyOf(askAll(queries, request, limit).values());
         List<BucketEntry> entries = new ArrayList<>();
         long next = first;
         while (next - first < asked.size()) {
@@ -427,7 +429,10 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
 
     private static RequestOutcome ask(Supplier<CompletableFuture<RequestOutcome>> request, Duration limit)
             throws InterruptedException {
-        return await(askAll(List.of(request), Supplier::get, limit).values().iterator().next());
+        return await(askAll(List.of(request), Supplier::get, limit)
+                .values()
+                .iterator()
+                .next());
     }
 
     /** Sends requests, and after half their limit those again that have no answer. Returns the first outcome of each, in their order. */

@@ -22,7 +22,8 @@ final class HistoryLineWriter {
         this.out = out;
     }
 
-    SnapshotSummary write(SnapshotManifest records, Optional<String> damage, HistorySource source, ProgressListener progress)
+    SnapshotSummary write(
+            SnapshotManifest records, Optional<String> damage, HistorySource source, ProgressListener progress)
             throws IOException {
         long done = 0;
         long oversized = 0;

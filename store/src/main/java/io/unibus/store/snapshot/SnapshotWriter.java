@@ -69,7 +69,9 @@ final class SnapshotWriter {
                 return VERSION_WITHOUT_QUEUES;
             }
         }
-        return histories.histories().isEmpty() && histories.failures().isEmpty() && source.damage().isEmpty()
+        return histories.histories().isEmpty()
+                        && histories.failures().isEmpty()
+                        && source.damage().isEmpty()
                 ? VERSION_WITHOUT_HISTORIES
                 : VERSION_WITHOUT_INVITATIONS;
     }

@@ -86,7 +86,9 @@ final class RowSalvage {
                 RegisteredInvitation invitation =
                         RegisteredInvitation.fromJson(JsonObject.parse(record.getBytes(StandardCharsets.UTF_8)));
                 if (invitation.terms().isForGuests()) {
-                    invitation.redemptions().forEach(use -> revoked.add(use.endpoint().nkey()));
+                    invitation
+                            .redemptions()
+                            .forEach(use -> revoked.add(use.endpoint().nkey()));
                 }
             } catch (MalformedException e) {
                 if (!record.endsWith("\"redemptions\":[]}")) {

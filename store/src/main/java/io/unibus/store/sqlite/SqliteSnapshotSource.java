@@ -26,7 +26,8 @@ public final class SqliteSnapshotSource implements SnapshotSource {
     private final long count;
     private final Optional<String> damage;
 
-    private SqliteSnapshotSource(SqliteErrors errors, SqliteSession session, String asCurrent, long count, Optional<String> damage) {
+    private SqliteSnapshotSource(
+            SqliteErrors errors, SqliteSession session, String asCurrent, long count, Optional<String> damage) {
         this.errors = errors;
         this.session = session;
         this.asCurrent = asCurrent;
@@ -69,7 +70,8 @@ public final class SqliteSnapshotSource implements SnapshotSource {
         try {
             RowSalvage rows = RowSalvage.of(all.session);
             if (rows.isNeeded()) {
-                return new SqliteSnapshotSource(errors, all.session, rows.tables(), all.count, Optional.of(rows.describe()));
+                return new SqliteSnapshotSource(
+                        errors, all.session, rows.tables(), all.count, Optional.of(rows.describe()));
             }
         } catch (SQLException e) {
             all.close();

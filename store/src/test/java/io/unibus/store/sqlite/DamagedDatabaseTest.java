@@ -196,7 +196,14 @@ final class DamagedDatabaseTest {
     @Test
     void backupRevokesTheGuestsOfADamagedInvitationOrFailsIfItCannotTellThem() throws Exception {
         try (SqliteStore store = SqliteStore.open(file, HangLimit.DURATION)) {
-            InvitationTerms terms = new InvitationTerms(invitationId(2), Optional.empty(), Optional.of(new Handle("guest")), UserRole.MEMBER, 1, NOW.plusSeconds(1), true);
+            InvitationTerms terms = new InvitationTerms(
+                    invitationId(2),
+                    Optional.empty(),
+                    Optional.of(new Handle("guest")),
+                    UserRole.MEMBER,
+                    1,
+                    NOW.plusSeconds(1),
+                    true);
             add(store, new RegisteredInvitation(terms, Optional.empty(), InvitationStatus.ACTIVE, NOW, List.of()));
             done(redeem(store, 1, OWNER));
             done(redeem(store, 2, MEMBER));

@@ -84,7 +84,13 @@ public final class RoomHistories implements AutoCloseable {
                 clock);
         this.placement = new HistoryPlacement(store, budget, users, shared, settings);
         this.keeper = new HistoryKeeper(
-                store, streams, settings::subjects, settings.replicas(), settings.leads(), shared::activate, keepers,
+                store,
+                streams,
+                settings::subjects,
+                settings.replicas(),
+                settings.leads(),
+                shared::activate,
+                keepers,
                 new FirstPositions(clock.host().instant(), nanoTime));
         this.reader = new HistoryReader(streams, nanoTime, HistoryReader.pageLimit(opTimeout));
         this.queues = new RoomQueues(store, streams, damage, settings.leads(), opTimeout, keepers, nanoTime, clock);

@@ -59,7 +59,8 @@ final class LeaderAnswer {
         if (since == null) {
             return false;
         }
-        Duration term = Duration.between(since.toInstant(), StreamStatus.of(current.json()).time());
+        Duration term = Duration.between(
+                since.toInstant(), StreamStatus.of(current.json()).time());
         return term.compareTo(RIVALRY) < 0 && countSilent(cluster, term) > 0;
     }
 
@@ -76,7 +77,8 @@ final class LeaderAnswer {
     }
 
     private static boolean hearsMajority(JsonValue cluster) {
-        return 2 * countSilent(cluster, LEASE) <= JsonValueUtils.readArray(cluster, "replicas").size();
+        return 2 * countSilent(cluster, LEASE)
+                <= JsonValueUtils.readArray(cluster, "replicas").size();
     }
 
     /** Counts the other replicas that the answering one has not heard for some time. */

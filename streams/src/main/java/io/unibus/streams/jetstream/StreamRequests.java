@@ -38,7 +38,8 @@ final class StreamRequests {
     }
 
     private interface Attempt<T> {
-        T make(Connection connection, Deadline deadline) throws IOException, JetStreamApiException, InterruptedException;
+        T make(Connection connection, Deadline deadline)
+                throws IOException, JetStreamApiException, InterruptedException;
     }
 
     StreamRequests(ConnectionSource connections, LongSupplier nanoTime, boolean hasShortAttempts) {
@@ -97,7 +98,8 @@ final class StreamRequests {
     /** Runs an exchange once, but sends a request again that has no reply after some time. */
     <T> T exchangeOnce(Duration limit, Duration resendAfter, Exchange<T> exchange) {
         Deadline deadline = Deadline.in(limit, nanoTime);
-        try (StreamReplies replies = new StreamReplies(connections.connection(), deadline::left, resendAfter, deadline)) {
+        try (StreamReplies replies =
+                new StreamReplies(connections.connection(), deadline::left, resendAfter, deadline)) {
             return exchange.run(replies);
         } catch (IOException | StoreException | IllegalStateException e) {
             throw new StreamUnavailableException(String.valueOf(e.getMessage()));

@@ -84,9 +84,11 @@ final class DeposedLeaderIT {
     private int startWithValue(int count) throws Exception {
         servers.startAll(count);
         JetStreamClient client = clientOf(0);
-        Polling.everyMillis(50).await("the stream", () -> answerOf(() -> values(client).create(count)) == Creation.EXISTS);
+        Polling.everyMillis(50)
+                .await("the stream", () -> answerOf(() -> values(client).create(count)) == Creation.EXISTS);
         put(client, 1);
-        return Integer.parseInt(answerOf(() -> client.status(STREAM, ATTEMPT)).leader().substring(1));
+        return Integer.parseInt(
+                answerOf(() -> client.status(STREAM, ATTEMPT)).leader().substring(1));
     }
 
     private static void put(JetStreamClient client, int value) {

@@ -195,8 +195,8 @@ final class HistoryKeeperTest {
     void streamsOfUnknownRoomsStay() {
         keeper.created(room("a", MEBIBYTE), MEBIBYTE, HangLimit.DURATION);
         FakeHistoryStreams same = streams;
-        HistoryKeeper other =
-                new HistoryKeeper(new MemoryStore(), same, () -> subjects, () -> 1, () -> true, () -> {}, keepers, positions);
+        HistoryKeeper other = new HistoryKeeper(
+                new MemoryStore(), same, () -> subjects, () -> 1, () -> true, () -> {}, keepers, positions);
         other.start();
         other.close();
         assertThat(same.replicas(HangLimit.DURATION)).containsOnlyKeys("ROOM_a");

@@ -55,16 +55,15 @@ final class RelayedServers {
                     routes.add("'nats-route://127.0.0.1:" + relay(from, to) + "'");
                 }
             }
-            Files.writeString(
-                    Files.createDirectories(home(from)).resolve("config"),
-                    """
+            Files.writeString(Files.createDirectories(home(from)).resolve("config"), """
                     server_name: n%1$d
                     listen: "127.0.0.1:-1"
                     ports_file_dir: "%2$s"
                     jetstream { store_dir: "%2$s" }
                     cluster { name: test, listen: "127.0.0.1:-1", advertise: "127.0.0.1:%3$d", routes: [%4$s]
                       pool_size: -1, no_advertise: true, ping_interval: "1s" }
-                    """.formatted(from, home(from), deadEnd, String.join(",", routes)));
+                    """.formatted(
+                            from, home(from), deadEnd, String.join(",", routes)));
             start(from);
         }
     }
@@ -74,10 +73,16 @@ final class RelayedServers {
     }
 
     void start(int server) throws IOException {
-        processes.put(server, new ProcessBuilder(binary.toString(), "-c", home(server).resolve("config").toString())
-                .redirectError(home(server).resolve("log").toFile())
-                .start());
-        Polling.everyMillis(20).await("the ports of a server", () -> address(server, "nats").isPresent());
+        processes.put(
+                server,
+                new ProcessBuilder(
+                                binary.toString(),
+                                "-c",
+                                home(server).resolve("config").toString())
+                        .redirectError(home(server).resolve("log").toFile())
+                        .start());
+        Polling.everyMillis(20)
+                .await("the ports of a server", () -> address(server, "nats").isPresent());
     }
 
     void stop(int server) {
@@ -108,8 +113,11 @@ final class RelayedServers {
             return Optional.empty();
         }
         try {
-            String ports = Files.readString(home(server).resolve(binary.getFileName() + "_" + process.pid() + ".ports"));
-            return JsonValueUtils.readStringList(JsonParser.parse(ports), kind).stream().findFirst().map(URI::create);
+            String ports =
+                    Files.readString(home(server).resolve(binary.getFileName() + "_" + process.pid() + ".ports"));
+            return JsonValueUtils.readStringList(JsonParser.parse(ports), kind).stream()
+                    .findFirst()
+                    .map(URI::create);
         } catch (IOException notWrittenYet) {
             return Optional.empty();
         }
@@ -134,7 +142,9 @@ final class RelayedServers {
 
     private void carry(Socket near, int from, int to) throws IOException {
         try (near;
-                Socket far = new Socket(near.getLocalAddress(), address(to, "cluster").orElseThrow(IOException::new).getPort())) {
+                Socket far = new Socket(
+                        near.getLocalAddress(),
+                        address(to, "cluster").orElseThrow(IOException::new).getPort())) {
             inBackground(() -> copy(far, near, from, to));
             copy(near, far, from, to);
         }

@@ -125,7 +125,9 @@ final class StaleAnswersIT {
         replicas.subscribe("$JS.API.STREAM.INFO.*", request -> answer(request, states.get(asked.getAndIncrement())));
         replicas.subscribe("$JS.API.STREAM.MSG.GET.*", request -> answer(request, "{'message':{'seq':" + asked + "}}"));
 
-        assertThat(client.getFromLeader("ANY", MessageQuery.lastOf("a"), HangLimit.DURATION).orElseThrow().sequence())
+        assertThat(client.getFromLeader("ANY", MessageQuery.lastOf("a"), HangLimit.DURATION)
+                        .orElseThrow()
+                        .sequence())
                 .isEqualTo(3);
     }
 

@@ -110,7 +110,11 @@ public final class SubscriptionObserver implements AutoCloseable {
     /** Begins to check subscriptions. */
     void open(ControlPlane present) {
         control = Optional.of(present);
-        worker.repeat("the subscriptions", AFTER_LOGIN, () -> Duration.ofMillis(Math.max(INTERVAL.toMillis(), pauseMillis())), this::check);
+        worker.repeat(
+                "the subscriptions",
+                AFTER_LOGIN,
+                () -> Duration.ofMillis(Math.max(INTERVAL.toMillis(), pauseMillis())),
+                this::check);
     }
 
     /** Observes a connection from now on. Its first check is soon. */

@@ -78,7 +78,11 @@ public final class LoginGate implements LoginPolicy {
             return true;
         }
         if (state == State.CLOSED || login.request().mayBeReauthentication()) { // the server blocks on the latter
-            login.reply().refuse(state == State.CLOSED ? "this node is migrated to a cluster" : "this node serves no peers now");
+            login.reply()
+                    .refuse(
+                            state == State.CLOSED
+                                    ? "this node is migrated to a cluster"
+                                    : "this node serves no peers now");
         } else if (held.size() < MAX_HELD) {
             held.add(login);
         }

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
             "",
             "The command asks the servers for their current state. A replica that is missing,"
                     + " behind or damaged does not count. After a yes, no other node begins a repair for a minute."
- + " Other operators are not kept out, so stop one node at a time."
+                    + " Other operators are not kept out, so stop one node at a time."
         },
         footer = {
             "",

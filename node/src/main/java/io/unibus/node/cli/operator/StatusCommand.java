@@ -123,7 +123,9 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
         status.object("backup").ifPresent(this::printBackup);
         status.object("nats").stream()
                 .flatMap(nats -> nats.objects("actions").stream())
-                .forEach(action -> printLine("Restarted nats-server at " + action.requiredInstant("at").truncatedTo(ChronoUnit.SECONDS) + ": " + action.requiredString("reason")));
+                .forEach(action -> printLine("Restarted nats-server at "
+                        + action.requiredInstant("at").truncatedTo(ChronoUnit.SECONDS) + ": "
+                        + action.requiredString("reason")));
         printFailures(status);
     }
 

@@ -176,9 +176,8 @@ public final class VerifyCommand extends BaseCommand implements Callable<Integer
     /** Has each node accept the losses that this command has seen, and no others. */
     private static DiskReport acceptLosses(Connection control, DiskReport seen)
             throws IOException, InterruptedException {
-        List<DamagedReplica> lost = seen.replicas().stream()
-                .filter(DamagedReplica::mayBeGivenUp)
-                .toList();
+        List<DamagedReplica> lost =
+                seen.replicas().stream().filter(DamagedReplica::mayBeGivenUp).toList();
         DiskRequest request = new DiskRequest(
                 Action.ACCEPT_LOSS, lost.stream().map(DamagedReplica::stream).toList());
         for (String node : lost.stream().map(DamagedReplica::node).distinct().toList()) {

@@ -180,7 +180,7 @@ public final class SnapshotCommand extends BaseCommand {
                         messages.failures().stream().allMatch(HistoryFailure::isOfRecords)
                                 ? "everything else was restored. To do: replace these users and rooms, or restore a complete backup"
                                 : "everything else was restored. To do: remove the cause and import again before members send to"
-                                + " these rooms, or do without their messages (--no-histories)");
+                                        + " these rooms, or do without their messages (--no-histories)");
             }
         }
 

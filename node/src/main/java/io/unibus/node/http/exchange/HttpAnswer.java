@@ -16,7 +16,8 @@ import java.util.function.Consumer;
  *
  * @param permittedAt when the caller's permission was last checked; empty for the beginning of the request
  */
-public record HttpAnswer(int status, String mediaType, Body body, Map<String, String> headers, Optional<ClockReading> permittedAt) {
+public record HttpAnswer(
+        int status, String mediaType, Body body, Map<String, String> headers, Optional<ClockReading> permittedAt) {
     public static final String JSON = "application/json";
     public static final String PROBLEM = "application/problem+json";
 

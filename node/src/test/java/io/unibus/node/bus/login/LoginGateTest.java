@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 final class LoginGateTest implements AuthReply {
     private long nanos;
     private int allowed;
-    private final LoginGate gate = new LoginGate(new OpenLoginPolicy(request -> {}), Duration.ofSeconds(30), () -> nanos);
+    private final LoginGate gate =
+            new LoginGate(new OpenLoginPolicy(request -> {}), Duration.ofSeconds(30), () -> nanos);
 
     /** Abandoned logins would fill the queue of the next policy. */
     @Test
@@ -18,7 +19,9 @@ final class LoginGateTest implements AuthReply {
         gate.set(LoginGate.State.PAUSED);
         Optional<String> none = Optional.empty();
         for (int i = 0; i < 10; i++) {
-            gate.decide(new AuthRequest(new ConnectionId("S", i), "", "", "", none, none, none, none, Optional.empty()), this);
+            gate.decide(
+                    new AuthRequest(new ConnectionId("S", i), "", "", "", none, none, none, none, Optional.empty()),
+                    this);
             nanos += Duration.ofSeconds(11).toNanos();
         }
         assertThat(allowed).isZero();
