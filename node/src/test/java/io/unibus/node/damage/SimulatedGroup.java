@@ -28,7 +28,10 @@ final class SimulatedGroup {
     @Nullable
     Replica leader;
 
-    boolean isLossAccepted;
+    /** The time for which it elects nobody, for a reason of its own. */
+ int stuckSeconds;
+
+boolean isLossAccepted;
     boolean hasDroppedLastLog;
 
     private long committed = 100;
@@ -84,9 +87,10 @@ final class SimulatedGroup {
             replica.listsHole |= replica.servedHole > SNAPSHOT_SECONDS;
         }
         Replica source = leader;
-        if (source == null || !source.answers || !isMajority(any -> true)) {
+        stuckSeconds = Math.max(0, stuckSeconds - 1);
+ if (stuckSeconds > 0 || source == null || !source.answers || !isMajority(any -> true)) {
             leader = null;
-            if (++leaderless >= ELECTION_SECONDS) {
+            if (++leaderless >= ELECTION_SECONDS && stuckSeconds == 0) {
                 elect(random);
             }
             return;

@@ -33,7 +33,7 @@ final class StopSimulationTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void noNodeHarmsItsCluster(int size) {
-        SimulationSeeds.of(1_000).playEach(seed -> new Run(size, new Random(seed * 7_919 + size)).play());
+        SimulationSeeds.of(1_000).playEach(seed -> new Run(size, new Random(seed * 7_919 + size)).play(seed % 10 == 5));
     }
 
     private static final class Run implements SimulatedNode.Surroundings {
@@ -59,8 +59,9 @@ final class StopSimulationTest {
                     .toList();
         }
 
-        void play() {
+        void play(boolean hasStuckStream) {
             boolean hasOperator = random.nextBoolean();
+ groups.get(0).stuckSeconds = hasStuckStream ? STORMY_SECONDS : 0;
             for (; now < STORMY_SECONDS || (now < STORMY_SECONDS + CALM_SECONDS && !isWell()); now++) {
                 if (now < STORMY_SECONDS && random.nextInt(25) == 0) {
                     strike(random.nextInt(nodes.size()), groups.get(random.nextInt(groups.size())));
@@ -123,8 +124,8 @@ final class StopSimulationTest {
             SimulatedNode node = nodes.get(index);
             Replica replica = group.replicas.get(index);
             switch (random.nextInt(12)) {
-                case 0, 1, 2, 3 -> replica.hasHole |= replica.last > 0;
-                case 4 -> replica.isRaftDamaged |= replica.log > 0;
+                case 0, 1, 2, 3 -> replica.hasHole |= replica.last > 0 && group.stuckSeconds == 0;
+                case 4 -> replica.isRaftDamaged |= replica.log > 0 && group.stuckSeconds == 0;
                 case 5, 6, 7 -> node.leave(now + 5 + random.nextInt(120));
                 case 8, 9 -> node.pausedUntil = node.answers(now - 1) ? now + random.nextInt(40) : node.pausedUntil;
                 case 10 -> node.pausedUntil = Integer.MAX_VALUE;
