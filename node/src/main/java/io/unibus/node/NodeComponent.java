@@ -44,6 +44,8 @@ import javax.inject.Singleton;
             StoreModule.class,
             ClusterModule.class,
             ControlModule.class,
+            BackupModule.class,
+            DamageModule.class,
             HttpModule.class
         })
 interface NodeComponent {

@@ -5,12 +5,9 @@ import dagger.Provides;
 import io.unibus.bootstrap.health.RecordGate;
 import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.embeddednats.StoreSize;
-import io.unibus.node.backup.BackupKeeper;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
-import io.unibus.node.damage.KnownDamage;
-import io.unibus.node.snapshot.NodeSnapshots;
 import io.unibus.node.storage.NodeStore;
 import io.unibus.store.Store;
 import io.unibus.store.jetstream.JetStreamStore;
@@ -38,7 +35,7 @@ import java.util.function.Supplier;
 import javax.inject.Named;
 import javax.inject.Singleton;
 
-/** Provides the store of the node, and the histories, files and backups beside it. */
+/** Provides the store of the node, and the histories and files of rooms beside it. */
 @Module
 final class StoreModule {
     private static final String DISK_SHARE = "disk share";
@@ -178,16 +175,5 @@ final class StoreModule {
     @Named(DISK_SHARE)
     static long diskShare(NodeConfig config) {
         return StoreSize.of(Optional.of(config.dataDir().resolve("jetstream"))).limit() / 4 * 3;
-    }
-
-    @Provides
-    static StreamDamage streamDamage(KnownDamage known) {
-        return known;
-    }
-
-    @Provides
-    @Singleton
-    static Optional<BackupKeeper> backups(NodeConfig config, NodeSnapshots snapshots, InstantSource clock) {
-        return config.backup().map(backup -> new BackupKeeper(backup, config.name(), snapshots::write, clock));
     }
 }

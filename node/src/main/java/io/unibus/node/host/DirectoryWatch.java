@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DirectoryWatch implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DirectoryWatch.class);
-    private static final Duration INTERVAL = Duration.ofMillis(1_000);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final List<String> WATCHED = List.of("lock", "jetstream");
 
     private final PeriodicService worker = new PeriodicService("data-directory-watch", log);

@@ -27,7 +27,7 @@ final class FileRoutes {
     private static final int MAX_CHUNKS = 4;
 
     private static final Duration REQUEST_WAIT = Duration.ofMillis(200);
-    private static final Duration CHUNK_WAIT = Duration.ofMillis(1_000);
+    private static final Duration CHUNK_WAIT = Duration.ofSeconds(1);
     private static final String BUSY = "This node is moving as many files as it can at a time; try again.";
 
     private final ControlPlane control;

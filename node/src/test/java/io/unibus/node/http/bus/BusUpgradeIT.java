@@ -245,13 +245,15 @@ class BusUpgradeIT {
         start(HttpLimits.DEFAULT, new SpliceBudget(2, 2));
         RawWebSocket before = loggedIn();
 
-        parts.bus.child().suspend("by a test");
-        before.awaitEnd();
-        before.close();
-        for (int i = 0; i < 3; i++) {
-            assertThat(open().answer()).contains(" 503 ", "does not answer");
+        synchronized (parts.bus.child().storeGuard().damage()) { // the check before the next start waits for this
+            parts.bus.child().restart("by a test");
+            before.awaitEnd();
+            before.close();
+            await(() -> parts.bus.child().serverId().isEmpty());
+            for (int i = 0; i < 3; i++) {
+                assertThat(open().answer()).contains(" 503 ", "does not answer");
+            }
         }
-        parts.bus.child().resume();
 
         await(parts.bus.child()::isReady);
         assertThat(loggedIn().say("SUB news 1")).isEqualTo("PONG");
