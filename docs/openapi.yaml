@@ -2620,6 +2620,14 @@ components:
       properties:
         users: { type: integer, minimum: 0 }
         rooms: { type: integer, minimum: 0 }
+    StatusNatsAction:
+      type: object
+      description: One restart of the nats-server child.
+      additionalProperties: false
+      required: [at, reason]
+      properties:
+        at: { $ref: "#/components/schemas/Time" }
+        reason: { type: string, description: A clause for people. }
     StatusNats:
       type: object
       description: The nats-server child.
@@ -2634,14 +2642,7 @@ components:
           type: array
           x-api-level: 5
           description: The last ten restarts that this node has decided on since its start, the oldest first.
-          items:
-            title: StatusNatsAction
-            type: object
-            additionalProperties: false
-            required: [at, reason]
-            properties:
-              at: { $ref: "#/components/schemas/Time" }
-              reason: { type: string, description: A clause for people. }
+          items: { $ref: "#/components/schemas/StatusNatsAction" }
         peers: { type: integer, minimum: 0, description: Connections of peers to this node; with bus-auth `enforce`. }
         waiting_logins:
           type: integer
