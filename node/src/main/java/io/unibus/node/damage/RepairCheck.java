@@ -79,6 +79,9 @@ final class RepairCheck {
 
     /** Returns the last sequence of the replica that was set aside; 0 without one. */
     long originalEnd(String stream) throws IOException, InterruptedException {
+        if (stream.equals(ReplicaFolder.META)) { // it has only a Raft log
+            return 0;
+        }
         return guard.setAside().originalsOf(stream).keySet().stream().reduce(0L, Math::max);
     }
 
