@@ -12,7 +12,7 @@ public enum StopCause {
     BAD_RECORDS(Urgency.UNASKED, 60, "bad records are taken out of its streams"),
     /** Only on a single node. */
     STUCK_STREAM(Urgency.UNASKED, 0, "bad records are taken out of its streams"),
-    ORDERED_REPAIR(Urgency.ORDERED, 0, "the operator has damaged replicas copied again"),
+    ORDERED_REPAIR(Urgency.ORDERED, 0, "`unibus verify --repair` has asked for a repair"),
     HOLE(Urgency.SOON, 0, "damaged replicas are copied again"),
     RAFT_DAMAGE(Urgency.WHEN_SAFE, 0, "replicas with damaged Raft files are copied again"),
     NO_WHOLE_COPY(Urgency.ORDERED, 10, "damaged replicas are put back, since no whole copy is left"),
