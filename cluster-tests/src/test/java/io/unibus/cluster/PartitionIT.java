@@ -191,5 +191,6 @@ final class PartitionIT {
         cluster.awaitRecovered();
         Timeline.print("all nodes are ready");
         cluster.awaitReplicas(cluster.size());
+        Timeline.print("all replicas are current");
     }
 }

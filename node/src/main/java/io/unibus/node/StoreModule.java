@@ -53,7 +53,7 @@ final class StoreModule {
             return NodeStore.open(config.dataDir(), config.opTimeout());
         }
         return JetStreamStore.open(
-                account,
+                cluster.get().unlessIsolated(account),
                 JetStreamStoreOptions.of(config.name(), config.opTimeout(), config.maxStaleness())
                         .withDamage(damage::damagedNodes),
                 cluster.get()::recordStoreWrite);

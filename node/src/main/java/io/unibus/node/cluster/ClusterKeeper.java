@@ -37,7 +37,9 @@ import io.unibus.node.host.NodeInfo;
 import io.unibus.node.host.ServiceManager;
 import io.unibus.store.Outcome;
 import io.unibus.store.Store;
+import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.errors.StoreUnusableException;
+import io.unibus.store.kv.ConnectionSource;
 import io.unibus.streams.damage.StreamDamage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -394,6 +396,19 @@ public final class ClusterKeeper implements AutoCloseable {
     public List<String> troubles() {
         return Stream.concat(bus.child().clusterTroubles().stream(), responder.problems().stream())
                 .toList();
+    }
+
+    /**
+     * Returns a source that gives no connection while this node is isolated. A deposed leader would add each write to its log, and
+     * later take about two seconds to discard each.
+     */
+    public ConnectionSource unlessIsolated(ConnectionSource account) {
+        return () -> {
+            if (isolation().isPresent()) {
+                throw new StoreUnavailableException("this node is isolated", null);
+            }
+            return account.connection();
+        };
     }
 
     /** Returns why this node is isolated, if it is. */
