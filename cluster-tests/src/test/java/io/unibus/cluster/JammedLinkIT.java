@@ -3,11 +3,14 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Connection;
+import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.unibus.client.ClientException;
 import io.unibus.client.Identity;
 import io.unibus.client.Rooms;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.store.records.Bucket;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A variant of {@link FaultKind#CONGEST} in which a leader keeps sending more than its link carries. */
+/** A variant of {@link FaultKind#CONGEST} in which a peer sends more than its node's link carries, for as long as it is connected. */
 @Tag("alone")
 final class JammedLinkIT {
     private static final Duration LIMIT = Duration.ofSeconds(150);
@@ -33,8 +36,8 @@ final class JammedLinkIT {
         Cluster cluster = scenario.aCluster().withPartitions().start().awaitReady();
         cluster.awaitReplicas(cluster.size());
         ClusterNode leader = cluster.awaitLeader(Bucket.ROOMS);
-        cluster.others(leader).forEach(other -> connect(cluster, other).subscribe("ballast"));
-        Connection source = connect(cluster, leader);
+        cluster.others(leader).forEach(other -> connect(other).subscribe("ballast"));
+        Connection source = connect(leader);
         List<Proc> servers =
                 cluster.nodes().stream().map(node -> node.process().child()).toList();
         Identity owner = Identity.generate(Randoms.secure(Settings.random()));
@@ -44,8 +47,7 @@ final class JammedLinkIT {
 
         try (Workers ballast = new Workers()) {
             ballast.begin(() -> {
-                while (!isOver.get()) {
-                    source.publish("ballast", new byte[16 << 10]);
+                while (!isOver.get() && sendBallast(source)) {
                     Await.pause(Duration.ofMillis(100));
                 }
             });
@@ -60,10 +62,23 @@ final class JammedLinkIT {
         assertThat(servers).allMatch(Proc::isRunning);
     }
 
-    private Connection connect(Cluster cluster, ClusterNode node) {
-        Connection connection = ControlLogin.toSystem(node.nats(), cluster.key());
-        scenario.closeAfterwards(connection);
-        return connection;
+    private Connection connect(ClusterNode node) {
+        try {
+            Connection connection = Nats.connect(Options.builder().server(node.nats()).noReconnect().build());
+            scenario.closeAfterwards(connection);
+            return connection;
+        } catch (IOException | InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static boolean sendBallast(Connection source) {
+        try {
+            source.publish("ballast", new byte[16 << 10]);
+            return true;
+        } catch (IllegalStateException disconnected) {
+            return false;
+        }
     }
 
     /** Returns the time until the last write that failed. */

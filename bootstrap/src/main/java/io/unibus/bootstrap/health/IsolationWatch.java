@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports whether this node is isolated: no quorum confirms its writes, routes are missing, and a majority may be working
+ * Reports whether this node is isolated: no quorum confirms its writes, routes are missing or jammed, and a majority may be working
  * without it. Makes a small write twice a second, unless the store has just made one. Does not confirm reads, which is the task
  * of the store's read barriers. Thread-safe; started once, closed by whoever started it.
  */
@@ -156,15 +156,20 @@ public final class IsolationWatch implements AutoCloseable {
         int majority = Quorum.majority(size);
         reachesMajority = connected + 1 >= majority;
         boolean isCutOff = Math.min(missing, count(probed, ProbeResult.Status.UNREACHABLE)) >= majority;
-        if (!isCutOff && (missing <= stopped || size - 1 - stopped < majority)) {
+        if (!isCutOff && ((missing <= stopped && !isJammed()) || size - 1 - stopped < majority)) {
             clear();
             return;
         }
         suspectSince = OptionalLong.of(suspectSince.orElseGet(timing.nanoTime()));
         if (isCutOff || timing.millisSince(suspectSince.getAsLong()) >= PATIENCE_MILLIS) {
             isolation = Optional.of("no quorum confirms its writes, and a majority may be working without it: "
-                    + probed.stream().map(ProbeResult::describe).collect(Collectors.joining(", ")));
+                    + (probed.isEmpty() ? "no answer passes its routes" : probed.stream().map(ProbeResult::describe).collect(Collectors.joining(", "))));
         }
+    }
+
+    /** Returns whether only the own server answers. Without its peers, whose traffic may be the cause, the routes can drain. */
+    private boolean isJammed() {
+        return isOpen && sinceConfirmed().compareTo(PATIENT_LIMIT) > 0 && servers.reports().size() == 1;
     }
 
     private static long count(List<ProbeResult> probed, ProbeResult.Status status) {

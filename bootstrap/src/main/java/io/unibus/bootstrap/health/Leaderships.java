@@ -45,8 +45,12 @@ public final class Leaderships {
         this.damagedNodes = damagedNodes;
     }
 
-    /** Hands each group to a replica that keeps up and is whole, if it has one. Returns for how many that succeeded. */
-    int giveUp() throws InterruptedException {
+    /**
+     * Hands each group to a replica that keeps up and is whole, if it has one. Returns for how many that succeeded.
+     *
+     * @param isJammed whether it is of no use to ask the other servers
+     */
+    int giveUp(boolean isJammed) throws InterruptedException {
         int count = 0;
         Optional<String> metaSuccessor = Optional.empty();
         try {
@@ -57,7 +61,7 @@ public final class Leaderships {
                 if (own.isEmpty()) {
                     continue;
                 }
-                ReplicaSurvey survey = survey(servers, own.get());
+                ReplicaSurvey survey = isJammed ? ReplicaSurvey.take(() -> servers.ownReport().stream().toList()) : survey(servers, own.get());
                 for (Map.Entry<String, ReplicaGroup> stream : survey.streams().entrySet()) {
                     count += stepDown(
                             account.connection(),
@@ -67,7 +71,7 @@ public final class Leaderships {
                 metaSuccessor = survey.meta().flatMap(group -> successor(own.get(), META, group));
             }
             // The meta group goes last, since a server refuses the requests above while that group has no leader.
-            count += stepDown(system, "$JS.API.META.LEADER.STEPDOWN", metaSuccessor);
+            count += isJammed && count > 0 ? 0 : stepDown(system, "$JS.API.META.LEADER.STEPDOWN", metaSuccessor);
         } catch (StoreException | IllegalStateException | JsonParseException e) {
             log.debug("the server cannot be asked to step down", e);
         }
@@ -105,7 +109,7 @@ public final class Leaderships {
             return replica.keepsUp();
         }
         return group.fullest().followers().stream()
-                .anyMatch(follower -> follower.name().equals(replica.server()) && follower.isPresent());
+                .anyMatch(follower -> follower.name().equals(replica.server()) && follower.current());
     }
 
     private static int stepDown(ConnectionSource source, String subject, Optional<String> successor)

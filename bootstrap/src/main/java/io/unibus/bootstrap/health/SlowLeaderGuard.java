@@ -33,7 +33,7 @@ public final class SlowLeaderGuard implements AutoCloseable {
 
     private final Supplier<Duration> sinceConfirmed;
     private final BooleanSupplier hasSlowRoute;
-    private final BooleanSupplier isCongested;
+    private final Supplier<Link> link;
     private final LongSupplier nanoTime;
     private final StepDown stepDown;
     private final PeriodicService service = new PeriodicService("slow-leader-guard", log);
@@ -41,10 +41,18 @@ public final class SlowLeaderGuard implements AutoCloseable {
     private long suspectUntil;
     private long restUntil;
 
-    @FunctionalInterface
+    enum Link {
+ USUAL,
+ /** The other servers reach each other much faster. */
+ SLOW,
+ /** Its routes stand, but no answer comes through them in time. */
+ JAMMED
+}
+
+@FunctionalInterface
     interface StepDown {
         /** Returns the number of groups that were given up. */
-        int run() throws InterruptedException;
+        int run(boolean isJammed) throws InterruptedException;
     }
 
     /** Creates the guard. Call {@link #start} to begin. */
@@ -57,7 +65,7 @@ public final class SlowLeaderGuard implements AutoCloseable {
         this(
                 writes::sinceConfirmed,
                 servers::hasSlowRoute,
-                () -> isCongested(
+                () -> linkOf(
                         servers.latencies(), nodeName, replicas.membership().size()),
                 leaderships::giveUp,
                 System::nanoTime);
@@ -66,18 +74,21 @@ public final class SlowLeaderGuard implements AutoCloseable {
     SlowLeaderGuard(
             Supplier<Duration> sinceConfirmed,
             BooleanSupplier hasSlowRoute,
-            BooleanSupplier isCongested,
+            Supplier<Link> link,
             StepDown stepDown,
             LongSupplier nanoTime) {
         this.sinceConfirmed = sinceConfirmed;
         this.hasSlowRoute = hasSlowRoute;
-        this.isCongested = isCongested;
+        this.link = link;
         this.stepDown = stepDown;
         this.nanoTime = nanoTime;
     }
 
-    static boolean isCongested(RouteLatencies latencies, String server, int clusterSize) {
-        return latencies.isUnanswered(server, clusterSize) || latencies.isOutlier(server, clusterSize);
+    static Link linkOf(RouteLatencies latencies, String server, int clusterSize) {
+        if (latencies.isUnanswered(server, clusterSize)) {
+            return Link.JAMMED;
+        }
+        return latencies.isOutlier(server, clusterSize) ? Link.SLOW : Link.USUAL;
     }
 
     public void start() {
@@ -87,13 +98,14 @@ public final class SlowLeaderGuard implements AutoCloseable {
     void check() throws InterruptedException {
         checks++;
         boolean isUnconfirmed = sinceConfirmed.get().compareTo(MAX_UNCONFIRMED) >= 0;
-        if (!(isUnconfirmed ? isCongested.getAsBoolean() : slowsOthers())) {
+        Link found = isUnconfirmed ? link.get() : slowsOthers() ? Link.SLOW : Link.USUAL;
+ if (found == Link.USUAL) {
             return;
         }
         boolean isConfirmed = checks <= suspectUntil;
         suspectUntil = checks + CONFIRM_WITHIN;
-        if (isConfirmed && checks > restUntil) {
-            giveUpLeads();
+        // A jammed server soon loses its meta leader, and then refuses to step down.
+ if (found == Link.JAMMED || (isConfirmed && checks > restUntil)) { giveUpLeads(found == Link.JAMMED);
         }
     }
 
@@ -103,11 +115,11 @@ public final class SlowLeaderGuard implements AutoCloseable {
             return false;
         }
         Deadline limit = Deadline.in(MAX_SURVEY, nanoTime);
-        return isCongested.getAsBoolean() && limit.hasPassed();
+        return link.get() != Link.USUAL && limit.hasPassed();
     }
 
-    private void giveUpLeads() throws InterruptedException {
-        int groups = stepDown.run();
+    private void giveUpLeads(boolean isJammed) throws InterruptedException {
+        int groups = stepDown.run(isJammed);
         if (groups > 0) {
             restUntil = checks + REST_CHECKS;
             log.warn(

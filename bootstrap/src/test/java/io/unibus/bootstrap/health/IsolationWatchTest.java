@@ -7,9 +7,11 @@ import io.unibus.bootstrap.FakeServers;
 import io.unibus.bootstrap.FakeTime;
 import io.unibus.bootstrap.PeerAddress;
 import io.unibus.bootstrap.ProbeResult;
+import io.unibus.bootstrap.ServerReport;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -60,7 +62,16 @@ final class IsolationWatchTest {
     }
 
     @Test
-    void openingNodeIsIsolatedWithoutAWrite() throws InterruptedException {
+    void nodeIsIsolatedIfNoAnswerPassesItsRoutes() throws InterruptedException {
+ watch.opened();
+ loseQuorum(2, "REACHABLE REACHABLE");
+ servers.reports = List.of(new ServerReport("n1", "ID", "2.15.1", "", 3, List.of(), Map.of()));
+ assertThat(isIsolatedAfter(10)).isFalse();
+ assertThat(isIsolatedAfter(10)).isTrue();
+}
+
+@Test
+void openingNodeIsIsolatedWithoutAWrite() throws InterruptedException {
         loseQuorum(0, "UNREACHABLE UNREACHABLE");
         assertThat(isIsolatedAfter(1)).isTrue();
         assertThat(buckets.confirmations).isZero();

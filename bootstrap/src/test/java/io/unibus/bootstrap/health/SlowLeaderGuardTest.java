@@ -11,11 +11,12 @@ final class SlowLeaderGuardTest {
 
     private Duration unconfirmed = Duration.ofSeconds(2);
     private boolean isSlow;
-    private long nanos;
+    private SlowLeaderGuard.Link slowness = SlowLeaderGuard.Link.SLOW;
+private long nanos;
     private Duration surveyTime = Duration.ZERO;
     private int stepDowns;
     private final SlowLeaderGuard guard =
-            new SlowLeaderGuard(() -> unconfirmed, () -> true, this::survey, () -> ++stepDowns, () -> nanos);
+            new SlowLeaderGuard(() -> unconfirmed, () -> true, this::survey, isJammed -> ++stepDowns, () -> nanos);
 
     @Test
     void slowLeaderStepsDownAtTheSecondFindingAndThenRests() throws InterruptedException {
@@ -26,7 +27,13 @@ final class SlowLeaderGuardTest {
     }
 
     @Test
-    void singleFindingsChangeNothing() throws InterruptedException {
+    void jammedLeaderStepsDownAtEachFinding() throws InterruptedException {
+ slowness = SlowLeaderGuard.Link.JAMMED;
+ assertThat(stepDownsAfter(2, true)).isEqualTo(2);
+}
+
+@Test
+void singleFindingsChangeNothing() throws InterruptedException {
         assertThat(stepDownsAfter(1, true)).isZero();
         assertThat(stepDownsAfter(5, false)).isZero();
         assertThat(stepDownsAfter(1, true)).isZero();
@@ -50,13 +57,13 @@ final class SlowLeaderGuardTest {
     void linkIsNotJammedIfTheOthersNeedThisServerForAQuorum() {
         RouteLatencies unanswered = new RouteLatencies(Map.of("a", Map.of("b", Duration.ZERO, "c", Duration.ZERO)));
 
-        assertThat(SlowLeaderGuard.isCongested(unanswered, "a", 3)).isTrue();
-        assertThat(SlowLeaderGuard.isCongested(unanswered, "a", 5)).isFalse();
+        assertThat(SlowLeaderGuard.linkOf(unanswered, "a", 3)).isEqualTo(SlowLeaderGuard.Link.JAMMED);
+        assertThat(SlowLeaderGuard.linkOf(unanswered, "a", 5)).isEqualTo(SlowLeaderGuard.Link.USUAL);
     }
 
-    private boolean survey() {
+    private SlowLeaderGuard.Link survey() {
         nanos += surveyTime.toNanos();
-        return isSlow;
+        return isSlow ? slowness : SlowLeaderGuard.Link.USUAL;
     }
 
     private int stepDownsAfter(int checks, boolean finding) throws InterruptedException {
