@@ -64,7 +64,8 @@ final class JammedLinkIT {
 
     private Connection connect(ClusterNode node) {
         try {
-            Connection connection = Nats.connect(Options.builder().server(node.nats()).noReconnect().build());
+            Connection connection = Nats.connect(
+                    Options.builder().server(node.nats()).noReconnect().build());
             scenario.closeAfterwards(connection);
             return connection;
         } catch (IOException | InterruptedException e) {

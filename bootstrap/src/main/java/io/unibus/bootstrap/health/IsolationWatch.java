@@ -163,13 +163,17 @@ public final class IsolationWatch implements AutoCloseable {
         suspectSince = OptionalLong.of(suspectSince.orElseGet(timing.nanoTime()));
         if (isCutOff || timing.millisSince(suspectSince.getAsLong()) >= PATIENCE_MILLIS) {
             isolation = Optional.of("no quorum confirms its writes, and a majority may be working without it: "
-                    + (probed.isEmpty() ? "no answer passes its routes" : probed.stream().map(ProbeResult::describe).collect(Collectors.joining(", "))));
+                    + (probed.isEmpty()
+                            ? "no answer passes its routes"
+                            : probed.stream().map(ProbeResult::describe).collect(Collectors.joining(", "))));
         }
     }
 
     /** Returns whether only the own server answers. Without its peers, whose traffic may be the cause, the routes can drain. */
     private boolean isJammed() {
-        return isOpen && sinceConfirmed().compareTo(PATIENT_LIMIT) > 0 && servers.reports().size() == 1;
+        return isOpen
+                && sinceConfirmed().compareTo(PATIENT_LIMIT) > 0
+                && servers.reports().size() == 1;
     }
 
     private static long count(List<ProbeResult> probed, ProbeResult.Status status) {

@@ -61,7 +61,9 @@ public final class Leaderships {
                 if (own.isEmpty()) {
                     continue;
                 }
-                ReplicaSurvey survey = isJammed ? ReplicaSurvey.take(() -> servers.ownReport().stream().toList()) : survey(servers, own.get());
+                ReplicaSurvey survey = isJammed
+                        ? ReplicaSurvey.take(() -> servers.ownReport().stream().toList())
+                        : survey(servers, own.get());
                 for (Map.Entry<String, ReplicaGroup> stream : survey.streams().entrySet()) {
                     count += stepDown(
                             account.connection(),

@@ -42,14 +42,14 @@ public final class SlowLeaderGuard implements AutoCloseable {
     private long restUntil;
 
     enum Link {
- USUAL,
- /** The other servers reach each other much faster. */
- SLOW,
- /** Its routes stand, but no answer comes through them in time. */
- JAMMED
-}
+        USUAL,
+        /** The other servers reach each other much faster. */
+        SLOW,
+        /** Its routes stand, but no answer comes through them in time. */
+        JAMMED
+    }
 
-@FunctionalInterface
+    @FunctionalInterface
     interface StepDown {
         /** Returns the number of groups that were given up. */
         int run(boolean isJammed) throws InterruptedException;
@@ -99,13 +99,14 @@ public final class SlowLeaderGuard implements AutoCloseable {
         checks++;
         boolean isUnconfirmed = sinceConfirmed.get().compareTo(MAX_UNCONFIRMED) >= 0;
         Link found = isUnconfirmed ? link.get() : slowsOthers() ? Link.SLOW : Link.USUAL;
- if (found == Link.USUAL) {
+        if (found == Link.USUAL) {
             return;
         }
         boolean isConfirmed = checks <= suspectUntil;
         suspectUntil = checks + CONFIRM_WITHIN;
         // A jammed server soon loses its meta leader, and then refuses to step down.
- if (found == Link.JAMMED || (isConfirmed && checks > restUntil)) { giveUpLeads(found == Link.JAMMED);
+        if (found == Link.JAMMED || (isConfirmed && checks > restUntil)) {
+            giveUpLeads(found == Link.JAMMED);
         }
     }
 

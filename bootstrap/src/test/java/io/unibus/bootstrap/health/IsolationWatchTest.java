@@ -63,15 +63,15 @@ final class IsolationWatchTest {
 
     @Test
     void nodeIsIsolatedIfNoAnswerPassesItsRoutes() throws InterruptedException {
- watch.opened();
- loseQuorum(2, "REACHABLE REACHABLE");
- servers.reports = List.of(new ServerReport("n1", "ID", "2.15.1", "", 3, List.of(), Map.of()));
- assertThat(isIsolatedAfter(10)).isFalse();
- assertThat(isIsolatedAfter(10)).isTrue();
-}
+        watch.opened();
+        loseQuorum(2, "REACHABLE REACHABLE");
+        servers.reports = List.of(new ServerReport("n1", "ID", "2.15.1", "", 3, List.of(), Map.of()));
+        assertThat(isIsolatedAfter(10)).isFalse();
+        assertThat(isIsolatedAfter(10)).isTrue();
+    }
 
-@Test
-void openingNodeIsIsolatedWithoutAWrite() throws InterruptedException {
+    @Test
+    void openingNodeIsIsolatedWithoutAWrite() throws InterruptedException {
         loseQuorum(0, "UNREACHABLE UNREACHABLE");
         assertThat(isIsolatedAfter(1)).isTrue();
         assertThat(buckets.confirmations).isZero();

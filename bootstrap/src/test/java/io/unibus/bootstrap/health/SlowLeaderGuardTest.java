@@ -12,7 +12,7 @@ final class SlowLeaderGuardTest {
     private Duration unconfirmed = Duration.ofSeconds(2);
     private boolean isSlow;
     private SlowLeaderGuard.Link slowness = SlowLeaderGuard.Link.SLOW;
-private long nanos;
+    private long nanos;
     private Duration surveyTime = Duration.ZERO;
     private int stepDowns;
     private final SlowLeaderGuard guard =
@@ -28,12 +28,12 @@ private long nanos;
 
     @Test
     void jammedLeaderStepsDownAtEachFinding() throws InterruptedException {
- slowness = SlowLeaderGuard.Link.JAMMED;
- assertThat(stepDownsAfter(2, true)).isEqualTo(2);
-}
+        slowness = SlowLeaderGuard.Link.JAMMED;
+        assertThat(stepDownsAfter(2, true)).isEqualTo(2);
+    }
 
-@Test
-void singleFindingsChangeNothing() throws InterruptedException {
+    @Test
+    void singleFindingsChangeNothing() throws InterruptedException {
         assertThat(stepDownsAfter(1, true)).isZero();
         assertThat(stepDownsAfter(5, false)).isZero();
         assertThat(stepDownsAfter(1, true)).isZero();

@@ -29,9 +29,9 @@ final class SimulatedGroup {
     Replica leader;
 
     /** The time for which it elects nobody, for a reason of its own. */
- int stuckSeconds;
+    int stuckSeconds;
 
-boolean isLossAccepted;
+    boolean isLossAccepted;
     boolean hasDroppedLastLog;
 
     private long committed = 100;
@@ -88,7 +88,7 @@ boolean isLossAccepted;
         }
         Replica source = leader;
         stuckSeconds = Math.max(0, stuckSeconds - 1);
- if (stuckSeconds > 0 || source == null || !source.answers || !isMajority(any -> true)) {
+        if (stuckSeconds > 0 || source == null || !source.answers || !isMajority(any -> true)) {
             leader = null;
             if (++leaderless >= ELECTION_SECONDS && stuckSeconds == 0) {
                 elect(random);

@@ -61,7 +61,7 @@ final class StopSimulationTest {
 
         void play(boolean hasStuckStream) {
             boolean hasOperator = random.nextBoolean();
- groups.get(0).stuckSeconds = hasStuckStream ? STORMY_SECONDS : 0;
+            groups.get(0).stuckSeconds = hasStuckStream ? STORMY_SECONDS : 0;
             for (; now < STORMY_SECONDS || (now < STORMY_SECONDS + CALM_SECONDS && !isWell()); now++) {
                 if (now < STORMY_SECONDS && random.nextInt(25) == 0) {
                     strike(random.nextInt(nodes.size()), groups.get(random.nextInt(groups.size())));
