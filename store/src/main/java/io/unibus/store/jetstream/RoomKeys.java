@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
@@ -34,8 +35,15 @@ import java.util.function.Function;
  */
 final class RoomKeys {
     private static final int ATTEMPTS = 5;
+    private static final int MAX_LEFTOVERS = 100;
 
     private final BucketClient buckets;
+
+    /**
+     * The {@link PastEpoch}s that failed rekeys have left, by their keys. On slow links, one operation has no time both to find such an
+     * entry and to replace it.
+     */
+    private final Map<String, BucketEntry> leftovers = new ConcurrentHashMap<>();
 
     RoomKeys(BucketClient buckets) {
         this.buckets = buckets;
@@ -60,7 +68,10 @@ final class RoomKeys {
                 new ArrayList<>(puts(before.roomId(), before.epoch().next(), set, keys));
         PastEpoch ending = new PastEpoch(before.keySets().orElseThrow(), before.version());
         String place = BucketKeys.pastEpoch(before.roomId(), before.epoch());
-        long revision = 0;
+        long revision = Optional.ofNullable(leftovers.remove(place))
+                .filter(left -> PastEpoch.of(left).version() <= ending.version())
+                .map(BucketEntry::revision)
+                .orElse(0L);
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             int first = Math.min(puts.size(), BucketWriter.MAX_BATCH_SIZE - 1);
             List<BatchPut> batch = new ArrayList<>(puts.subList(0, first));
@@ -70,6 +81,10 @@ final class RoomKeys {
                 return;
             }
             Optional<BucketEntry> there = readBehindBarrier(place, deadline);
+            if (leftovers.size() >= MAX_LEFTOVERS) {
+                leftovers.clear();
+            }
+            there.ifPresent(left -> leftovers.put(place, left));
             if (there.map(PastEpoch::of)
                     .filter(past -> past.version() >= ending.version())
                     .isPresent()) {
