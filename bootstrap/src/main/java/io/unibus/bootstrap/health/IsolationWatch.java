@@ -5,6 +5,7 @@ import io.unibus.bootstrap.ProbeResult;
 import io.unibus.bootstrap.Quorum;
 import io.unibus.bootstrap.ServerMonitor;
 import io.unibus.bootstrap.TimeSource;
+import io.unibus.store.kv.Deadline;
 import io.unibus.store.records.Bucket;
 import io.unibus.store.thread.PeriodicService;
 import java.time.Duration;
@@ -33,6 +34,9 @@ public final class IsolationWatch implements AutoCloseable {
     /** The limit on a node that has routes to a majority, whose writes may only be slow. */
     private static final Duration PATIENT_LIMIT = Duration.ofSeconds(4);
 
+    /** The time in which a client that was sent away finds another node. */
+    private static final Duration DISMISSAL = Duration.ofSeconds(10);
+
     /** Gives a starting server the time to make its routes. */
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
 
@@ -51,6 +55,7 @@ public final class IsolationWatch implements AutoCloseable {
     private final PeriodicService service = new PeriodicService("isolation-watch", log);
     private final AtomicLong lastConfirmed;
     private volatile boolean isOpen;
+    private volatile Optional<Deadline> dismissal = Optional.empty();
     private volatile Optional<String> isolation = Optional.empty();
 
     // Used by the checks alone.
@@ -68,7 +73,7 @@ public final class IsolationWatch implements AutoCloseable {
      * Creates the watch. Call {@link #start} to begin.
      *
      * @param clusterSize returns the number of servers, including absent ones
-     * @param listener is told after each check whether the node is isolated
+     * @param listener is told after each check whether the node must keep its peers out
      */
     public IsolationWatch(
             BucketAdmin buckets,
@@ -117,6 +122,11 @@ public final class IsolationWatch implements AutoCloseable {
         return isolation;
     }
 
+    /** Keeps the peers out for a moment, so that they move to other nodes. */
+    void dismissPeers() {
+        dismissal = Optional.of(Deadline.in(DISMISSAL, timing.nanoTime()));
+    }
+
     void check() throws InterruptedException {
         Optional<String> before = isolation;
         if (isOpen && (sinceConfirmed().compareTo(PERIOD) < 0 || confirm())) {
@@ -129,7 +139,8 @@ public final class IsolationWatch implements AutoCloseable {
                 suspectSince = before.isPresent() ? suspectSince : OptionalLong.empty();
             }
         }
-        listener.accept(isolation.isPresent());
+        listener.accept(isolation.isPresent()
+                || dismissal.filter(end -> !end.hasPassed()).isPresent());
         if (before.isEmpty()) {
             isolation.ifPresent(reason -> log.warn("this node is isolated, and serves no peers: {}", reason));
         } else if (isolation.isEmpty()) {

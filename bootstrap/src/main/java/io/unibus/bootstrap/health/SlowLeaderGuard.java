@@ -29,17 +29,26 @@ public final class SlowLeaderGuard implements AutoCloseable {
     private static final int CONFIRM_WITHIN = 5;
 
     /** Limits the elections where it is leading that fills a link, so that each new leader becomes slow in turn. */
-    private static final int REST_CHECKS = 10;
+    private static final Duration REST = Duration.ofSeconds(10);
+
+    /** If the link is still congested after that rest, the peers are sent away, at most once in this time. */
+    private static final Duration DISMISSAL_INTERVAL = Duration.ofSeconds(45);
+
+    /** A node that has not led for this long keeps its peers, since its link may be full because it catches up. */
+    private static final Duration FORMER_LEADER = Duration.ofMinutes(3);
 
     private final Supplier<Duration> sinceConfirmed;
     private final BooleanSupplier hasSlowRoute;
     private final Supplier<Link> link;
     private final LongSupplier nanoTime;
     private final StepDown stepDown;
+    private final Runnable dismissal;
     private final PeriodicService service = new PeriodicService("slow-leader-guard", log);
     private long checks;
     private long suspectUntil;
-    private long restUntil;
+    private Deadline rest;
+    private Deadline formerLeader;
+    private Deadline nextDismissal;
 
     enum Link {
         USUAL,
@@ -68,6 +77,7 @@ public final class SlowLeaderGuard implements AutoCloseable {
                 () -> linkOf(
                         servers.latencies(), nodeName, replicas.membership().size()),
                 leaderships::giveUp,
+                writes::dismissPeers,
                 System::nanoTime);
     }
 
@@ -76,12 +86,17 @@ public final class SlowLeaderGuard implements AutoCloseable {
             BooleanSupplier hasSlowRoute,
             Supplier<Link> link,
             StepDown stepDown,
+            Runnable dismissal,
             LongSupplier nanoTime) {
         this.sinceConfirmed = sinceConfirmed;
         this.hasSlowRoute = hasSlowRoute;
         this.link = link;
         this.stepDown = stepDown;
         this.nanoTime = nanoTime;
+        this.dismissal = dismissal;
+        this.rest = Deadline.in(Duration.ZERO, nanoTime);
+        this.formerLeader = rest;
+        this.nextDismissal = rest;
     }
 
     static Link linkOf(RouteLatencies latencies, String server, int clusterSize) {
@@ -104,8 +119,13 @@ public final class SlowLeaderGuard implements AutoCloseable {
         }
         boolean isConfirmed = checks <= suspectUntil;
         suspectUntil = checks + CONFIRM_WITHIN;
+        if (isConfirmed && rest.hasPassed() && !formerLeader.hasPassed() && nextDismissal.hasPassed()) {
+            nextDismissal = Deadline.in(DISMISSAL_INTERVAL, nanoTime);
+            log.warn("sending the peers to other nodes, since this node's link stays congested: check its network");
+            dismissal.run();
+        }
         // A jammed server soon loses its meta leader, and then refuses to step down.
-        if (found == Link.JAMMED || (isConfirmed && checks > restUntil)) {
+        if (found == Link.JAMMED || (isConfirmed && rest.hasPassed())) {
             giveUpLeads(found == Link.JAMMED);
         }
     }
@@ -122,7 +142,8 @@ public final class SlowLeaderGuard implements AutoCloseable {
     private void giveUpLeads(boolean isJammed) throws InterruptedException {
         int groups = stepDown.run(isJammed);
         if (groups > 0) {
-            restUntil = checks + REST_CHECKS;
+            rest = Deadline.in(REST, nanoTime);
+            formerLeader = Deadline.in(FORMER_LEADER, nanoTime);
             log.warn(
                     "gave up the leadership of {} Raft groups, since this node's link to the others is slow: check its network",
                     groups);

@@ -15,14 +15,15 @@ final class SlowLeaderGuardTest {
     private long nanos;
     private Duration surveyTime = Duration.ZERO;
     private int stepDowns;
-    private final SlowLeaderGuard guard =
-            new SlowLeaderGuard(() -> unconfirmed, () -> true, this::survey, isJammed -> ++stepDowns, () -> nanos);
+    private int dismissals;
+    private final SlowLeaderGuard guard = new SlowLeaderGuard(
+            () -> unconfirmed, () -> true, this::survey, isJammed -> ++stepDowns, () -> dismissals++, () -> nanos);
 
     @Test
     void slowLeaderStepsDownAtTheSecondFindingAndThenRests() throws InterruptedException {
         assertThat(stepDownsAfter(1, true)).isZero();
         assertThat(stepDownsAfter(1, true)).isEqualTo(1);
-        assertThat(stepDownsAfter(10, true)).isEqualTo(1);
+        assertThat(stepDownsAfter(9, true)).isEqualTo(1);
         assertThat(stepDownsAfter(1, true)).isEqualTo(2);
     }
 
@@ -30,6 +31,14 @@ final class SlowLeaderGuardTest {
     void jammedLeaderStepsDownAtEachFinding() throws InterruptedException {
         slowness = SlowLeaderGuard.Link.JAMMED;
         assertThat(stepDownsAfter(2, true)).isEqualTo(2);
+    }
+
+    @Test
+    void peersAreSentAwayIfTheCongestionOutlastsTheRest() throws InterruptedException {
+        stepDownsAfter(11, true);
+        assertThat(dismissals).isZero();
+        stepDownsAfter(40, true);
+        assertThat(dismissals).isOne();
     }
 
     @Test
