@@ -66,6 +66,20 @@ final class TimeLimitTest {
     }
 
     @Test
+    void rekeyWithTimeForOneWriteOfKeysGetsPastWhatAFailedOneLeft() {
+        RoomState state = roomOfTwo();
+        pauseAtKeys(LIMIT.multipliedBy(2));
+        assertIsTooLate(() -> store.commit(rekey(state, "first", List.of(), NOW)));
+        writes.plan(1, TimeLimitTest::isSealedKey, FaultyWrites.Fault.STALL);
+        writes.meanwhile(() -> stores.putForward(LIMIT.multipliedBy(2)));
+        assertIsTooLate(() -> store.commit(rekey(state, "second", List.of(), NOW)));
+
+        writes.plan(1, TimeLimitTest::isSealedKey, FaultyWrites.Fault.STALL);
+        writes.meanwhile(() -> stores.putForward(LIMIT.multipliedBy(2)));
+        assertThat(store.commit(rekey(state, "third", List.of(), NOW))).isPresent();
+    }
+
+    @Test
     void invitationWhoseKeyTakesTooLongIsNotWritten() {
         RoomState state = done(store.createRoom(encryptedRoom(ROOM, ALICE)));
         RoomChange change = invitation(state, BOB, MemberRole.MEMBER, NOW);
