@@ -1,7 +1,8 @@
 // The children, signals and live output of one run of a job's handler.
 import { type CallError, JobSleep, PermanentError } from './errors.js';
+import { wrongArgument } from './failures.js';
 import type { WithJson } from './json.js';
-import type { PauseKind, StepRun } from './run.js';
+import type { PartSource, PauseKind, StepRun } from './run.js';
 import type { Body, ChildJob, ChildRequest, JobBody, JobResult, JobSignal, LargeContent } from './types.js';
 import { ignore } from './waiting.js';
 
@@ -30,8 +31,11 @@ export interface JobFlows {
   emit(body: Body): Promise<void>;
   /** Starts a child once, however often the handler runs. It is named like a step. It is cancelled when this job ends, so join it. */
   spawn(name: string, service: string, body?: JobBody, options?: Omit<ChildRequest, 'service' | 'body'>): Promise<ChildJob>;
-  /** Starts many children with few writes. They are named `name[0]`, `name[1]` and so on. A job has at most 1,000. */
-  spawnAll(name: string, requests: Iterable<ChildRequest>): Promise<ChildJob[]>;
+  /** Starts many children with few writes. Those of a `Map` or an object are named `name[key]`, and others `name[0]` and so on. */
+  spawnAll(
+    name: string,
+    requests: Iterable<ChildRequest> | ReadonlyMap<string, ChildRequest> | Readonly<Record<string, ChildRequest>>,
+  ): Promise<ChildJob[]>;
   /** Frees the worker until all these children have ended. Gives their results in order, or the first error as a {@link PermanentError}. */
   join<const C extends readonly ChildJob[]>(children: C, options?: WaitOptions): Promise<Each<C, ChildResult>>;
   /** Joins children, and gives their errors too. Those that are open at the time-out go on. */
@@ -48,10 +52,14 @@ export type NamedRequest = ChildRequest & { name: string };
 
 /** The queue, or a fake of it. It takes names as they are stored. */
 export interface FlowStore {
-  emit(body: Body): Promise<void>;
+  emit(body: Body, source: PartSource): Promise<void>;
   spawn(children: NamedRequest[]): Promise<ChildJob[] | 'asleep'>;
   join(name: string, children: string[], options: WaitOptions): Promise<ChildOutcome[] | 'asleep'>;
   waitForSignal(name: string, signalName: string, options: SignalOptions): Promise<WithJson<JobSignal> | undefined | 'asleep'>;
+}
+
+export function refuse(error: unknown): never {
+  throw wrongArgument(error);
 }
 
 export function flowsOf(queue: FlowStore, currentRun: () => StepRun): JobFlows {
@@ -66,11 +74,12 @@ export function flowsOf(queue: FlowStore, currentRun: () => StepRun): JobFlows {
   };
   const emit = async (body: Body) => {
     currentRun().abort.signal.throwIfAborted();
-    await queue.emit(body);
+    await queue.emit(body, currentRun().emittingStep()).catch(refuse);
   };
   const joinSettled = async (children: readonly ChildJob[], options?: WaitOptions) => {
     const names = children.map(({ name }) => name);
-    if (names.some((name) => typeof name !== 'string')) throw new TypeError('A join takes the children that spawn gives: await each spawn');
+    if (names.some((name) => typeof name !== 'string'))
+      throw wrongArgument(new TypeError('A join takes the children that spawn gives: await each spawn'));
     const wait = checked(options);
     return names.length === 0 ? [] : await pause(`join ${names[0]}`, 'wait', (stored) => queue.join(stored, names, wait));
   };
@@ -89,13 +98,20 @@ export function flowsOf(queue: FlowStore, currentRun: () => StepRun): JobFlows {
       return child as ChildJob;
     },
     async spawnAll(name, requests) {
-      const jobs = Array.from(requests, (job) => ({ ...job })); // a generator may yield one object again and again
-      return await pause(name, 'spawn', (stored) => queue.spawn(jobs.map((job, index) => ({ ...job, name: `${stored}[${index}]` }))));
+      const jobs = keyed(requests);
+      return await pause(name, 'spawn', (stored) => queue.spawn(jobs.map(([key, job]) => ({ ...job, name: `${stored}[${key}]` }))));
     },
     join: async (children, options) => (await joinSettled(children, options)).map(resultOrThrow) as Each<typeof children, ChildResult>,
     joinSettled: async (children, options) => (await joinSettled(children, options)) as Each<typeof children, ChildOutcome>,
     waitForSignal: waitForSignal as JobFlows['waitForSignal'],
   };
+}
+
+/** Copies each request, since a generator may yield one object again and again. */
+function keyed(requests: Parameters<JobFlows['spawnAll']>[1]): [string | number, ChildRequest][] {
+  if (requests instanceof Promise) throw wrongArgument(new TypeError('spawnAll needs the requests, not a promise: await it'));
+  const entries: Iterable<ChildRequest | [string, ChildRequest]> = Symbol.iterator in requests ? requests : Object.entries(requests);
+  return Array.from(entries, (entry, index) => (Array.isArray(entry) ? [entry[0], { ...entry[1] }] : [index, { ...entry }]));
 }
 
 function resultOrThrow({ result, error }: ChildOutcome): ChildResult {
@@ -106,6 +122,6 @@ function resultOrThrow({ result, error }: ChildOutcome): ChildResult {
 /** Refuses what JSON would turn into null, since the job would then wait for ever. */
 function checked({ timeoutMs }: WaitOptions = {}): WaitOptions {
   if (timeoutMs === undefined) return {};
-  if (!Number.isFinite(timeoutMs) || timeoutMs < 0) throw new RangeError(`The option timeoutMs cannot be ${timeoutMs}`);
+  if (!Number.isFinite(timeoutMs) || timeoutMs < 0) throw wrongArgument(new RangeError(`The option timeoutMs cannot be ${timeoutMs}`));
   return { timeoutMs: Math.ceil(timeoutMs) };
 }

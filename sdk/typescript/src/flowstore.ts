@@ -1,6 +1,6 @@
 // Asks the gateway for the children and signals of a job, in parts that fit into its lines.
 import { withCopies } from './files.js';
-import type { ChildOutcome, FlowStore } from './flows.js';
+import { type ChildOutcome, type FlowStore, refuse } from './flows.js';
 import { inBatches, type JobRoom } from './jobs.js';
 import type { WithJson } from './json.js';
 import type { ChildJob, JobSignal } from './types.js';
@@ -14,7 +14,7 @@ export function flowStoreOf(request: Request, emit: FlowStore['emit'], { content
   const spawn: FlowStore['spawn'] = (requests) =>
     withCopies(async (copies) => {
       const spawned: ChildJob[] = [];
-      for (const children of await inBatches(requests, contents, copies)) {
+      for (const children of await inBatches(requests, contents, copies).catch(refuse)) {
         const answer = await request<{ children: ChildJob[] }>('children.spawn', { children });
         if (answer.asleep) return 'asleep';
         spawned.push(...answer.children);

@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers';
 import { inspect } from 'node:util';
 import { withChunks } from './contents.js';
 import { CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
+import { isWrongArgument } from './failures.js';
 import { absolute, withCopies } from './files.js';
 import { flowsOf, type JobFlows } from './flows.js';
 import { flowStoreOf } from './flowstore.js';
@@ -11,7 +12,7 @@ import type { Around, Operation } from './hook.js';
 import { Inbox } from './inbox.js';
 import type { JobRoom } from './jobs.js';
 import type { WithJson } from './json.js';
-import { StepRun } from './run.js';
+import { type PartSource, StepRun } from './run.js';
 import { type JobSteps, type StepStore, stepsOf } from './steps.js';
 import type { Body, Content, Instance, JobBody, LargeContent } from './types.js';
 import { replyOf, resultOf } from './values.js';
@@ -145,7 +146,8 @@ export class IncomingStream {
   async work(handler: (job: FlowJob) => unknown, room: JobRoom, errorDetails: boolean): Promise<Answer> {
     const { contents } = room;
     this.#hasErrorDetails = errorDetails;
-    const steps = new StepRun(this.#abort, String(this.#fields.service), this.#gateway.log);
+    const store = (name: string, text: string) => this.#request('steps.store', { name, text });
+    const steps = new StepRun(this.#abort, String(this.#fields.service), store, this.#gateway.log);
     const job = this.#asJob(steps, room);
     const loaded = job.file ? await contents.load(job, { signal: job.signal }) : withChunks(job);
     await ownTurn();
@@ -167,7 +169,7 @@ export class IncomingStream {
       this.#gateway.checkFiles();
       await this.#request('reply', { path: absolute(path), type: options?.type });
     };
-    const emit = (body: Body) => this.#sayInOrder('emit', encodeBody(body));
+    const emit = async (body: Body, source: PartSource) => await this.#sayInOrder('emit', { ...source, ...encodeBody(body) });
     const flows = flowStoreOf((method, params) => this.#request(method, params), emit, room, this.#abort.signal);
     return Object.assign(decode<QueueJob>({ headers: {}, ...this.#fields }), stepsOf(queue, steps), {
       ...flowsOf(flows, () => steps),
@@ -217,7 +219,11 @@ export class IncomingStream {
     if (!isForCaller || error.code === INVALID_VALUE) report(error);
     const told = isForCaller
       ? handlerError(error)
-      : { code: 'failed', message: this.#hasErrorDetails ? detailsOf(error) : `the handler has failed with ${nameOf(error)}` };
+      : {
+          code: 'failed',
+          message: this.#hasErrorDetails ? detailsOf(error) : `the handler has failed with ${nameOf(error)}`,
+          permanent: isWrongArgument(error),
+        };
     try {
       await this.#finish({ error: told });
     } catch (refusal) {
@@ -305,6 +311,7 @@ function detailsOf(error: unknown): string {
 function nameOf(error: unknown): string {
   if (error instanceof CallError && error.ran !== 'yes') return `a call that ended as ${error.code}`;
   if (error instanceof UnibusError) return error.status || error instanceof GatewayError ? error.code : `${error.code}: ${error.message}`;
+  if (isWrongArgument(error)) return String(error);
   return error instanceof Error ? error.name : typeof error;
 }
 

@@ -22,6 +22,6 @@ export type { Room } from './room.js';
 export type { InputOption, Schema } from './schema.js';
 export type { ErrorListener, Service } from './services.js';
 export type { Values } from './shared.js';
-export type { JobSteps } from './steps.js';
+export type { JobSteps, StepOptions } from './steps.js';
 export type { Call, HalfCloseCall, ReplyStream, Stream, Subscription } from './streams.js';
 export type * from './types.js';

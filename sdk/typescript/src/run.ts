@@ -3,8 +3,9 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { CallError, PermanentError } from './errors.js';
-import { type Deferred, deferred, onAbort, settled } from './waiting.js';
+import { CallError, JobSleep, PermanentError, RetryAfterError } from './errors.js';
+import { StepFailures, type StoreText } from './failures.js';
+import { deferred, onAbort, settled } from './waiting.js';
 
 const FINISH_MS = 60_000;
 const MAX_LOGGED = 1000;
@@ -16,15 +17,22 @@ type Use = {
   kind: 'step' | PauseKind;
   /** The names that were used inside it, each with its count before that. */
   inner: Map<string, number>;
-  /** Resolves when nothing needs to wait for it any more. */
-  settled: Deferred<void>;
+  stored: string;
+  /** Tells it from each other use in its run. */
+  number: number;
+  outer: readonly Use[];
+  /** Is true once it may end the run, so that new steps wait for its answer. */
+  isClosed: boolean;
 };
+
+/** The step that emits a part, as the gateway takes it. */
+export type PartSource = { step?: string | undefined; stepTry?: number | undefined };
 
 const enclosing = new AsyncLocalStorage<readonly Use[]>();
 const logged = new Set<string>();
 
 /** Returns the name under which a use of a name is stored. All languages follow the rule in gateway/PROTOCOL.md. */
-export function storedName(name: string, use: number): string {
+export function storedName(name: string, use: number | 'failed'): string {
   if (use === 1 && !/ ↻[0-9]+$/.test(name)) return name;
   const derived = `${name} ↻${use}`;
   return derived.length <= 256 ? derived : `${createHash('sha256').update(name).digest('hex')} ↻0${use}`;
@@ -36,40 +44,60 @@ function races(one: Use['kind'], other: Use['kind']): boolean {
 
 export class StepRun {
   readonly abort: AbortController;
+  readonly failures: StepFailures;
+  readonly #advises: boolean;
   readonly #service: string;
   readonly #log: (line: string) => void;
   readonly #counts = new Map<string, number>();
   readonly #open = new Map<string, Use>();
   /** The steps that threw, for as long as another try can take over their inner steps. */
   readonly #failed = new Map<string, Use>();
+  /** The steps that threw and that a replay would run again, by their stored names. */
+  readonly #repeatable = new Map<string, Use>();
+  #changed = deferred();
+  #begun = 0;
   #isEnded = false;
-  /** Two waits have overlapped. This fails the whole run, so that neither of them puts the job to sleep. */
-  #race: PermanentError | undefined;
+  /** Is true from the turn after a wait has ended the run. What begins before that is a reaction to it, such as an undo. */
+  #isLate = false;
 
-  constructor(abort: AbortController, service: string, log: (line: string) => void) {
+  constructor(abort: AbortController, service: string, store: StoreText, log: (line: string) => void, { advises = true } = {}) {
     this.abort = abort;
+    this.failures = new StepFailures(store, (clause) => log(`The handler of '${service}' ${clause}`));
+    this.#advises = advises;
     this.#service = service;
     this.#log = log;
   }
 
-  async step<T>(name: string, body: (stored: string) => Promise<T>): Promise<T> {
-    const outer = this.#outer();
-    while (outer.length === 0 && !this.#open.has(name) && this.#unsettled(true).length > 0) await Promise.all(this.#unsettled(true));
-    return await this.#use(name, 'step', (stored, use) => enclosing.run([...outer, use], body, stored));
+  step<T>(name: string, body: (stored: string) => Promise<T>): Promise<T> {
+    return this.#use(name, 'step', (use) => enclosing.run([...use.outer, use], body, use.stored));
   }
 
   /** Runs something that may end the handler, after the steps that have begun. */
   pause<T>(name: string, kind: PauseKind, body: (stored: string) => Promise<T>): Promise<T> {
-    return this.#use(name, kind, async (stored) => {
-      const outer = this.#outer();
-      for (const use of outer) use.settled.resolve();
+    return this.#use(name, kind, async (use) => {
+      const isWait = kind !== 'spawn';
+      if (isWait) await this.#awaitSiblings();
+      use.isClosed = true;
       await this.#awaitSteps();
-      if (kind !== 'spawn') await this.#awaitSpawns();
+      while (isWait && this.#isSpawning()) {
+        await this.#changed.promise;
+        await this.#awaitSteps();
+      }
       this.#checkRunning();
-      const value = await body(stored);
-      for (const use of outer) use.settled = deferred();
-      return value;
+      await this.failures.store();
+      if (isWait) this.#logRepeatable();
+      try {
+        return await body(use.stored);
+      } catch (error) {
+        if (isWait && error instanceof JobSleep) void this.#becomeLate();
+        throw error;
+      }
     });
+  }
+
+  emittingStep(): PartSource {
+    const use = this.#outer().at(-1);
+    return { step: use?.stored, stepTry: use?.number };
   }
 
   /** Returns the note that a running step leaves for a replay, which skips its inner steps. It is empty if there were none. */
@@ -87,48 +115,85 @@ export class StepRun {
 
   /** Runs a handler, and then lets its steps finish. */
   async around<T>(handler: () => T): Promise<Awaited<T>> {
+    this.failures.hasHandler = true;
     try {
-      const result = await handler();
-      if (this.#race) throw this.#race;
+      const result = await this.#callAndFinish(handler);
+      if (this.failures.fatal) throw this.failures.fatal;
       return result;
     } catch (error) {
-      throw this.#race ?? error;
+      if (error instanceof RetryAfterError) await this.failures.store();
+      throw this.failures.verdictOn(error);
+    }
+  }
+
+  async #callAndFinish<T>(handler: () => T): Promise<Awaited<T>> {
+    try {
+      return await handler();
     } finally {
       this.#isEnded = true;
       await this.#awaitSteps();
     }
   }
 
-  async #use<T>(name: string, kind: Use['kind'], body: (stored: string, use: Use) => Promise<T>): Promise<T> {
-    this.#checkRunning();
+  async #use<T>(name: string, kind: Use['kind'], body: (use: Use) => Promise<T>): Promise<T> {
     const outer = this.#outer();
-    if ([...this.#open.values()].some((other) => races(kind, other.kind) || races(other.kind, kind))) {
-      this.#race = new PermanentError(
-        'step-overlap',
-        `'${name}' overlaps another wait, but a job waits for one thing at a time: use a time-out, or wait in turn`,
+    let isLate = this.#isLate;
+    for (let pause = this.#holderOf(name, kind); pause; pause = this.#holderOf(name, kind)) {
+      await this.#changed.promise;
+      isLate ||= pause.kind !== 'spawn' && this.abort.signal.reason instanceof JobSleep;
+    }
+    if (isLate && kind !== 'sleep') {
+      this.#log(
+        `A job of '${this.#service}' already waits, so '${name}' cannot begin: if the wait depends on it, await it before the wait`,
       );
-      throw this.#race;
     }
-    if (this.#open.has(name) || [...this.#open.values()].some((other) => other.inner.has(name) && !outer.includes(other))) {
-      throw new PermanentError('step-overlap', `Two steps named '${name}' overlap, so a replay could swap them: give each its own name`);
-    }
+    if (this.failures.fatal) await nextTurn(); // a handler that tries again and again must not hold the loop
+    this.#checkRunning();
+    this.#checkOverlap(name, kind, outer);
     for (const [inner, before] of this.#failed.get(name)?.inner ?? []) this.#counts.set(inner, before);
     this.#failed.delete(name);
     const count = (this.#counts.get(name) ?? 0) + 1;
     if (count > 1) this.#logRepeated(name);
-    const use = { kind, inner: new Map<string, number>(), settled: deferred() };
+    const use: Use = { kind, inner: new Map(), stored: storedName(name, count), number: ++this.#begun, outer, isClosed: false };
     this.#open.set(name, use);
+    this.#notify();
     try {
-      const value = await body(storedName(name, count), use);
+      const value = await body(use);
       this.#setCount(name, count);
+      for (const [key, step] of this.#repeatable) if (key === use.stored || step.outer.includes(use)) this.#repeatable.delete(key);
       return value;
     } catch (error) {
       if (use.inner.size > 0) this.#failed.set(name, use);
+      if (kind === 'step') this.#repeatable.set(use.stored, use);
       throw error;
     } finally {
       this.#open.delete(name);
-      use.settled.resolve();
+      this.#notify();
     }
+  }
+
+  #checkOverlap(name: string, kind: Use['kind'], outer: Use[]): void {
+    if ([...this.#open.values()].some((other) => races(kind, other.kind) || races(other.kind, kind))) {
+      this.failures.fatal = new PermanentError(
+        'step-overlap',
+        `'${name}' overlaps another wait, but a job waits for one thing at a time: use a time-out, or wait in turn`,
+      );
+      throw this.failures.fatal;
+    }
+    if (this.#open.has(name) || [...this.#open.values()].some((other) => other.inner.has(name) && !outer.includes(other))) {
+      throw new PermanentError('step-overlap', `Two steps named '${name}' overlap, so a replay could swap them: give each its own name`);
+    }
+  }
+
+  /** Returns the pause that may be about to end the run, and would not wait for a new use. */
+  #holderOf(name: string, kind: Use['kind']): Use | undefined {
+    if (kind === 'sleep' || kind === 'wait' || this.#open.has(name) || this.#outer().some((use) => this.#isWorking(use))) return undefined;
+    return [...this.#open.values()].find((use) => use.isClosed && use.kind !== kind);
+  }
+
+  async #becomeLate(): Promise<void> {
+    await nextTurn();
+    this.#isLate = true;
   }
 
   #setCount(name: string, count: number): void {
@@ -140,8 +205,21 @@ export class StepRun {
 
   #logRepeated(name: string): void {
     const line = `The handler of '${this.#service}' uses the name '${name}' again: each use is a new step, so keep their order in all attempts`;
-    if (logged.has(line) || logged.size >= MAX_LOGGED) return;
-    logged.add(line);
+    this.#logOnce(line, line);
+  }
+
+  #logRepeatable(): void {
+    const [name] = this.#repeatable.keys();
+    if (name === undefined || !this.#advises) return;
+    this.#logOnce(
+      this.#service,
+      `The handler of '${this.#service}' waits after its step '${name}' has failed, so a replay runs that step again: to get the same error instead, give it { keepFailure: true }`,
+    );
+  }
+
+  #logOnce(key: string, line: string): void {
+    if (logged.has(key) || logged.size >= MAX_LOGGED) return;
+    logged.add(key);
     this.#log(line);
   }
 
@@ -152,35 +230,53 @@ export class StepRun {
 
   #checkRunning(): void {
     this.abort.signal.throwIfAborted();
-    if (this.#race) throw this.#race;
+    if (this.failures.fatal) throw this.failures.fatal;
     if (this.#isEnded && this.#outer().length === 0) throw new CallError('ended', 'The handler of the job has returned');
   }
 
-  #unsettled(isPause: boolean): Promise<void>[] {
-    return [...this.#open.values()].filter((use) => (use.kind !== 'step') === isPause).map((use) => use.settled.promise);
+  /** Returns whether a use is a step without an open sleep, spawn or wait inside it. */
+  #isWorking(step: Use): boolean {
+    return step.kind === 'step' && ![...this.#open.values()].some((use) => use.kind !== 'step' && use.outer.includes(step));
   }
 
-  /** Lets the caller's siblings begin and store their children, which a sleeping job could not do. */
-  async #awaitSpawns(): Promise<void> {
-    for (;;) {
+  #haveStepsEnded(): boolean {
+    return ![...this.#open.values()].some((use) => this.#isWorking(use));
+  }
+
+  #isSpawning(): boolean {
+    return [...this.#open.values()].some((use) => use.kind === 'spawn');
+  }
+
+  /** Lets the caller's siblings run steps and spawns until they pause. One of those may cause what the job is to wait for. */
+  async #awaitSiblings(): Promise<void> {
+    const end = performance.now() + FINISH_MS;
+    while (performance.now() < end && (await this.#until(() => this.#haveStepsEnded() && !this.#isSpawning(), end))) {
+      const begun = this.#begun;
       await nextTurn();
-      const spawns = [...this.#open.values()].filter((use) => use.kind === 'spawn');
-      if (spawns.length === 0) return;
-      await Promise.all(spawns.map((use) => use.settled.promise));
+      this.#checkRunning();
+      if (begun === this.#begun && this.#haveStepsEnded() && !this.#isSpawning()) return;
     }
   }
 
   async #awaitSteps(): Promise<void> {
-    const running = this.#unsettled(false);
-    if (running.length === 0) return;
-    const aborted = deferred<unknown>();
-    const stopListening = onAbort(this.abort.signal, aborted.resolve);
-    let isInTime = false;
-    const over = Promise.race([Promise.all(running), aborted.promise]).then(() => {
-      isInTime = true;
-    });
-    await settled(over, FINISH_MS);
-    stopListening();
-    if (!isInTime) this.#log(`Steps of '${this.#service}' have not finished within ${FINISH_MS / 1000} s, so their values are lost`);
+    if (await this.#until(() => this.#haveStepsEnded(), performance.now() + FINISH_MS)) return;
+    this.#log(`Steps of '${this.#service}' have not finished within ${FINISH_MS / 1000} s, so their values are lost`);
+  }
+
+  #notify(): void {
+    this.#changed.resolve();
+    this.#changed = deferred();
+  }
+
+  /** Waits for a condition or an abort, and gives false if the end comes first. */
+  async #until(condition: () => boolean, end: number): Promise<boolean> {
+    while (!condition() && !this.abort.signal.aborted) {
+      const changed = this.#changed;
+      const stopListening = onAbort(this.abort.signal, () => this.#notify());
+      await settled(changed.promise, Math.max(1, end - performance.now()));
+      stopListening();
+      if (changed === this.#changed) return false;
+    }
+    return true;
   }
 }

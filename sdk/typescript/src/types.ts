@@ -316,7 +316,7 @@ export interface JobSignal extends SignalInfo, Content {}
 /** What a handler has emitted at once. */
 export interface OutputPart extends Content {
   readonly attempt: number;
-  /** Is true if an attempt broke off before this part, so that the handler may emit earlier parts again. */
+  /** Is true if the output begins anew with this part, because an attempt or a step is repeated: clear your text. */
   readonly restarted: boolean;
   /** Is true if parts before this one were lost, because the follower came late or was too slow. */
   readonly gap: boolean;

@@ -3,6 +3,7 @@ import './messages.js';
 import './calls.js';
 import './rooms.js';
 import './queues.js';
+import './step-errors.js';
 import './steps.js';
 import './flows.js';
 import './files.js';

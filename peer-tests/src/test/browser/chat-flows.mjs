@@ -42,7 +42,7 @@ async function outputIsBoundedAndMarked(page) {
   await openJob(page, 'write essay');
   await see(page, '#output-text', `${markup}1`);
   await step('go on');
-  await see(page, '#output-text', `${markup}1The handler has started again, in attempt 2.${markup}2`);
+  await see(page, '#output-text', `The output has started again, in attempt 2.${markup}2`);
   await step('go on');
   await see(page, '#output-note', 'Only the end');
   await see(page, '#output-text', /the end$/);

@@ -6,36 +6,32 @@ import asyncio
 import builtins
 import contextlib
 import inspect
-import json
 import os
+import sys
 from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any, Literal, Protocol, TypeVar, overload
 
 from . import _typed, _wire
-from ._contents import RECORD_BYTES
-from ._errors import CallError, JobSleep
+from ._errors import CallError, JobSleep, PermanentError, RetryAfterError
 from ._exchange import Exchange
-from ._failures import is_cancelling
+from ._failures import checking_arguments, chosen_error, is_cancelling
 from ._files import absolute
 from ._flows import Flows, attempt_request
 from ._gateway import Gateway
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
-from ._steps import StepRun, Steps, stored_name
-from ._values import ABSENT, ChildJob, Content, JobPayload, JobRequest, JobResult, JobSignal, Payload, _JobData, json_content
+from ._siblings import current_run
+from ._step_values import StepAttempt, StepWork
+from ._steps import StepRun, StepUse, log_late
+from ._values import ABSENT, ChildJob, Content, JobPayload, JobRequest, JobResult, JobSignal, Payload, _JobData
 from ._wire import Json
 
 _T = TypeVar("_T")
-_JSON = "application/json"
-_TEXT = "text/plain"
 
 
-class Attempt(Protocol):
+class Attempt(StepAttempt, Protocol):
     """The queue, or a fake of it, as one run of a handler uses it."""
-
-    @property
-    def run(self) -> Steps: ...
 
     @property
     def flows(self) -> Flows: ...
@@ -46,11 +42,7 @@ class Attempt(Protocol):
 
     async def progress(self, text: str) -> None: ...
 
-    async def emit(self, content: Payload | None) -> None: ...
-
-    async def find_step(self, name: str) -> Content | None: ...
-
-    async def store_step(self, name: str, value: Content) -> Content: ...
+    async def emit(self, content: Payload | None, step: StepUse | None) -> None: ...
 
 
 class _Attached(_JobData):
@@ -91,60 +83,51 @@ class IncomingJob(_JobFields):
 
     async def progress(self, text: str) -> None:
         """Reports how far the job is, in at most 256 bytes. The queue stores at most one report a second."""
-        await self._running().progress(text)
+        with checking_arguments():
+            await self._running().progress(text)
 
     async def emit(self, content: Payload | None = None, *, json: object = ABSENT) -> None:
         """Shows at most 64 KiB to those who follow `Job.output`. It never waits for them, and stores nothing."""
-        await self._running().emit(_wire.either(content, json))
+        attempt = self._running()
+        with checking_arguments():
+            await attempt.emit(_wire.either(content, json), attempt.run.emitting_step())
 
     @overload
-    async def step(self, name: str, work: Callable[[], Awaitable[_T]]) -> _T: ...
+    async def step(self, name: str, work: Callable[[], Awaitable[_T]], *, keep_failure: bool = False) -> _T: ...
 
     @overload
-    async def step(self, name: str, work: Callable[[], _T]) -> _T: ...
+    async def step(self, name: str, work: Callable[[], _T], *, keep_failure: bool = False) -> _T: ...
 
     @overload
-    async def step(self, name: str, work: Callable[[], object], *, type: builtins.type[_T]) -> _T: ...
+    async def step(self, name: str, work: Callable[[], object], *, type: builtins.type[_T], keep_failure: bool = False) -> _T: ...
 
     @overload
-    async def step(self, name: str, work: Callable[[], object], *, type: object) -> Any: ...
+    async def step(self, name: str, work: Callable[[], object], *, type: object, keep_failure: bool = False) -> Any: ...
 
-    async def step(self, name: str, work: Callable[[], object], *, type: object = None) -> object:
+    async def step(self, name: str, work: Callable[[], object], *, type: object = None, keep_failure: bool = False) -> object:
         """Returns the stored value of a step, or calls `work` and stores its value. Each further use of a name is a new step.
 
         The value is stored as bytes or JSON. The first run also gets it as it was stored, so without `type` a dataclass is a dict.
         `work` is called on the event loop. For a function that blocks, give ``lambda: asyncio.to_thread(function)``.
+
+        With `keep_failure`, an error of `work` is stored too, unless it is a `RetryAfterError`. Each run then gets a `PermanentError`
+        with the same code and message, which all members can read.
         """
-        if not callable(work):
-            raise TypeError(f"the step {name!r} needs a function, not its result: write `lambda: ...`")
-
-        def read(content: Content) -> object:
-            value = decode_step(content)
-            return value if type is None else _typed.convert(value, type, f"the value of the step {name!r}")
-
-        async def find_or_store(key: str) -> object:
-            if (stored := await self._running().find_step(key)) is not None:
-                if (note := await self._running().find_step(stored_name(key, 0))) is not None:
-                    await self._running().run.skip_inner(name, note.text)
-                return read(stored)
-            value = work()
-            if inspect.isawaitable(value):
-                value = await value
-            encoded = encode_step(name, value)
-            if type is not None:  # a stored value that does not fit would also fail each retry
-                _typed.require_same(value, read(encoded), type, f"the value of the step {name!r}")
-            if counts := await self._running().run.inner_counts(name):
-                await self._running().store_step(stored_name(key, 0), encode_step(name, counts))
-            return read(await self._running().store_step(key, encoded))
-
-        return await self._running().run.step(name, find_or_store)
+        with checking_arguments():
+            if not callable(work):
+                raise TypeError(f"the step {name!r} needs a function, not its result: write `lambda: ...`")
+        outcome = await self._beginning(name).run.step(name, StepWork(self._running, name, work, type, keep_failure).outcome)
+        if isinstance(outcome, PermanentError):
+            raise outcome
+        return outcome
 
     async def sleep(self, name: str, duration: float) -> None:
         """Frees the worker for some seconds, at no cost of an attempt, by raising `JobSleep`. Running steps finish first.
 
         After that time the handler runs again from its beginning, and this method returns. So put the work before it into steps.
         """
-        await self._running().run.sleep(name, duration)
+        with checking_arguments():
+            await self._running().run.sleep(name, duration)
 
     async def spawn(
         self,
@@ -185,18 +168,23 @@ class IncomingJob(_JobFields):
         )
         return (await self._spawn(name, {"": request}))[0]
 
-    async def spawn_all(self, name: str, requests: Iterable[JobRequest]) -> list[ChildJob]:
-        """Starts many children with few writes, like `spawn`. They are named ``name[0]``, ``name[1]`` and so on, and have no keys."""
-        return await self._spawn(name, {f"[{index}]": request for index, request in enumerate(requests)})
+    async def spawn_all(self, name: str, requests: Iterable[JobRequest] | Mapping[str, JobRequest]) -> list[ChildJob]:
+        """Starts many children with few writes, like `spawn`, and returns them in the given order.
+
+        Those of a mapping are named ``name[key]``, and others ``name[0]``, ``name[1]`` and so on.
+        """
+        keyed = requests.items() if isinstance(requests, Mapping) else enumerate(requests)
+        return await self._spawn(name, {f"[{key}]": request for key, request in keyed})
 
     async def _spawn(self, name: str, by_suffix: Mapping[str, JobRequest]) -> list[ChildJob]:
-        attempt = self._running()
-        options = [_wire.job_options(request) for request in by_suffix.values()]
+        attempt = self._beginning(name)
+        with checking_arguments():
+            options = [_wire.job_options(request) for request in by_suffix.values()]
 
         def store(stored: str) -> Awaitable[list[ChildJob]]:
             return attempt.flows.spawn({stored + suffix: request for suffix, request in by_suffix.items()}, options)
 
-        with attempt.flows.submitting(options), contextlib.suppress(JobSleep):  # to the hook, a wait is no failure
+        with attempt.flows.submitting(options), checking_arguments(), contextlib.suppress(JobSleep):  # to the hook, a wait is no failure
             return await attempt.run.pause(name, "spawn", store)
         raise JobSleep
 
@@ -218,7 +206,9 @@ class IncomingJob(_JobFields):
         It then raises the first child's failure as a `PermanentError`. With `return_exceptions`, errors stand in the list instead.
         A child that is still open after `timeout` seconds goes on, and has the error ``deadline``.
         """
-        attempt, names, timeout_ms = self._running(), [_child_name(child) for child in children], _wire.millis(timeout)
+        listed = list(children)
+        with checking_arguments():
+            attempt, names, timeout_ms = self._beginning("join"), [_child_name(child) for child in listed], _wire.millis(timeout)
         if not names:
             return []
         outcomes = await attempt.run.pause(f"join {names[0]}", "wait", lambda stored: attempt.flows.join(stored, names, timeout_ms))
@@ -238,8 +228,21 @@ class IncomingJob(_JobFields):
         It hears the endpoints of `allow`: by default the room's owners and the submitter of the topmost job. A signal that came earlier
         counts, and each later run gets the same answer. A name serves once, so number the turns of a conversation.
         """
-        attempt, senders, timeout_ms = self._running(), _wire.strings(allow), _wire.millis(timeout)
+        with checking_arguments():
+            attempt, senders, timeout_ms = self._beginning(name), _wire.strings(allow), _wire.millis(timeout)
         return await attempt.run.pause(f"signal {name}", "wait", lambda stored: attempt.flows.signal(stored, name, senders, timeout_ms))
+
+    def _beginning(self, name: str) -> Attempt:
+        with checking_arguments():
+            if not isinstance(name, str):
+                raise TypeError(f"a name must be a string, unlike {name!r}")
+        is_undo = not isinstance(sys.exc_info()[1], Exception | None)  # as in a `finally` that the wait has caused
+        try:
+            return self._running()
+        except JobSleep:
+            if not is_undo:
+                log_late(self.service, name)
+            raise
 
     def _running(self) -> Attempt:
         if not hasattr(self, "_attempt"):
@@ -264,31 +267,6 @@ def _child_name(child: ChildJob) -> str:
     return child.name
 
 
-def encode_step(name: str, value: object) -> Content:
-    content = _step_content(name, value)
-    if (size := len(content.data)) > RECORD_BYTES:
-        raise CallError("too-large", f"the step {name!r} has {size} bytes, more than {RECORD_BYTES}: store it as a file, and use its id")
-    return content
-
-
-def _step_content(name: str, value: object) -> Content:
-    if isinstance(value, bytes | bytearray | memoryview):
-        return Content(bytes(value))
-    if isinstance(value, str):
-        with contextlib.suppress(UnicodeEncodeError):  # only JSON can hold half of a surrogate pair
-            return Content(value.encode(), _TEXT)
-    try:
-        return json_content(value)
-    except (TypeError, ValueError, RecursionError) as error:
-        raise _typed.InvalidValueError("invalid-value", f"the step {name!r} must return bytes or a JSON value: {error}") from None
-
-
-def decode_step(stored: Content) -> object:
-    if stored.type == _JSON:
-        return json.loads(stored.data or b"null")  # TypeScript stores `undefined` as no bytes
-    return stored.text if stored.type == _TEXT else stored.data
-
-
 def attach(job: _JobFields, attempt: Attempt) -> None:
     object.__setattr__(job, "_attempt", attempt)
 
@@ -297,12 +275,25 @@ async def run_handler(handler: Callable[..., object], job: IncomingJob, scope: S
     """Runs a handler in a `handler_task` until it ends or its job sleeps, and then lets its steps finish."""
     run = job._attempt.run
     assert isinstance(run, StepRun)
+    run.failures.has_handler = True
+    current_run.set(run)
+    try:
+        result = await _call_and_finish(run, job, _call_handler(handler, job, scope, input))
+    except Exception as error:
+        if isinstance(chosen_error(error), RetryAfterError):
+            await run.failures.store(job._attempt.store_step)
+        if (verdict := run.failures.verdict_on(error)) is error:
+            raise
+        raise verdict from error
+    if run.failures.fatal and not run.asleep:
+        raise run.failures.fatal
+    return result
+
+
+async def _call_and_finish(run: StepRun, job: IncomingJob, call: Awaitable[JobPayload | None]) -> JobPayload | None:
     cancelled = False
     try:
-        result = await _call_handler(handler, job, scope, input)
-        if run.race and not run.asleep:
-            raise run.race
-        return result
+        return await call
     except BaseException as error:
         cancelled = is_cancelling() if isinstance(error, asyncio.CancelledError) else not isinstance(error, Exception)
         raise
@@ -351,7 +342,7 @@ def incoming_job(gateway: Gateway, exchange: Exchange, flows: Flows, wire: Json)
 class _GatewayAttempt:
     def __init__(self, gateway: Gateway, exchange: Exchange, flows: Flows, service: str) -> None:
         self.flows = flows
-        self.run = StepRun(service, self.begin_sleep)
+        self.run = StepRun(service, self)
         self._gateway = gateway
         self._exchange = exchange
 
@@ -364,8 +355,9 @@ class _GatewayAttempt:
     async def progress(self, text: str) -> None:
         await self._request("progress", {"text": text})
 
-    async def emit(self, content: Payload | None) -> None:
-        await self._request("emit", _wire.payload(content))
+    async def emit(self, content: Payload | None, step: StepUse | None) -> None:
+        source = {"step": step.stored, "step_try": step.number} if step else {}
+        await self._request("emit", {**source, **_wire.payload(content)})
 
     async def find_step(self, name: str) -> Content | None:
         found = await self._request("steps.find", {"name": name})

@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import sys
 import traceback
+from collections.abc import Iterator
 from typing import Any
 
 from ._errors import CallError, GatewayError, UnibusError
 
 _PART_LENGTH = 1000
+_WRONG_ARGUMENT = "_unibus_wrong_argument"
 
 if sys.version_info >= (3, 11):
     handler_task = asyncio.create_task
@@ -47,6 +50,23 @@ def chosen_error(error: BaseException) -> CallError | None:
     return None
 
 
+@contextlib.contextmanager
+def checking_arguments() -> Iterator[None]:
+    """Marks the errors with which a method of a job refuses its arguments. They keep their classes, which programs may catch."""
+    try:
+        yield
+    except (TypeError, ValueError) as error:
+        vars(error)[_WRONG_ARGUMENT] = True
+        raise
+
+
+def is_wrong_argument(error: BaseException) -> bool:
+    """Returns whether unibus has refused an argument, as it would in each further attempt."""
+    if sys.version_info >= (3, 11) and isinstance(error, BaseExceptionGroup):  # noqa: F821
+        return is_wrong_argument(error.exceptions[0])
+    return hasattr(error, _WRONG_ARGUMENT) or (type(error) is UnibusError and error.code == "invalid-params")
+
+
 def describe(error: BaseException, details: bool) -> str:
     """The text of a foreign exception may hold secrets, so without `details` others learn only its class."""
     if sys.version_info >= (3, 11) and isinstance(error, BaseExceptionGroup):  # noqa: F821
@@ -62,4 +82,4 @@ def describe(error: BaseException, details: bool) -> str:
         return f"the handler has failed with {error.code}" + (
             "" if error.status or isinstance(error, GatewayError) else f": {error.message}"
         )
-    return type(error).__name__
+    return f"{type(error).__name__}: {error}" if is_wrong_argument(error) else type(error).__name__

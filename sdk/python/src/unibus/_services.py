@@ -13,7 +13,7 @@ from typing import Any
 from . import _typed, _wire
 from ._errors import CallError, GatewayError, PermanentError, RetryAfterError, UnibusError
 from ._exchange import Exchange
-from ._failures import chosen_error, describe, handler_task, is_cancelling
+from ._failures import chosen_error, describe, handler_task, is_cancelling, is_wrong_argument
 from ._gateway import Gateway
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
 from ._slots import SlotWatch
@@ -218,7 +218,8 @@ class Service:
             if isinstance(error, asyncio.CancelledError) and (incoming.error or is_cancelling()):
                 raise
             try:
-                await self._finish(incoming, {"error": {"message": describe(error, self._error_details)}})
+                told = {"message": describe(error, self._error_details), "permanent": is_wrong_argument(error)}
+                await self._finish(incoming, {"error": told})
             except UnibusError:
                 pass  # the other side has gone
             finally:

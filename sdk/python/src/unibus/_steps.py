@@ -9,18 +9,30 @@ import functools
 import hashlib
 import logging
 import re
+import time
 from collections import Counter
 from collections.abc import Awaitable, Callable, Iterator
 from dataclasses import dataclass, field
-from typing import Literal, Protocol, TypeVar
+from typing import Any, Literal, Protocol, TypeVar
 
 from ._errors import JobSleep, PermanentError
+from ._siblings import busy_tasks
+from ._step_failures import StepFailures
+from ._values import Content
 
 _log = logging.getLogger("unibus")
 
 FINISH_SECONDS = 60.0
+_TASK_SECONDS = 2.0  # for a handler's other tasks to begin a step before a wait is sent
+_THREAD_SECONDS = 0.25  # the same for threads, of which nothing tells whether they are busy
+_LOOK_SECONDS = 0.02
 _SIBLING_TURNS = 8  # of the event loop: each level of nested tasks takes one to begin, and two to pass on its end
 _DERIVED = re.compile(r" ↻[0-9]+\Z")
+_WAIT_AFTER_FAILURE = (
+    "the handler of %r waits after its step %r has failed, so a replay runs that step again: "
+    "to get the same error instead, give it keep_failure=True"
+)
+_WAIT_BESIDE_TASK = "the handler of %r has a busy task beside %r, which ends the run: if the wait depends on that task, await it first"
 
 _T = TypeVar("_T")
 
@@ -28,22 +40,39 @@ UseKind = Literal["step", "sleep", "spawn", "wait"]
 _RACES = ({"wait"}, {"wait", "sleep"})  # a job can wait for only one of the two, and would miss the other
 
 StepBody = Callable[[str], Awaitable[object]]
-"""Finds or makes the value that is stored under a name."""
+"""Finds or makes the value that is stored under a name. It returns a kept failure, since that counts as a use."""
 
 _enclosing: contextvars.ContextVar[tuple[StepUse, ...]] = contextvars.ContextVar("enclosing_steps", default=())
 
 
-def stored_name(name: str, use: int) -> str:
+def stored_name(name: str, use: int | Literal["failed"]) -> str:
     """Returns the name under which a use of a name is stored. All languages follow the rule in gateway/PROTOCOL.md."""
     if use == 1 and not _DERIVED.search(name):
         return name
     derived = f"{name} ↻{use}"
-    return derived if len(derived.encode("utf-16-le")) <= 2 * 256 else f"{hashlib.sha256(name.encode()).hexdigest()} ↻0{use}"
+    return derived if _fits(derived) else f"{hashlib.sha256(name.encode()).hexdigest()} ↻0{use}"
+
+
+def _fits(name: str) -> bool:
+    return len(name.encode("utf-16-le")) <= 2 * 256
 
 
 @functools.lru_cache(1000)
 def _log_once(service: str, name: str) -> None:
     _log.warning("the handler of %r uses the name %r again: each use is a new step, so keep their order in all attempts", service, name)
+
+
+_warned: set[tuple[str, str]] = set()
+
+
+def _warn_once(message: str, service: str, name: str) -> None:
+    if (message, service) not in _warned:
+        _warned.add((message, service))
+        _log.warning(message, service, name)
+
+
+def log_late(service: str, name: str) -> None:
+    _log.error("a job of %r already waits, so %r cannot begin: if the wait depends on it, await it before the wait", service, name)
 
 
 @dataclass(eq=False)
@@ -54,10 +83,12 @@ class StepUse:
     stored: str
     kind: UseKind
     outer: tuple[StepUse, ...]
+    number: int
+    """Tells it from each other use in its run."""
     inner: dict[str, int] = field(default_factory=dict)
     """The names that were used inside it, each with its count before that."""
-    settled: asyncio.Event = field(default_factory=asyncio.Event)
-    """Is set when nothing needs to wait for it any more."""
+    closed: bool = False
+    """It may end the run, so new steps wait for its answer."""
     task: asyncio.Future[object] | None = None
     abandoned: bool = False
     """Its caller was cancelled, so the next use of its name takes its place."""
@@ -71,9 +102,24 @@ class StepUse:
             _enclosing.reset(token)
 
 
+class StepStore(Protocol):
+    async def find_step(self, name: str) -> Content | None: ...
+
+    async def store_step(self, name: str, value: Content) -> Content: ...
+
+    async def begin_sleep(self, name: str, duration: float) -> bool:
+        """Returns false if that sleep is over."""
+
+
 class Steps(Protocol):
     @property
     def asleep(self) -> bool: ...
+
+    @property
+    def failures(self) -> StepFailures: ...
+
+    def emitting_step(self) -> StepUse | None:
+        """Returns the innermost running step of the caller."""
 
     async def step(self, name: str, body: StepBody) -> object: ...
 
@@ -89,43 +135,53 @@ class Steps(Protocol):
 
 
 class StepRun:
-    """The steps of one run. It lives on the event loop. `begin_sleep` returns false if that sleep is over."""
+    """The steps of one run. It lives on the event loop."""
 
-    def __init__(self, service: str, begin_sleep: Callable[[str, float], Awaitable[bool]]) -> None:
+    def __init__(self, service: str, store: StepStore, *, advises: bool = True) -> None:
         self.asleep = False
-        self.race: PermanentError | None = None
-        """Two waits have overlapped. This fails the whole run, since `asyncio.wait` would show a refused wait as the winner."""
+        self.uses_threads = False
         self.service = service
-        self._begin_sleep = begin_sleep
+        self.failures = StepFailures(service)
+        self._store = store
+        self._advises = advises
         self._uses: Counter[str] = Counter()
         self._open: dict[str, StepUse] = {}
         self._failed: dict[str, StepUse] = {}  # for as long as another try can take over their inner steps
-        self._failures = 0
+        self._repeatable: dict[str, StepUse] = {}  # the steps that threw and that a replay would run again, by their stored names
+        self._slow_tasks: set[asyncio.Task[Any]] = set()  # each delays only one wait
+        self._changed = asyncio.Event()
+        self._begun = 0
+        self._errors = 0
         self._ended = False
+
+    def emitting_step(self) -> StepUse | None:
+        return next(reversed(self._outer()), None)
 
     async def step(self, name: str, body: StepBody) -> object:
         use = await self.begin(name)
-        failures = self._failures
+        errors = self._errors
         with use.enclosing():
             task = use.task = asyncio.ensure_future(body(use.stored))
         task.add_done_callback(lambda _: self.end(use, not task.cancelled() and task.exception() is None))
         try:
-            return await asyncio.shield(task)
+            value = await asyncio.shield(task)
+            self._errors += isinstance(value, PermanentError)
+            return value
         except asyncio.CancelledError:
             use.abandoned = True
             if self._open.get(name) is not use:
                 self._uses[name] -= not task.cancelled() and task.exception() is None  # its caller has not got the value
-            elif failures == self._failures:  # a task group also cancels the neighbours of a step that has failed
+            elif errors == self._errors:  # a task group also cancels the neighbours of a step that has failed
                 task.cancel()
                 await asyncio.wait([task])
             raise
         except Exception:
-            self._failures += 1
+            self._errors += 1
             raise
 
     async def sleep(self, name: str, duration: float) -> None:
         async def begin(stored: str) -> None:
-            if await self._begin_sleep(stored, duration):
+            if await self._store.begin_sleep(stored, duration):
                 raise JobSleep
 
         await self.pause(name, "sleep", begin)
@@ -134,16 +190,19 @@ class StepRun:
         use = await self.begin(name, kind)
         is_over = False
         try:
-            for outer in _enclosing.get():
-                outer.settled.set()
-            await self._await_steps()
             if kind != "spawn":
-                await self._await_spawns()
+                await self._await_siblings(use)
+            use.closed = True
+            await self._await_steps()
+            while kind != "spawn" and self._is_spawning():
+                await self._until(lambda: not self._is_spawning(), FINISH_SECONDS)
+                await self._await_steps()
             self._check_running()
+            await self.failures.store(self._store.store_step)
+            if kind != "spawn" and self._repeatable and self._advises:
+                _warn_once(_WAIT_AFTER_FAILURE, self.service, next(iter(self._repeatable)))
             value = await action(use.stored)
             is_over = True
-            for outer in _enclosing.get():
-                outer.settled.clear()
             return value
         except JobSleep:
             self.asleep = True
@@ -164,13 +223,19 @@ class StepRun:
                 await asyncio.wait([earlier.task], timeout=FINISH_SECONDS)
                 earlier.task.cancel()
             else:
-                await earlier.settled.wait()
+                await self._changed.wait()
+                if self.asleep and earlier.kind != "spawn":
+                    log_late(self.service, name)
+                    break
+        if self.failures.fatal:
+            await asyncio.sleep(0)  # a handler that tries again and again must not hold the loop
         self._check_running()
         if any({kind, use.kind} in _RACES for use in self._open.values()):
             advice = "use a time-out, or wait in turn"
-            self.race = PermanentError("step-overlap", f"{name!r} overlaps another wait, but a job waits for one thing at a time: {advice}")
-            raise self.race
-        outer = tuple(use for use in _enclosing.get() if self._open.get(use.name) is use)
+            race = PermanentError("step-overlap", f"{name!r} overlaps another wait, but a job waits for one thing at a time: {advice}")
+            self.failures.fatal = race  # `asyncio.wait` would show a refused wait as the winner
+            raise race
+        outer = self._outer()
         if name in self._open or any(name in use.inner for use in self._open.values() if use not in outer):
             raise PermanentError("step-overlap", f"two steps named {name!r} overlap, so a replay could swap them: give each its own name")
         if failed := self._failed.pop(name, None):
@@ -178,7 +243,9 @@ class StepRun:
                 self._uses[inner] = count
         if self._uses[name]:
             _log_once(self.service, name)
-        use = self._open[name] = StepUse(name, stored_name(name, self._uses[name] + 1), kind, outer)
+        self._begun += 1
+        use = self._open[name] = StepUse(name, stored_name(name, self._uses[name] + 1), kind, outer, self._begun)
+        self._notify()
         return use
 
     def end(self, use: StepUse, succeeded: bool) -> None:
@@ -187,7 +254,11 @@ class StepRun:
             self._set_count(use, use.name, self._uses[use.name] + 1)
         elif use.inner:
             self._failed[use.name] = use
-        use.settled.set()
+        if succeeded:
+            self._repeatable = {key: step for key, step in self._repeatable.items() if key != use.stored and use not in step.outer}
+        elif use.kind == "step" and not use.abandoned:
+            self._repeatable[use.stored] = use
+        self._notify()
 
     async def finish(self, *, cancelled: bool) -> None:
         """Takes the end of the handler. It does not yield if no step runs, since the next handler may hold the loop for long."""
@@ -209,33 +280,90 @@ class StepRun:
     def _awaited_before(self, name: str, kind: UseKind) -> StepUse | None:
         if same := self._open.get(name):
             return same if same.abandoned else None
-        return None if kind != "step" or _enclosing.get() else next((use for use in self._open.values() if use.kind != "step"), None)
+        if kind in ("sleep", "wait") or any(map(self._is_working, self._outer())):
+            return None
+        return next((use for use in self._open.values() if use.closed and use.kind != kind), None)
+
+    def _outer(self) -> tuple[StepUse, ...]:
+        return tuple(use for use in _enclosing.get() if self._open.get(use.name) is use)
+
+    def _is_working(self, step: StepUse) -> bool:
+        """Returns whether a use is a step without an open sleep, spawn or wait inside it."""
+        return step.kind == "step" and not any(use.kind != "step" and step in use.outer for use in self._open.values())
+
+    def _have_steps_ended(self) -> bool:
+        return not any(map(self._is_working, self._open.values()))
+
+    def _is_spawning(self) -> bool:
+        return any(use.kind == "spawn" for use in self._open.values())
 
     def _check_running(self) -> None:
         if self.asleep:
             raise JobSleep
-        if self.race:
-            raise self.race
+        if self.failures.fatal:
+            raise self.failures.fatal
         if self._ended and not _enclosing.get():
             raise asyncio.CancelledError
 
-    async def _await_spawns(self) -> None:
-        """Lets sibling tasks begin and store their children, which a sleeping job could not do."""
-        while True:
-            for _ in range(_SIBLING_TURNS):
-                await asyncio.sleep(0)
-            if not (spawns := [use for use in self._open.values() if use.kind == "spawn"]):
+    async def _await_siblings(self, wait: StepUse) -> None:
+        """Lets other tasks and threads run steps and spawns until they pause. One of those may cause what the job is to wait for."""
+        end = time.monotonic() + FINISH_SECONDS
+        while (left := end - time.monotonic()) > 0 and await self._until(
+            lambda: self._have_steps_ended() and not self._is_spawning(), left
+        ):
+            begun = self._begun
+            await _let_tasks_run()
+            if begun == self._begun and (self.uses_threads or self._busy_tasks()) and not await self._is_stored(wait):
+                await self._await_next_use(wait, begun)
+            if begun == self._begun:
                 return
-            await _all_settled(spawns)
+
+    async def _await_next_use(self, wait: StepUse, begun: int) -> None:
+        end = time.monotonic() + _TASK_SECONDS
+        if self.uses_threads:
+            await self._until(lambda: begun < self._begun, _THREAD_SECONDS)
+        while True:
+            busy = self._busy_tasks()
+            await _let_tasks_run()  # a task that has just ended may wake another
+            self._check_running()
+            if begun < self._begun or not (busy := busy or self._busy_tasks()):
+                return
+            if time.monotonic() > end:
+                self._slow_tasks |= busy
+                _warn_once(_WAIT_BESIDE_TASK, self.service, wait.name)
+                return
+            await asyncio.sleep(_LOOK_SECONDS)
+
+    def _busy_tasks(self) -> set[asyncio.Task[Any]]:
+        return busy_tasks(self) - self._slow_tasks
+
+    async def _is_stored(self, wait: StepUse) -> bool:
+        """Returns whether an earlier run has got past a wait. The name of a join can be too long for a step."""
+        return _fits(wait.stored) and await self._store.find_step(wait.stored) is not None
 
     async def _await_steps(self) -> None:
-        if running := [use for use in self._open.values() if use.kind == "step"]:
+        if not await self._until(self._have_steps_ended, FINISH_SECONDS):
+            _log.warning("steps of %r have not finished within %d s, so their values are lost", self.service, FINISH_SECONDS)
+
+    def _notify(self) -> None:
+        self._changed.set()
+        self._changed = asyncio.Event()
+
+    async def _until(self, condition: Callable[[], bool], seconds: float) -> bool:
+        """Returns false if the time passes first."""
+        loop = asyncio.get_running_loop()
+        end = loop.time() + seconds
+        while not condition():
+            if loop.time() >= end:
+                return False
+            alarm = loop.call_at(end, self._notify)
             try:
-                await asyncio.wait_for(_all_settled(running), FINISH_SECONDS)
-            except asyncio.TimeoutError:
-                _log.warning("steps of %r have not finished within %d s, so their values are lost", self.service, FINISH_SECONDS)
+                await self._changed.wait()
+            finally:
+                alarm.cancel()
+        return True
 
 
-async def _all_settled(uses: list[StepUse]) -> None:
-    for use in uses:
-        await use.settled.wait()
+async def _let_tasks_run() -> None:
+    for _ in range(_SIBLING_TURNS):
+        await asyncio.sleep(0)

@@ -378,7 +378,7 @@ class OutputPart(Content):
 
     attempt: int
     restarted: bool
-    """True if an attempt broke off before this part, so that the handler may emit earlier parts again."""
+    """True if the output begins anew with this part, because an attempt or a step is repeated: clear your text."""
     gap: bool
     """True if parts before this one were lost, because the follower came late or was too slow."""
 

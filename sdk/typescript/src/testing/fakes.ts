@@ -135,8 +135,8 @@ export class FakeJob implements FlowJob {
     this.#reply = { type: options?.type ?? BYTES, data: readFileSync(path) };
   };
   readonly progress: QueueJob['progress'] = (text) => stepsOf(this.#store, this.#steps).progress(text);
-  readonly step: QueueJob['step'] = <T>(name: string, work: () => unknown, options?: { type: Schema<T> }) =>
-    stepsOf(this.#store, this.#steps).step(name, work, options);
+  readonly step: QueueJob['step'] = <T>(name: string, work: () => unknown, options?: object) =>
+    stepsOf(this.#store, this.#steps).step(name, work, options as { type: Schema<T> });
   readonly sleep: QueueJob['sleep'] = (name, durationMs) => stepsOf(this.#store, this.#steps).sleep(name, durationMs);
   readonly emit: FlowJob['emit'];
   readonly spawn: FlowJob['spawn'];
@@ -259,7 +259,7 @@ export class FakeJob implements FlowJob {
   }
 
   #newRun(): StepRun {
-    return new StepRun(this.#abort, 'test', console.warn);
+    return new StepRun(this.#abort, 'test', (name, text) => this.#store.store(name, text), console.warn, { advises: false });
   }
 }
 

@@ -19,6 +19,7 @@ from .._chunks import Chunks
 from .._errors import CallError, PermanentError, UnibusError
 from .._exchange import Home
 from .._hooks import NO_SCOPE, Scope, ScopedHandler
+from .._step_failures import StepFailures
 from .._steps import StepBody, StepRun, StepUse, UseKind, stored_name
 from .._values import ChildJob, Content, Instance, JobPayload, JobResult, JobSignal, Payload
 from ._twins import _LoopBound, _Twinned, blocking, run_here
@@ -103,6 +104,19 @@ class _BlockingSteps(_HandlerBound[StepRun]):
     def asleep(self) -> bool:
         return self._twin.asleep
 
+    @property
+    def failures(self) -> StepFailures:
+        return self._twin.failures
+
+    def emitting_step(self) -> StepUse | None:
+        """A thread outside all steps, such as that of a callback for tokens, emits for the step of the handler's thread."""
+        return self._twin.emitting_step() or next(iter(self._own[-1:]), None)
+
+    def _run(self, work: Callable[[], Awaitable[_T]]) -> _T:
+        if this_thread.handler is not self._cancellation:
+            self._twin.uses_threads = True
+        return super()._run(work)
+
     async def step(self, name: str, body: StepBody) -> object:
         use = self._run(lambda: self._twin.begin(name))
         succeeded, is_own = False, this_thread.handler is self._cancellation
@@ -163,8 +177,8 @@ class _BlockingAttempt(_HandlerBound[_attempts.Attempt]):
     async def progress(self, text: str) -> None:
         self._run(lambda: self._twin.progress(text))
 
-    async def emit(self, content: Payload | None) -> None:
-        self._run(lambda: self._twin.emit(content))
+    async def emit(self, content: Payload | None, step: StepUse | None) -> None:
+        self._run(lambda: self._twin.emit(content, step))
 
     async def find_step(self, name: str) -> Content | None:
         return self._run(lambda: self._twin.find_step(name))
@@ -235,17 +249,17 @@ class IncomingJob(_attempts._JobFields, _Twinned[_attempts.IncomingJob], _Cancel
         return run_here(self._twin.wait_for_signal(name, allow=allow, timeout=timeout))
 
     @overload
-    def step(self, name: str, work: Callable[[], _T]) -> _T: ...
+    def step(self, name: str, work: Callable[[], _T], *, keep_failure: bool = False) -> _T: ...
 
     @overload
-    def step(self, name: str, work: Callable[[], object], *, type: builtins.type[_T]) -> _T: ...
+    def step(self, name: str, work: Callable[[], object], *, type: builtins.type[_T], keep_failure: bool = False) -> _T: ...
 
     @overload
-    def step(self, name: str, work: Callable[[], object], *, type: object) -> Any: ...
+    def step(self, name: str, work: Callable[[], object], *, type: object, keep_failure: bool = False) -> Any: ...
 
-    def step(self, name: str, work: Callable[[], _T], *, type: object = None) -> _T:
+    def step(self, name: str, work: Callable[[], _T], *, type: object = None, keep_failure: bool = False) -> _T:
         """Runs a step like `unibus.IncomingJob.step`, and calls `work` on this thread."""
-        value: _T = run_here(self._twin.step(name, work, type=type))
+        value: _T = run_here(self._twin.step(name, work, type=type, keep_failure=keep_failure))
         return value
 
 

@@ -10,11 +10,12 @@ from pathlib import Path
 from types import MappingProxyType
 
 from .. import _wire, in_thread
-from .._attempts import IncomingJob, ValueJobHandler, attach, decode_step, encode_step, run_handler
+from .._attempts import IncomingJob, ValueJobHandler, attach, run_handler
 from .._errors import CallError, PermanentError, UnibusError
 from .._failures import chosen_error, handler_task
 from .._services import IncomingCall, ValueCallHandler, answer
-from .._steps import StepRun
+from .._step_values import decode_step, encode_step
+from .._steps import StepRun, StepUse
 from .._values import ABSENT, Content, Instance, JobPayload, JobRequest, JobSignal, Payload
 from ..sync import _handlers
 from ._contents import ENDPOINT, content_of, make_file_if_large, small_content
@@ -70,7 +71,7 @@ class _FakeAttempt:
         self.flows = FakeFlows(submitter, children, self._count_as_step)
         self.has_failed = False
         self._waits: set[str] = set()
-        self.run = StepRun("test", self.begin_sleep)
+        self.run = self.new_run()
         self.code: str | None = None
         self.task: asyncio.Task[JobPayload | None] | None = None
         self.steps = {name: encode_step(name, value) for name, value in steps.items()}
@@ -78,6 +79,9 @@ class _FakeAttempt:
         self.reports: list[str] = []
         self.emitted: list[Content] = []
         self.reply: Payload = ""
+
+    def new_run(self) -> StepRun:
+        return StepRun("test", self, advises=False)
 
     def cancellation(self) -> str | None:
         return self.code
@@ -91,7 +95,7 @@ class _FakeAttempt:
             raise UnibusError("invalid-params", "a progress has at most 256 bytes: store larger values as steps")
         self.reports.append(text)
 
-    async def emit(self, content: Payload | None) -> None:
+    async def emit(self, content: Payload | None, step: StepUse | None) -> None:
         self.emitted.append(small_content("a part of output", content))
 
     async def find_step(self, name: str) -> Content | None:
@@ -215,7 +219,7 @@ class FakeJob(IncomingJob):
             attempt.flows.keep_only_done()
             attempt.has_failed = False
         while not attempt.code:
-            attempt.run, attempt.reply = StepRun("test", attempt.begin_sleep), ""
+            attempt.run, attempt.reply = attempt.new_run(), ""
             attempt.task = handler_task(run_handler(handler, self, input=input))
             try:
                 result = await attempt.task
@@ -228,7 +232,7 @@ class FakeJob(IncomingJob):
                 attempt.has_failed = isinstance(chosen_error(error), PermanentError)
                 raise
             finally:
-                attempt.run = StepRun("test", attempt.begin_sleep)
+                attempt.run = attempt.new_run()
         code, attempt.code = attempt.code, None
         raise CallError(code, "the attempt was cancelled")
 

@@ -162,6 +162,24 @@ final class LiveOutputTest {
     }
 
     @Test
+    void stepThatIsRepeatedWithinAnAttemptReplacesOnlyItsOwnText() {
+        AtomicInteger tries = new AtomicInteger();
+        scene.work(bob, job -> {
+            job.step("first", () -> {
+                job.emit("a");
+                return "";
+            });
+            job.step("second", () -> {
+                job.emit("b" + tries.incrementAndGet());
+                job.sleep("nap", MOMENT);
+                return "";
+            });
+        });
+
+        assertThat(read(scene.submit(JOB).output())).containsExactly("a", "b1", "restarted a", "b2");
+    }
+
+    @Test
     void followerMovesOnFromAKilledWorker() {
         scene.work(bob, job -> {
             job.emit("bob");

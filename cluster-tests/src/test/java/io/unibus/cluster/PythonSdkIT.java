@@ -27,6 +27,7 @@ final class PythonSdkIT {
             "test_queues",
             "test_rooms",
             "test_steps",
+            "test_step_errors",
             "test_sync",
             "test_testing");
 

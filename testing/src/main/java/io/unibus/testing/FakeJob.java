@@ -16,6 +16,7 @@ import io.unibus.client.job.JobResult;
 import io.unibus.client.job.JobSignal;
 import io.unibus.client.job.JobSleepException;
 import io.unibus.client.job.SignalWait;
+import io.unibus.client.job.StepOption;
 import io.unibus.client.job.StepRun;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
@@ -213,14 +214,12 @@ public final class FakeJob implements IncomingJob {
                 begin();
                 try {
                     children.runOpen();
-                    handler.handle(this);
+                    stepRun.run(handler);
                 } catch (Exception e) {
                     if (!isCancelled()) {
                         noteFailure(e);
                         throw e;
                     }
-                } finally {
-                    stepRun.finish();
                 }
             } while (wake());
             requireRunning();
@@ -354,6 +353,11 @@ public final class FakeJob implements IncomingJob {
     }
 
     @Override
+    public String step(String name, StepOption option, Callable<String> work) throws Exception {
+        return stepRun.step(name, option, work);
+    }
+
+    @Override
     public void sleep(String name, Duration duration) {
         stepRun.sleep(name, duration);
     }
@@ -376,6 +380,11 @@ public final class FakeJob implements IncomingJob {
     @Override
     public ChildJob spawn(String name, JobRequest request) {
         return stepRun.spawn(name, request);
+    }
+
+    @Override
+    public List<ChildJob> spawnAll(String name, Map<String, JobRequest> requests) {
+        return stepRun.spawnAll(name, requests);
     }
 
     @Override

@@ -32,6 +32,8 @@ public record AttemptMessage(Kind kind, String name, Duration time, byte[] value
         INSIDE,
         /** Begins a step. After the response {@code NO_VALUE}, the connection carries {@code STORE_STEP}, {@code NO_VALUE} or {@code FAIL}. */
         STEP,
+        /** Begins a step that keeps its failure. */
+        KEEPING_STEP,
         STORE_STEP,
         SLEEP,
         FAIL,

@@ -3,6 +3,7 @@ package io.unibus.cli.call;
 import io.unibus.cli.attempt.AttemptMessage;
 import io.unibus.cli.attempt.AttemptMessage.Kind;
 import io.unibus.cli.attempt.ScriptFlow;
+import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
@@ -10,6 +11,7 @@ import io.unibus.client.call.CallPart;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobSleepException;
+import io.unibus.client.job.StepOption;
 import io.unibus.client.job.StepRun;
 import io.unibus.gateway.thread.DaemonThreads;
 import io.unibus.protocol.Endpoint;
@@ -26,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -51,6 +54,7 @@ public final class AttemptSocket implements Closeable {
     private final ServerSocketChannel listener;
     private final CompletableFuture<RuntimeException> verdict = new CompletableFuture<>();
     private final CompletableFuture<Boolean> over = new CompletableFuture<>();
+    private volatile Optional<String> wrongArgument = Optional.empty();
 
     private AttemptSocket(
             IncomingJob job, Function<String, Endpoint> members, Path directory, ServerSocketChannel listener) {
@@ -91,6 +95,13 @@ public final class AttemptSocket implements Closeable {
         return over;
     }
 
+    /** Fails the job for good if the script has passed on the exit code of a wrong argument, which each attempt would repeat. */
+    void exited(int exitCode) {
+        if (exitCode == ExitCode.USAGE.code()) {
+            wrongArgument.ifPresent(why -> verdict.complete(JobFailureException.permanent(CallException.FAILED, why)));
+        }
+    }
+
     void finishSteps() {
         steps.finish();
     }
@@ -117,7 +128,7 @@ public final class AttemptSocket implements Closeable {
             AttemptMessage request = isInside ? AttemptMessage.readFrom(connection) : first;
             steps.inside(isInside ? first.name() : "", () -> responseTo(request, connection))
                     .writeTo(connection);
-        } catch (IOException e) {
+        } catch (IOException | InterruptedException e) {
             log.debug("a command has left its request", e);
         } catch (Exception e) {
             log.error("the request of a command has failed unexpectedly", e);
@@ -134,6 +145,7 @@ public final class AttemptSocket implements Closeable {
             connection.read(ByteBuffer.allocate(1)); // holds the script at this line until it is ended
             throw new IOException("the attempt has ended", e);
         } catch (IllegalArgumentException | FatalException e) {
+            wrongArgument = Optional.of(String.valueOf(e.getMessage()));
             return new AttemptMessage(Kind.MALFORMED, "", String.valueOf(e.getMessage()));
         } catch (ClientException | IllegalStateException e) {
             String code = e instanceof CallException call ? call.code() : CallException.FAILED;
@@ -152,10 +164,12 @@ public final class AttemptSocket implements Closeable {
                 yield AttemptMessage.OK;
             }
             case STEP -> valueOf(steps.step(request.name(), MessageType.BYTES, () -> outputFrom(connection)));
+            case KEEPING_STEP ->
+                valueOf(steps.step(request.name(), StepOption.KEEP_FAILURE, MessageType.BYTES, () -> outcomeFrom(connection)));
             case FAIL -> throw JobFailureException.permanent(request.name(), request.text());
             case RETRY_AFTER -> throw JobFailureException.retryAfter(request.time(), request.name(), request.text());
             case EMIT -> {
-                job.emit(request.text());
+                steps.emit(MessageType.TEXT, request.value());
                 yield AttemptMessage.OK;
             }
             case SPAWN -> flow.spawn(request, connection);
@@ -173,8 +187,17 @@ public final class AttemptSocket implements Closeable {
         return switch (end.kind()) {
             case STORE_STEP -> end.value();
             case FAIL -> throw JobFailureException.permanent(end.name(), end.text());
-            default -> throw new CallException(CallException.FAILED, "the command of the step has failed");
+            default -> throw new CallException(end.name(), "the command of the step has failed");
         };
+    }
+
+    /** Returns the output of a step that keeps its failure. A killed {@code job step} has no outcome that could be kept. */
+    private static byte[] outcomeFrom(SocketChannel connection) throws InterruptedException {
+        try {
+            return outputFrom(connection);
+        } catch (IOException e) {
+            throw new InterruptedException("the command of the step has left: " + e);
+        }
     }
 
     private static AttemptMessage valueOf(CallPart step) {

@@ -107,6 +107,7 @@ final class CommandBackend implements ServiceBackend {
                 if (bodyFailure.isDone()) {
                     throw bodyFailure.join();
                 }
+                socket.ifPresent(open -> open.exited(exitCode));
                 requireSuccess(exitCode, isComplete, tail.awaitLines());
             } finally {
                 running.remove(tree);

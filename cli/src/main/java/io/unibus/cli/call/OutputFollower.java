@@ -73,7 +73,7 @@ public final class OutputFollower {
 
     private boolean print(OutputPart part) {
         if (part.restarted()) {
-            mark("the job has restarted in attempt " + part.attempt() + ", so its output may repeat");
+            mark("the output has restarted in attempt " + part.attempt() + ": what follows replaces all before it");
         }
         if (part.gap()) {
             mark("some output is missing here, since the worker no longer had it");

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IExitCodeGenerator;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code unibus job step}: runs a command unless its job has stored that command's output. */
@@ -33,6 +34,9 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"", "Examples:", "  unibus job step draft -- ./ask-model.sh > draft.txt"})
 final class JobStepCommand extends AttemptCommand implements IExitCodeGenerator {
+    /** Begins the code of a failed command, and is followed by its exit code. */
+    private static final String EXIT = "exit-";
+
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the step. Each further use is a new step.")
     private String name = "";
 
@@ -43,15 +47,22 @@ final class JobStepCommand extends AttemptCommand implements IExitCodeGenerator 
             description = "The program and its arguments, after --.")
     private List<String> command = List.of();
 
+    @Option(
+            names = "--keep-failure",
+            description = "If COMMAND fails, store its exit code. Later runs of the script get it without running COMMAND.")
+    private boolean keepsFailure;
+
     private int exitCode;
 
     @Override
     public void run() {
         try {
-            ReplyPrinter.printWhole(ask(new AttemptMessage(Kind.STEP, name, ""), this::runCommand)
+            ReplyPrinter.printWhole(ask(new AttemptMessage(keepsFailure ? Kind.KEEPING_STEP : Kind.STEP, name, ""), this::runCommand)
                     .value());
         } catch (CallException e) {
-            if (exitCode == 0) { // otherwise it only confirms that the name is free again
+            if (e.code().matches(EXIT + "[0-9]{1,3}")) {
+                exitCode = Integer.parseInt(e.code().substring(EXIT.length()));
+            } else if (exitCode == 0) {
                 throw e;
             }
         }
@@ -75,7 +86,7 @@ final class JobStepCommand extends AttemptCommand implements IExitCodeGenerator 
                                 + " bytes: print a place to fetch it from");
             }
             exitCode = process.waitFor();
-            return new AttemptMessage(exitCode == 0 ? Kind.STORE_STEP : Kind.NO_VALUE, name, Duration.ZERO, output);
+            return new AttemptMessage(exitCode == 0 ? Kind.STORE_STEP : Kind.NO_VALUE, EXIT + exitCode, Duration.ZERO, output);
         } catch (IOException e) {
             throw new FatalException(
                     ExitCode.UNEXPECTED, PrintableText.of("step " + name + " has failed: " + e.getMessage()), e);

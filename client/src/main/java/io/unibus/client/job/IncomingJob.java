@@ -122,6 +122,11 @@ public interface IncomingJob {
                         .text();
     }
 
+    /** Runs a step like {@link #step(String, Callable)}, with an option. */
+    default String step(String name, StepOption option, Callable<String> work) throws Exception {
+        throw QueueLimits.needsQueue("steps that keep their failure");
+    }
+
     /**
      * Returns the value that this attempt or an earlier one has stored for a step.
      *
@@ -172,6 +177,16 @@ public interface IncomingJob {
     }
 
     /**
+     * Emits for a step that you run yourself with {@link #storeStep}. Followers drop what its earlier tries have emitted.
+     *
+     * @param step its stored name; empty outside steps
+     * @param stepTry any number from 0 that differs between its tries in one run of the handler
+     */
+    default void emitInStep(String step, int stepTry, MessageType type, byte[] bytes) {
+        emit(type, bytes);
+    }
+
+    /**
      * Starts a child job once, however often the handler runs. It is named like a step, and its request has no key. The child is
      * cancelled when this job ends, so {@link #join} it. Children and signals need an upgraded queue.
      *
@@ -186,6 +201,14 @@ public interface IncomingJob {
     /** Starts many children with few writes, like {@link #spawn}. They are named {@code name[0]}, {@code name[1]} and so on. */
     default List<ChildJob> spawnAll(String name, List<JobRequest> requests) {
         return storeChildren(StepNames.numbered(name, requests));
+    }
+
+    /**
+     * Starts children that are named {@code name[key]}, and returns them in the map's order. Give a map whose order is the same in
+     * each process, such as a {@code LinkedHashMap}.
+     */
+    default List<ChildJob> spawnAll(String name, Map<String, JobRequest> requests) {
+        return storeChildren(StepNames.keyed(name, requests));
     }
 
     /** Starts children under exactly these names, in the map's order, as {@link #storeStep} stores a step. */

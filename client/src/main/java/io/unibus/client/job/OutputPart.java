@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 /**
  * The bytes that a handler has emitted at once.
  *
- * @param attempt the number of the attempt that has emitted it, from 1
- * @param restarted whether an attempt broke off before this part, so that the handler may emit earlier parts again
+ * @param attempt the number of the attempt that has emitted it or restarted the output, from 1
+ * @param restarted whether the output begins anew with this part, because an attempt or a step is repeated: clear your text
  * @param gap whether parts before this one were lost, because the follower came late or was too slow
  */
 public record OutputPart(JobContent content, int attempt, boolean restarted, boolean gap) {

@@ -106,7 +106,7 @@ final class RequestParams {
 
     /** Leaves a value that does not fit its name as text, which the operation refuses. */
     private static Json typed(String name, String value) {
-        if (name.matches(".*_ms|limit|inline_limit|concurrency|attempts|seq|priority|rate_starts|if_version")
+        if (name.matches(".*_ms|limit|inline_limit|concurrency|attempts|seq|priority|rate_starts|if_version|step_try")
                 && value.matches("-?\\d{1,18}")) {
             return Json.of(Long.parseLong(value));
         }

@@ -105,7 +105,7 @@ public record Route(String method, String path, String operation, Body body, Lis
             post("/streams/{stream}/children", "children.spawn", Body.FIELDS, ""),
             post("/streams/{stream}/joins/{name}", "children.join", Body.FIELDS, ""),
             post("/streams/{stream}/signal-waits/{name}", "signals.wait", Body.NONE, "signal allow timeout_ms"),
-            post("/streams/{stream}/output", "emit", Body.CONTENT, ""),
+            post("/streams/{stream}/output", "emit", Body.CONTENT, "step step_try"),
             post("/streams/{stream}/ack", "ack", Body.NONE, "seq"),
             post("/streams/{stream}/send", "send", Body.CONTENT, ""),
             post(

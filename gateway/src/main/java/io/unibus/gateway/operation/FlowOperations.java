@@ -87,7 +87,11 @@ final class FlowOperations {
 
     static JsonMap emit(IncomingJob job, JsonMap params) {
         Content part = Content.required(params);
-        job.emit(part.type(), part.bytes());
+        long stepTry = params.integer("step_try").orElse(0L);
+        if (stepTry < 0 || stepTry > Integer.MAX_VALUE) {
+            throw GatewayException.invalidParams("the field step_try must be from 0 to " + Integer.MAX_VALUE);
+        }
+        job.emitInStep(params.text("step").orElse(""), (int) stepTry, part.type(), part.bytes());
         return Json.object();
     }
 

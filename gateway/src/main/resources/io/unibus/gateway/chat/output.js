@@ -77,7 +77,10 @@ export class Output {
 
   /** @param {OutputPart} part */
   #add(part) {
-    if (part.restarted) this.#mark(`The handler has started again, in attempt ${part.attempt}.`);
+    if (part.restarted) {
+      this.#clear();
+      this.#mark(`The output has started again, in attempt ${part.attempt}.`);
+    }
     if (part.gap) this.#mark('Some output is missing here.');
     const text = this.#decoder.decode(bytesOf(part), { stream: true }); // a part may end within a character
     if (part.text === undefined && kindOf(part.type, text) === 'bytes') this.#mark('A part that is not text is left out.');

@@ -675,6 +675,8 @@ paths:
       summary: Show at most 64 KiB to the followers of an incoming job
       parameters:
         - $ref: "#/components/parameters/stream"
+        - {name: step, in: query, description: The stored name of the step that emits., schema: {type: string}}
+        - {name: step_try, in: query, description: A number that differs between the tries of that step., schema: {type: integer, format: int64}}
       requestBody: {$ref: "#/components/requestBodies/Content"}
       responses:
         "200":

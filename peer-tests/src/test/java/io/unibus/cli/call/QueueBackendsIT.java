@@ -101,6 +101,19 @@ final class QueueBackendsIT {
     }
 
     @Test
+    void stepKeepsItsExitCodeAndAWrongArgumentFailsAtOnce() {
+        JobHandle job = jobs.submit(script("kept", """
+            unibus job step --keep-failure pay -- sh -c 'echo tried >>log; exit 7' || echo "exit $?" >>log
+            [ $JOB_ATTEMPT != 1 ]
+            unibus job progress "$(seq 300)"
+            """));
+
+        assertFails(job, "failed");
+        assertThat(directory.resolve("log")).hasContent("tried\nexit 7\nexit 7");
+        assertThat(job.details().errors()).hasSize(2);
+    }
+
+    @Test
     void stepThatIsTooLargeFailsPermanently() {
         JobHandle job = jobs.submit(script("huge", "unibus job step a -- head -c 1000000 /dev/zero"));
 

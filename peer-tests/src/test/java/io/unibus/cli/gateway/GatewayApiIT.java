@@ -268,7 +268,7 @@ final class GatewayApiIT {
         String stream = nextJob(alice, parents);
         Json output = alice.open("jobs.output", job);
         alice.ask("emit", stream + ",'text':'hi'");
-        alice.ask("emit", stream + ",'data':'AA'");
+        alice.ask("emit", stream + ",'step':'draft','step_try':1,'data':'AA'");
         assertThat(alice.item(output).text("text")).contains("hi");
 
         String spawn = stream + ",'children':[{'name':'a','service':'child'},{'name':'b','service':'nobody'}]";

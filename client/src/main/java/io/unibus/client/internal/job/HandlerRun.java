@@ -8,6 +8,7 @@ import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandler;
+import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.message.JobRecord;
 import io.unibus.protocol.message.MessageLimits;
@@ -79,7 +80,7 @@ public final class HandlerRun {
             return Optional.empty();
         } catch (ExecutionException | CompletionException e) { // as from a step on another thread
             Throwable cause = e.getCause();
-            return Optional.of(cause instanceof JobFailureException || cause instanceof ClientException ? cause : e);
+            return Optional.of(cause instanceof JobFailureException || cause instanceof ClientException || cause instanceof MalformedException ? cause : e);
         } catch (Throwable e) {
             return Optional.of(e);
         }

@@ -8,11 +8,13 @@ import io.unibus.protocol.message.Announcement;
 import io.unibus.protocol.message.MessageLimits;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Decides what this client announces in a room, and when. It is present once it has served or asked for presence. Announcements
@@ -67,14 +69,15 @@ public final class PresenceAnnouncer {
     /**
      * Adds a service.
      *
-     * @throws IllegalStateException when this client offers it already, or 32 others
+     * @throws IllegalStateException when this client offers it already, or 32 others beside a hidden one
      */
     public void add(Announcement.Service service) {
         if (services.stream().anyMatch(s -> s.name().equals(service.name()) && s.takesJobs() == service.takesJobs())) {
             throw new IllegalStateException("this client offers " + service.name() + " in room " + current.room()
                     + " already: close that first");
         }
-        if (services.size() == MessageLimits.MAX_SERVICES) {
+        boolean hasHidden = ServiceRights.isHidden(service) || services.stream().anyMatch(ServiceRights::isHidden);
+        if (services.size() >= MessageLimits.MAX_SERVICES + (hasHidden ? 1 : 0)) {
             throw new IllegalStateException(
                     "a client offers at most " + MessageLimits.MAX_SERVICES + " services in a room");
         }
@@ -126,10 +129,14 @@ public final class PresenceAnnouncer {
         }
     }
 
+    /** Returns no more services than peers accept. One for jobs gives way to a hidden one, since a queue needs no announcement. */
     private List<Announcement.Service> announced() {
-        return services.stream()
-                .filter(one -> !leaves || ServiceRights.isHidden(one))
-                .toList();
+        Stream<Announcement.Service> offered = services.stream().filter(one -> !leaves || ServiceRights.isHidden(one));
+        if (services.size() > MessageLimits.MAX_SERVICES) {
+            offered = offered.sorted(Comparator.comparing(Announcement.Service::takesJobs)
+                    .thenComparing(one -> ServiceRights.isHidden(one)));
+        }
+        return offered.limit(MessageLimits.MAX_SERVICES).toList();
     }
 
     private boolean hasLeft() {

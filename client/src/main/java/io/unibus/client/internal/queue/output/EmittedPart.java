@@ -1,6 +1,8 @@
 package io.unibus.client.internal.queue.output;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.protocol.frame.MessageType;
+import java.util.Optional;
 
 /** The bytes that a handler has emitted at once. They are never changed. */
 final class EmittedPart {
@@ -9,7 +11,18 @@ final class EmittedPart {
     final MessageType type;
     final byte[] bytes;
 
+    /** The digest of the stored name of the step that has emitted it. */
+    final Optional<BinaryId> step;
+
+    final int stepTry;
+
     EmittedPart(MessageType type, byte[] bytes) {
+        this(type, bytes, Optional.empty(), 0);
+    }
+
+    EmittedPart(MessageType type, byte[] bytes, Optional<BinaryId> step, int stepTry) {
+        this.step = step;
+        this.stepTry = stepTry;
         this.type = type;
         this.bytes = bytes;
     }

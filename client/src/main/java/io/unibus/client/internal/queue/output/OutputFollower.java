@@ -227,9 +227,9 @@ final class OutputFollower implements LiveOutput {
     @GuardedBy("live")
     private void add(UnreadRun unread, OutputPage page) {
         if (page.offset() != unread.offset) {
-            parts.markLoss(unread.run.attempt());
+            parts.markLoss(unread.run);
         }
-        page.parts().forEach(part -> parts.add(part, unread.run.attempt()));
+        page.parts().forEach(part -> parts.add(part, unread.run));
         unread.offset = page.offset() + page.parts().size();
         unread.pagesAfterEnd += unread.isOver() ? 1 : 0;
         if (page.isLast() && page.isKnown()) {
@@ -262,7 +262,7 @@ final class OutputFollower implements LiveOutput {
     @GuardedBy("live")
     private void skip(UnreadRun unread, boolean hasEmitted) {
         if (hasEmitted) {
-            parts.markLoss(unread.run.attempt());
+            parts.markLoss(unread.run);
         } else if (alarm.now() - unread.endedAt >= OutputStore.KEEP_TIME.toNanos()) {
             parts.markGap();
         }

@@ -20,6 +20,7 @@ record OutputPage(boolean isKnown, long offset, boolean isLast, List<EmittedPart
     byte[] toBytes() {
         BinaryOutput out = new BinaryOutput().flag(isKnown).number(offset).flag(isLast);
         return out.list(parts, part -> out.text(part.type.value()).bytes(part.bytes))
+                .list(parts, part -> out.optional(part.step, out::id).number(part.stepTry))
                 .toBytes();
     }
 
@@ -33,6 +34,9 @@ record OutputPage(boolean isKnown, long offset, boolean isLast, List<EmittedPart
         List<EmittedPart> parts = new ArrayList<>();
         for (int left = in.count(MAX_WEIGHT / EmittedPart.LEAST_WEIGHT); left > 0; left--) {
             parts.add(new EmittedPart(new MessageType(in.text()), in.bytes()));
+        }
+        if (!in.isAtEnd() && in.count() == parts.size()) { // a worker of 0.4 names no steps
+            parts.replaceAll(part -> new EmittedPart(part.type, part.bytes, in.optional(in::id), in.count()));
         }
         return parts;
     }

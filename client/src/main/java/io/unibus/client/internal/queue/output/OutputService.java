@@ -2,14 +2,17 @@ package io.unibus.client.internal.queue.output;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.frame.MessageType;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 
 /** Takes what handlers emit, and offers it to the room from the first part on. Thread-safe; it ends with the room's calls. */
 final class OutputService {
@@ -32,11 +35,17 @@ final class OutputService {
         this.clock = new LeaseClock(log.host().runtime(), log.host().runtime()::signal);
     }
 
-    BiConsumer<MessageType, byte[]> emitterOf(RunKey run, CompletableFuture<?> end) {
+    OutputEmitter emitterOf(RunKey run, CompletableFuture<?> end) {
         OutputBuffer buffer = new OutputBuffer(run);
         AtomicBoolean hasEmitted = new AtomicBoolean();
-        return (type, bytes) -> {
-            EmittedPart part = new EmittedPart(type, QueueLimits.copyOfSmall("a part of live output", bytes));
+        return (step, stepTry, type, bytes) -> {
+            if (stepTry < 0) {
+                throw new MalformedException("step", "the number of its try must not be negative");
+            }
+            Optional<BinaryId> digest = step.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(BinaryId.digestOf(step.getBytes(StandardCharsets.UTF_8)));
+            EmittedPart part = new EmittedPart(type, QueueLimits.copyOfSmall("a part of live output", bytes), digest, stepTry);
             if (!end.isDone()) {
                 offer();
                 store.add(buffer, part);

@@ -12,7 +12,6 @@ import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.job.LiveOutput;
-import io.unibus.protocol.frame.MessageType;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 
 /** The live output of a queue. It tells the followers of this client who holds their jobs. Thread-safe; closed with its queue. */
 public final class QueueOutput implements LedgerObserver {
@@ -42,7 +40,7 @@ public final class QueueOutput implements LedgerObserver {
     }
 
     /** Returns the receiver of a handler's parts. It drops those that come after the end of the run. */
-    public BiConsumer<MessageType, byte[]> emitterOf(BinaryId job, long token, CompletableFuture<?> end) {
+    public OutputEmitter emitterOf(BinaryId job, long token, CompletableFuture<?> end) {
         return service.emitterOf(new RunKey(job, token), end);
     }
 

@@ -1,25 +1,29 @@
 package io.unibus.client.internal.queue.output;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.internal.queue.output.ShownParts.FetchedPart;
 import io.unibus.client.internal.runtime.ClientRuntime;
-import io.unibus.client.job.JobContent;
 import io.unibus.client.job.OutputPart;
 import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /** The parts that a follower has fetched for its program, and the marks for the next one. Thread-safe. */
 final class UnreadParts {
-    private record WeighedPart(OutputPart part, int weight) {}
-
     private final ClientRuntime runtime;
 
     @GuardedBy("this")
-    private final Deque<WeighedPart> parts = new ArrayDeque<>();
+    private final Deque<FetchedPart> parts = new ArrayDeque<>();
+
+    @GuardedBy("this")
+    private final ShownParts shown = new ShownParts();
+
+    /** What is left of the parts that one fetched part has caused. */
+    @GuardedBy("this")
+    private final Deque<OutputPart> ready = new ArrayDeque<>();
 
     @GuardedBy("this")
     private CompletableFuture<Boolean> news = new CompletableFuture<>();
@@ -33,9 +37,9 @@ final class UnreadParts {
     @GuardedBy("this")
     private boolean hasGap;
 
-    /** The attempt that has lost parts since the last one that arrived. */
+    /** The run that has lost parts since the last one that arrived. */
     @GuardedBy("this")
-    private OptionalInt lostIn = OptionalInt.empty();
+    private Optional<JobRun> lostIn = Optional.empty();
 
     @GuardedBy("this")
     private boolean hasEnded;
@@ -54,18 +58,17 @@ final class UnreadParts {
     }
 
     /** Notes a gap of which the program must learn even if no part follows it. */
-    synchronized void markLoss(int attempt) {
+    synchronized void markLoss(JobRun run) {
         hasGap = true;
-        lostIn = OptionalInt.of(attempt);
+        lostIn = Optional.of(run);
     }
 
-    synchronized void add(EmittedPart part, int attempt) {
-        parts.add(new WeighedPart(
-                new OutputPart(JobContent.of(part.type, part.bytes), attempt, isRestarted, hasGap), part.weight()));
+    synchronized void add(EmittedPart part, JobRun run) {
+        parts.add(new FetchedPart(part, run, isRestarted, hasGap));
         weight += part.weight();
         isRestarted = false;
         hasGap = false;
-        lostIn = OptionalInt.empty();
+        lostIn = Optional.empty();
         news.complete(true);
     }
 
@@ -74,7 +77,7 @@ final class UnreadParts {
     }
 
     synchronized void end() {
-        lostIn.ifPresent(attempt -> add(new EmittedPart(MessageType.TEXT, new byte[0]), attempt));
+        lostIn.ifPresent(run -> add(new EmittedPart(MessageType.TEXT, new byte[0]), run));
         hasEnded = true;
         news.complete(true);
     }
@@ -82,6 +85,7 @@ final class UnreadParts {
     synchronized void discard() {
         end();
         parts.clear();
+        ready.clear();
         weight = 0;
     }
 
@@ -89,7 +93,7 @@ final class UnreadParts {
     boolean await(Duration limit) {
         CompletableFuture<Boolean> event = new CompletableFuture<>();
         synchronized (this) {
-            if (hasEnded || !parts.isEmpty()) {
+            if (hasEnded || !parts.isEmpty() || !ready.isEmpty()) {
                 return true;
             }
             news = event;
@@ -99,17 +103,20 @@ final class UnreadParts {
 
     /** Takes the next part, and runs an action if that has made space for a page. */
     Optional<OutputPart> take(Runnable onSpace) {
-        WeighedPart next;
+        OutputPart next;
         boolean madeSpace;
         synchronized (this) {
             boolean wasFull = isFull();
-            next = parts.poll();
-            weight -= next == null ? 0 : next.weight();
+            if (ready.isEmpty() && !parts.isEmpty()) {
+                weight -= parts.element().part().weight();
+                ready.addAll(shown.show(parts.remove()));
+            }
+            next = ready.poll();
             madeSpace = wasFull && !isFull();
         }
         if (madeSpace) {
             onSpace.run();
         }
-        return Optional.ofNullable(next).map(WeighedPart::part);
+        return Optional.ofNullable(next);
     }
 }

@@ -11,6 +11,7 @@ import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.JobFailureException;
+import io.unibus.protocol.MalformedException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -350,7 +351,8 @@ final class QueueAttempt {
         if (threw.thrown() instanceof JobFailureException chosen) {
             return chosen.delay();
         }
-        return threw.code().equals(CallException.TOO_LARGE) ? Optional.empty() : Optional.of(nextBackoff());
+        boolean isWrongArgument = threw.thrown() instanceof MalformedException;
+        return isWrongArgument || threw.code().equals(CallException.TOO_LARGE) ? Optional.empty() : Optional.of(nextBackoff());
     }
 
     @GuardedBy("live")

@@ -10,6 +10,7 @@ import io.unibus.client.internal.job.HandlerRun;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.output.OutputEmitter;
 import io.unibus.client.internal.queue.output.QueueOutput;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueLimits;
@@ -25,6 +26,7 @@ import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSignal;
 import io.unibus.client.job.JobSleepException;
 import io.unibus.client.job.SignalWait;
+import io.unibus.client.job.StepOption;
 import io.unibus.client.job.StepRun;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
@@ -38,11 +40,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 
 /** An attempt as its handler sees it. Thread-safe. */
 final class QueuedJob implements IncomingJob {
     private static final MessageType SLEEP = new MessageType("unibus/sleep");
+
+    /** The time for a thread that the handler has just started to begin the step that asks for a signal. */
+    private static final Duration THREAD_START = Duration.ofMillis(25);
 
     record Stores(StepSpace steps, ChildSpace children, ResultSpace results, QueueOutput output) {}
 
@@ -51,7 +55,7 @@ final class QueuedJob implements IncomingJob {
     private final QueueAttempt attempt;
     private final LedgerJob job;
     private final QueueRecord.Submit record;
-    private final BiConsumer<MessageType, byte[]> emitter;
+    private final OutputEmitter emitter;
     private final StepRun steps = new StepRun(this);
     private final AttemptWaits waits;
     private final ArrivalWaits arrivals;
@@ -110,7 +114,7 @@ final class QueuedJob implements IncomingJob {
         attempt.started(record);
         QueuedJob job = new QueuedJob(log, attempt, record, stores);
         return attempt.run.run(
-                same -> job.handleWith(handler),
+                same -> job.steps.run(again -> job.handleWith(handler)),
                 job,
                 offer.hasErrorDetails(),
                 log.host().reports()::handlerFailed);
@@ -121,7 +125,6 @@ final class QueuedJob implements IncomingJob {
             handler.handle(this);
         } finally {
             boolean unused = Thread.interrupted(); // only a cancellation may cut the steps short
-            steps.finish();
         }
     }
 
@@ -205,7 +208,12 @@ final class QueuedJob implements IncomingJob {
 
     @Override
     public void emit(MessageType type, byte[] bytes) {
-        emitter.accept(type, bytes);
+        steps.emit(type, bytes);
+    }
+
+    @Override
+    public void emitInStep(String step, int stepTry, MessageType type, byte[] bytes) {
+        emitter.emit(step, stepTry, type, bytes);
     }
 
     @Override
@@ -282,6 +290,11 @@ final class QueuedJob implements IncomingJob {
     }
 
     @Override
+    public String step(String name, StepOption option, Callable<String> work) throws Exception {
+        return steps.step(name, option, work);
+    }
+
+    @Override
     public void sleep(String name, Duration duration) {
         steps.sleep(name, duration);
     }
@@ -309,6 +322,11 @@ final class QueuedJob implements IncomingJob {
     }
 
     @Override
+    public List<ChildJob> spawnAll(String name, Map<String, JobRequest> requests) {
+        return steps.spawnAll(name, requests);
+    }
+
+    @Override
     public List<ChildJob> spawnAll(String name, List<JobRequest> requests) {
         return steps.spawnAll(name, requests);
     }
@@ -330,7 +348,15 @@ final class QueuedJob implements IncomingJob {
 
     @Override
     public Optional<JobSignal> waitForSignal(SignalWait wait) {
+        if (!isCancelled() && isUnanswered(wait.name())) {
+            waits.pause(THREAD_START);
+        }
         return steps.waitForSignal(wait);
+    }
+
+    private boolean isUnanswered(String signal) {
+        return waits.look(now -> now.flow().signals().stream().noneMatch(one -> one.name().equals(signal))
+                && now.steps().stream().noneMatch(step -> step.name().equals("signal " + signal)));
     }
 
     @Override

@@ -1,0 +1,115 @@
+package io.unibus.client.job;
+
+import io.unibus.client.CallException;
+import io.unibus.client.call.CallPart;
+import io.unibus.protocol.frame.MessageType;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * The kept failures of one run. The refusal of a value is stored only when the handler goes on without that value. Otherwise it ends
+ * the job, and a retry with a corrected handler must run the step. Thread-safe.
+ */
+final class StepFailures {
+    private static final Set<String> REFUSALS = Set.of(CallException.TOO_LARGE, "too-many-steps", "queue-full");
+    private static final int MAX_LENGTH = 2_000;
+
+    private record Unstored(String name, CallPart failure, String innerCounts) {}
+
+    private final IncomingJob job;
+    private final Queue<Unstored> unstored = new ConcurrentLinkedQueue<>();
+    private final Set<CallException> given = ConcurrentHashMap.newKeySet();
+
+    StepFailures(IncomingJob job) {
+        this.job = job;
+    }
+
+    static boolean isRefusal(CallException error) {
+        return REFUSALS.contains(error.code());
+    }
+
+    /** Returns whether an error is an outcome of the work, and no end of the attempt. */
+    boolean mayKeep(Exception thrown) {
+        return !job.isCancelled() && !(thrown instanceof InterruptedException) && !asksForRetry(unwrapped(thrown));
+    }
+
+    private static boolean asksForRetry(Throwable thrown) {
+        return thrown instanceof JobFailureException chosen && chosen.delay().isPresent();
+    }
+
+    private static Throwable unwrapped(Exception thrown) {
+        boolean isWrapper = thrown instanceof ExecutionException || thrown instanceof CompletionException;
+        return isWrapper ? Objects.requireNonNullElse(thrown.getCause(), thrown) : thrown;
+    }
+
+    /** Notes a failure for {@link #store}, and returns the error that each run gets for it. */
+    CallException add(StepUse step, Exception thrown, String innerCounts) {
+        String text = textOf(unwrapped(thrown));
+        CallPart failure = new CallPart(
+                MessageType.TEXT,
+                text.substring(0, Math.min(text.length(), MAX_LENGTH)).getBytes(StandardCharsets.UTF_8));
+        unstored.add(new Unstored(StepNames.ofFailure(step.stored), failure, innerCounts));
+        return errorOf(failure);
+    }
+
+    private static String textOf(Throwable thrown) {
+        if (thrown instanceof JobFailureException chosen) {
+            return chosen.code() + "\n" + chosen.getMessage();
+        }
+        return thrown instanceof CallException chosen && chosen.ran() == CallException.Ran.YES
+                ? chosen.code() + "\n" + chosen.getMessage()
+                : CallException.FAILED + "\n" + thrown;
+    }
+
+    CallException errorOf(CallPart failure) {
+        String[] lines = failure.text().split("\n", 2);
+        CallException error = new CallException(lines[0], lines[lines.length - 1]);
+        given.add(error);
+        return error;
+    }
+
+    /** Stores the noted failures. One that does not fit is left out, with a warning. */
+    void store() {
+        for (Unstored next = unstored.poll(); next != null; next = unstored.poll()) {
+            try {
+                CallPart unused = store(next.name(), next.failure(), next.innerCounts());
+            } catch (CallException e) {
+                if (!isRefusal(e)) {
+                    throw e;
+                }
+                StepLog.notStored(job.id(), next.name(), e);
+            }
+        }
+    }
+
+    /** Stores the outcome of a step after the counts of its inner steps, so that no replay finds it without them. */
+    CallPart store(String name, CallPart outcome, String innerCounts) {
+        if (!innerCounts.isEmpty()) {
+            job.storeStep(StepNames.ofInnerCounts(name), MessageType.TEXT, innerCounts.getBytes(StandardCharsets.UTF_8));
+        }
+        return job.storeStep(name, outcome.type(), outcome.bytes());
+    }
+
+    /** Returns the error that ends a run. It is permanent if another attempt would get the same failure, or repeat finished work. */
+    Exception verdictOn(Exception thrown) {
+        Throwable cause = unwrapped(thrown);
+        if (asksForRetry(cause)) {
+            store();
+        }
+        if (cause instanceof CallException kept && given.contains(kept)) {
+            return isRefusal(kept) ? thrown : permanent(kept); // a queue knows its own refusals
+        }
+        Unstored lost = unstored.peek();
+        return lost == null || cause instanceof JobFailureException ? thrown : permanent(errorOf(lost.failure()));
+    }
+
+    private static JobFailureException permanent(CallException error) {
+        return JobFailureException.permanent(error.code(), String.valueOf(error.getMessage()));
+    }
+}

@@ -1,0 +1,65 @@
+package io.unibus.client.job;
+
+import io.unibus.client.CallException;
+import java.lang.System.Logger.Level;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The advice that a worker gives about the steps of its handlers. Thread-safe. */
+final class StepLog {
+    private static final System.Logger log = System.getLogger("io.unibus.client.UnibusClient");
+    private static final int MAX_LOGGED = 1_000;
+    private static final Set<String> logged = ConcurrentHashMap.newKeySet();
+
+    private StepLog() {}
+
+    static void repeatedName(String service, String name) {
+        warnOnce(
+                service + " " + name,
+                "the handler of {0} uses the name \"{1}\" again: each use is a new step, so keep their order in all attempts",
+                service,
+                name);
+    }
+
+    /** Warns of a step on another thread. Nothing shows whether it is inside the handler's step or beside it. */
+    static void otherThread(String service, String name, String during) {
+        warnOnce(
+                service,
+                "the handler of {0} runs the step \"{1}\" on another thread during the step \"{2}\": if it is a part of that"
+                        + " step, use its name only once in the job, or a replay will skip a later use",
+                service,
+                name,
+                during);
+    }
+
+    static void waitAfterFailure(String service, String name) {
+        warnOnce(
+                service,
+                "the handler of {0} waits after its step \"{1}\" has failed, so a replay runs that step again: to get the same"
+                        + " error instead, give it StepOption.KEEP_FAILURE, or --keep-failure in a script",
+                service,
+                name);
+    }
+
+    static void late(String job, String name) {
+        log.log(
+                Level.ERROR,
+                "job {0} already waits, so \"{1}\" cannot begin: if the wait depends on it, finish it before the wait",
+                job,
+                name);
+    }
+
+    static void notStored(String job, String name, CallException refusal) {
+        log.log(Level.WARNING, "job {0} has done the work of \"{1}\", but cannot store it: {2}", job, name, refusal.getMessage());
+    }
+
+    static void unfinished(String job, long seconds) {
+        log.log(Level.WARNING, "steps of job {0} have not finished within {1} s, so their values may be lost", job, seconds);
+    }
+
+    private static void warnOnce(String key, String format, Object... parameters) {
+        if (logged.size() < MAX_LOGGED && logged.add(key + format)) {
+            log.log(Level.WARNING, format, parameters);
+        }
+    }
+}

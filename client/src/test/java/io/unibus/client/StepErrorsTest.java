@@ -1,0 +1,95 @@
+package io.unibus.client;
+
+import static io.unibus.client.QueueScene.JOB;
+import static io.unibus.client.QueueScene.LONG;
+import static io.unibus.client.QueueScene.MOMENT;
+import static io.unibus.client.QueueScene.assertFails;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.LiveOutput;
+import io.unibus.client.job.OutputPart;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests in simulated time what follows when a handler meets a limit of unibus. */
+final class StepErrorsTest {
+    private final QueueScene scene = new QueueScene();
+    private final AtomicInteger runs = new AtomicInteger();
+
+    @AfterEach
+    void close() {
+        scene.close();
+    }
+
+    private String tooLargeAtFirst() {
+        return "x".repeat(runs.incrementAndGet() == 1 ? JobRequest.MAX_BYTES + 1 : 1);
+    }
+
+    @Test
+    void handlerDoesWithoutARefusedValueInEachRun() {
+        scene.work(scene.world.bob, job -> {
+            job.reply(assertThrows(CallException.class, () -> job.step("large", this::tooLargeAtFirst)).code());
+            job.sleep("nap", MOMENT);
+        });
+
+        assertThat(scene.submit(JOB).await(LONG).text()).isEqualTo("too-large");
+        assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void hiddenRefusalFailsTheJobAndOnlyARetryRunsTheStep() {
+        scene.work(scene.world.bob, job -> {
+            try {
+                job.reply(job.step("large", this::tooLargeAtFirst));
+            } catch (CallException e) {
+                throw new IOException("no output", e);
+            }
+        });
+        JobHandle job = scene.submit(JOB);
+
+        assertFails("too-large", job);
+        assertThat(job.retry()).isTrue();
+        assertThat(job.await(LONG).text()).isEqualTo("x");
+    }
+
+    @Test
+    void caughtInvalidValueFailsTheJob() {
+        scene.work(scene.world.bob, job -> {
+            assertThrows(JobFailureException.class, () -> job.step("first", () -> null));
+            assertThrows(JobFailureException.class, () -> job.step("second", this::tooLargeAtFirst));
+        });
+
+        assertFails("invalid-value", scene.submit(JOB));
+        assertThat(runs).hasValue(0);
+    }
+
+    @Test
+    void wrongArgumentCostsOneAttempt() {
+        scene.work(scene.world.bob, job -> job.progress("x".repeat(300)));
+        JobHandle job = scene.submit(JOB);
+
+        assertFails("failed", job);
+        assertThat(job.details().errors()).hasSize(1);
+        assertThat(scene.world.bob.faults.remove(0)).contains("malformed progress");
+    }
+
+    @Test
+    void workerWithTheMostServicesEmits() {
+        for (int i = 1; i < 32; i++) {
+            scene.jobs(scene.world.bob).work("other-" + i, job -> {});
+        }
+        scene.work(scene.world.bob, job -> job.emit("shown"));
+
+        for (int i = 0; i < 2; i++) {
+            try (LiveOutput output = scene.submit(JOB).output()) {
+                assertThat(output.next(LONG).map(OutputPart::text)).contains("shown");
+            }
+        }
+    }
+}

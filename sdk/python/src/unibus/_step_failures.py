@@ -1,0 +1,65 @@
+"""The failures of steps that a replay must not undo."""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Awaitable, Callable
+
+from ._errors import CallError, PermanentError
+from ._failures import chosen_error
+from ._typed import InvalidValueError
+from ._values import Content
+
+_log = logging.getLogger("unibus")
+
+REFUSALS = frozenset({"too-large", "too-many-steps", "queue-full", "invalid-value"})
+_MAX_LENGTH = 2000
+
+
+def failure_text(error: Exception) -> str:
+    chosen = chosen_error(error)
+    text = f"{chosen.code}\n{chosen.message}" if chosen else f"failed\n{type(error).__name__}: {error}"
+    return text[:_MAX_LENGTH].encode(errors="replace").decode()
+
+
+def kept_error(text: str) -> PermanentError:
+    code, _, message = text.partition("\n")
+    return InvalidValueError(code, message) if code == "invalid-value" else PermanentError(code, message)
+
+
+class StepFailures:
+    """The failures of one run. Any thread may use it.
+
+    The refusal of a value is stored only when the handler goes on without that value. Otherwise it ends the job, and a retry with a
+    corrected handler must run the step.
+    """
+
+    def __init__(self, service: str) -> None:
+        self.fatal: PermanentError | None = None
+        """Fails the whole run, whoever catches it."""
+        self.has_handler = False
+        """Is false while a test calls the steps of a fake directly, so that there is no run to fail."""
+        self.unstored: dict[str, str] = {}
+        """The texts by their stored names. A failure follows the note of its inner steps."""
+        self._service = service
+
+    def warn(self, name: str, refusal: CallError) -> None:
+        _log.warning("the handler of %r has done the work of %r, but cannot store it: %s", self._service, name, refusal)
+
+    async def store(self, store_step: Callable[[str, Content], Awaitable[Content]]) -> None:
+        """Stores the noted failures. One that does not fit is left out, with a warning."""
+        for name, text in self.unstored.copy().items():
+            try:
+                await store_step(name, Content(text.encode(), "text/plain"))
+            except CallError as error:
+                if error.code not in REFUSALS:
+                    raise
+                self.warn(name, error)
+            self.unstored.pop(name, None)
+
+    def verdict_on(self, error: Exception) -> Exception:
+        """Returns the error that ends the run. It is permanent if another attempt would repeat finished work."""
+        if self.fatal:
+            return self.fatal
+        texts = list(self.unstored.values())
+        return kept_error(texts[-1]) if texts and not isinstance(chosen_error(error), PermanentError) else error

@@ -1,0 +1,85 @@
+"""What a worker logs about a handler, and what follows when unibus refuses a value or an argument."""
+
+import asyncio
+import contextlib
+from unittest.mock import Mock, patch
+
+import unibus
+from tests.harness import SMALL, BusTest, Test, asynchronous
+from unibus import sync
+from unibus.testing import FakeJob
+
+
+class FakeStepErrorsTest(Test):
+    def test_handler_does_without_a_refused_value_in_each_run(self) -> None:
+        def handler(job: sync.IncomingJob) -> None:
+            with self.fails("too-large"):
+                job.step("large", work)
+            job.sleep("nap", 1)
+
+        work = Mock(return_value=bytes(1 << 20))
+        with self.assertLogs("unibus"):
+            FakeJob("").run_sync(handler)
+        work.assert_called_once()
+
+    def test_caught_invalid_value_fails_the_job(self) -> None:
+        def handler(job: sync.IncomingJob) -> None:
+            for name in "ab":
+                with contextlib.suppress(Exception):
+                    job.step(name, work)
+
+        work = Mock(return_value=object())
+        with self.fails("invalid-value"):
+            FakeJob("").run_sync(handler)
+        work.assert_called_once()
+
+    @asynchronous
+    async def test_wait_is_delayed_by_a_busy_task_and_not_by_those_that_await_it(self) -> None:
+        async def handler(job: unibus.IncomingJob) -> None:
+            async def ask() -> None:
+                await asyncio.sleep(0.05)
+                await job.step("ask", lambda: len(fake.sleeps))
+
+            await asyncio.wait_for(asyncio.gather(job.sleep("nap", 1), ask()), 600)
+
+        fake = FakeJob("")
+        with patch("unibus._steps._TASK_SECONDS", 600), self.assertNoLogs("unibus"):
+            await fake.run(handler)
+        self.assertEqual(fake.steps, {"ask": 0})
+
+    @asynchronous
+    async def test_late_step_is_logged_and_an_undo_is_not(self) -> None:
+        async def nap(job: unibus.IncomingJob) -> None:
+            try:
+                await job.sleep("nap", 1)
+            finally:
+                await job.step("undo", int)
+
+        async def handler(job: unibus.IncomingJob) -> None:
+            await asyncio.gather(nap(job), return_exceptions=True)
+            await job.step("late", int)
+
+        with self.assertLogs("unibus") as logs:
+            await FakeJob("").run(handler)
+        (line,) = logs.output
+        self.assertRegex(line, "^ERROR.*'late'.*before the wait")
+
+
+class StepErrorsTest(BusTest):
+    @asynchronous
+    async def test_worker_advises_once_and_fails_a_wrong_argument_at_once(self) -> None:
+        async def handler(job: unibus.IncomingJob) -> None:
+            with contextlib.suppress(ZeroDivisionError):
+                await job.step("divide", lambda: 1 / 0)
+            await job.sleep("nap", 0)
+            await (job.wait_for_signal("go", allow=["alice"]) if job.text == "allow" else job.sleep("back", -1))
+
+        queue = await self.alice.create_room(queue=True, flows=True, history=SMALL)
+        with self.assertLogs("unibus") as logs:
+            async with queue.work("careless", handler):
+                for text, cause in ("allow", "invalid-params"), ("sleep", "not -1"):
+                    job = await queue.submit("careless", text, backoff=0.01)
+                    with self.fails("failed", cause):
+                        await job.result()
+                    self.assertEqual((await job.info()).attempts, 1)
+        self.assertEqual(sum("keep_failure=True" in line for line in logs.output), 1)

@@ -1,0 +1,60 @@
+// What a worker logs about a handler, and what follows when unibus refuses a value or an argument.
+import assert from 'node:assert/strict';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { FakeJob } from 'unibus/testing';
+import { open, test } from './fixture.js';
+
+test('a handler can do without a large value, but cannot hide an invalid one', async (t) => {
+  t.mock.method(console, 'warn', () => {});
+  const [large, invalid] = [t.mock.fn(() => new Uint8Array(1 << 20)), t.mock.fn(() => new Date())];
+  const run = new FakeJob('').run(async ({ step, sleep }) => {
+    await assert.rejects(step('large', large), { code: 'too-large' });
+    await sleep('nap', 1);
+    for (const name of ['a', 'b']) await step(name, invalid).catch(String);
+  });
+
+  await assert.rejects(run, { code: 'invalid-value' });
+  assert.deepEqual([large.mock.callCount(), invalid.mock.callCount()], [1, 1]);
+});
+
+test('a late step is logged, and neither an undo nor a step beside the wait is', async (t) => {
+  const warn = t.mock.method(console, 'warn', () => {});
+  await new FakeJob('').run(async ({ step, sleep }) => {
+    await Promise.allSettled([sleep('nap', 1).catch(() => step('undo', String)), step('a', String).then(() => step('b', String))]);
+    await nextTurn();
+    await step('late', String);
+  });
+
+  assert.equal(warn.mock.callCount(), 1);
+  assert.match(String(warn.mock.calls[0]?.arguments), /'late'.*before the wait/);
+});
+
+test('a Map and an object name children by their keys', async () => {
+  const fake = new FakeJob('');
+  await fake.spawnAll('a', new Map([['de', { service: 'read' }]]));
+  await fake.spawnAll('b', { da: { service: 'read' } });
+
+  assert.equal(fake.spawned.map(({ name }) => name).join(), 'a[de],b[da]');
+});
+
+test('a worker advises once, and fails a wrong argument at once', async () => {
+  const lines: string[] = [];
+  await using bus = await open({ log: (line) => lines.push(line), onError() {} });
+  const room = await bus.createRoom('steps.careless', { queue: true, history: { maxBytes: 16 << 20 } });
+  await room.work('careless', async ({ step, sleep, progress, text }) => {
+    await assert.rejects(
+      step('kept', () => JSON.parse(''), { keepFailure: true }),
+      { code: 'failed', message: /^SyntaxError: / },
+    );
+    await step('parse', () => JSON.parse('')).catch(String);
+    await sleep('nap', 50);
+    await (text === 'progress' ? progress('x'.repeat(300)) : sleep('back', -1));
+  });
+
+  for (const text of ['progress', 'sleep']) {
+    const job = await room.submit('careless', text, { backoffMs: 10 });
+    await assert.rejects(job.result(), { message: new RegExp(text) });
+    assert.equal((await room.job(job.id)).errors?.length, 1);
+  }
+  assert.equal(lines.filter((line) => /'parse'.*keepFailure/.test(line)).length, 1);
+});
