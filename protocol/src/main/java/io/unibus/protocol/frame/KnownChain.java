@@ -7,9 +7,10 @@ import io.unibus.protocol.chain.ChainHead;
 import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.chain.LinkAction;
 import io.unibus.protocol.chain.MemberRights;
-import io.unibus.protocol.chain.RightsTable;
+import io.unibus.protocol.chain.RightsTimeline;
 import io.unibus.protocol.chain.RoomLink;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.TreeMap;
 
 /**
  * The consecutive links of a room's chain that a receiver has verified. Answers, for each of them, which epoch it
- * belongs to and who was a member after it. Takes some 60 bytes and its table of rights for each link, and 150 for each change of a member.
+ * belongs to and who was a member after it. Takes some 60 bytes for each link, and 150 for each change of a member or its rights.
  * Thread-safe.
  */
 public final class KnownChain {
@@ -34,19 +35,18 @@ public final class KnownChain {
     /** The membership changes of each endpoint: by link number, whether it is a member from that link on. */
     private final Map<Endpoint, NavigableMap<Long, Boolean>> memberships = new HashMap<>();
 
-    /** The first link of each epoch, if it is known. */
-    private final Map<Epoch, RoomLink> epochLinks = new HashMap<>();
+    /** The time of the first link of each epoch, if that is known. */
+    private final Map<Epoch, Instant> epochStarts = new HashMap<>();
+
+    private final RightsTimeline rights = new RightsTimeline();
 
     private RoomLink first;
     private ChainState last;
     private long epochLearned;
 
-    private record KnownLink(FrameHead head, Epoch epoch, RightsTable rights) {
+    private record KnownLink(FrameHead head, Epoch epoch) {
         static KnownLink of(RoomLink link) {
-            return new KnownLink(
-                    FrameHead.of(link.place()),
-                    link.content().epoch(),
-                    link.content().rights().orElse(RightsTable.UNLIMITED));
+            return new KnownLink(FrameHead.of(link.place()), link.content().epoch());
         }
     }
 
@@ -63,9 +63,10 @@ public final class KnownChain {
         this.first = state.link();
         this.last = state;
         links.add(KnownLink.of(first));
+        rights.append(first);
         state.members().keySet().forEach(member -> note(member, BEFORE_ALL, true));
         if (first.number() == 1) {
-            epochLinks.put(state.epoch(), first);
+            epochStarts.put(state.epoch(), first.content().time());
         }
     }
 
@@ -95,6 +96,7 @@ public final class KnownChain {
             epochLearned = nanoTime;
         }
         links.add(KnownLink.of(link));
+        rights.append(link);
         last = next;
     }
 
@@ -113,9 +115,10 @@ public final class KnownChain {
         }
         noteEpoch(earlier.content().epoch(), first);
         if (earlier.number() == 1) {
-            epochLinks.put(earlier.content().epoch(), earlier);
+            epochStarts.put(earlier.content().epoch(), earlier.content().time());
         }
         links.add(0, KnownLink.of(earlier));
+        rights.prepend(earlier, first);
         first = earlier;
     }
 
@@ -138,7 +141,7 @@ public final class KnownChain {
     private boolean noteEpoch(Epoch before, RoomLink link) {
         boolean begins = !link.content().epoch().equals(before);
         if (begins) {
-            epochLinks.put(link.content().epoch(), link);
+            epochStarts.put(link.content().epoch(), link.content().time());
         }
         return begins;
     }
@@ -162,9 +165,9 @@ public final class KnownChain {
         return last;
     }
 
-    /** Returns the link that began an epoch; {@link EpochFrameKey#derive} needs it together with the room key. */
-    public synchronized Optional<RoomLink> epochLink(Epoch epoch) {
-        return Optional.ofNullable(epochLinks.get(epoch));
+    /** Returns the time of the link that began an epoch. */
+    public synchronized Optional<Instant> epochStart(Epoch epoch) {
+        return Optional.ofNullable(epochStarts.get(epoch));
     }
 
     /** Returns the epoch after the last known link, and the time since it is known. */
@@ -197,7 +200,8 @@ public final class KnownChain {
 
     /** Returns the rights of a member after a known link. */
     public synchronized MemberRights rightsAt(Endpoint member, long number) {
-        return known(number).rights().of(member);
+        known(number);
+        return rights.of(member, number);
     }
 
     /** Returns whether an endpoint has ceased to be a member with a known link after this one, even if it is one again. */

@@ -14,9 +14,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -65,6 +67,39 @@ final class RightsTest {
         assertThat(chain.state(2).rights()).isEmpty();
         assertThat(chain.state(3).rightsOf(bob.endpoint)).isEqualTo(MemberRights.ALL);
         assertThat(chain.remove(carol, carol).state().rights()).contains(RightsTable.UNLIMITED);
+    }
+
+    @Test
+    void timelineAgreesWithEachLinkWhereverItBegins() {
+        allow(table -> new RightsTable(MemberRights.READ, table.entries()));
+        allow(table -> table.with(bob.endpoint, MemberRights.parse("send")));
+        chain.rekey(alice, carol).invite(alice, carol);
+        allow(table -> new RightsTable(MemberRights.parse("call"), table.entries()));
+        List<RoomLink> links = chain.links();
+
+        for (int first = 0; first < links.size(); first++) {
+            RightsTimeline timeline = new RightsTimeline();
+            links.subList(first, links.size()).forEach(timeline::append);
+            for (int i = first; i > 0; i--) {
+                timeline.prepend(links.get(i - 1), links.get(i));
+            }
+            for (int link = 1; link <= links.size(); link++) {
+                for (TestPeer peer : List.of(alice, bob, carol)) {
+                    assertThat(timeline.of(peer.endpoint, link))
+                            .isEqualTo(chain.state(link).rightsOf(peer.endpoint));
+                }
+            }
+        }
+    }
+
+    private void allow(UnaryOperator<RightsTable> change) {
+        ChainState state = chain.state();
+        chain.append(
+                alice,
+                LinkDraft.follow(state, alice.endpoint)
+                        .rekey(TestPeer.roomKey(state.room(), state.epoch().next()))
+                        .rights(change)
+                        .keys(TestPeer.sealedKeys(state.epoch().next(), state.members().keySet())));
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /** A chain that grows link by link, with keys for the members who need them. Not thread-safe. */
 final class TestChain {
@@ -57,12 +58,20 @@ final class TestChain {
                         .keys(TestPeer.sealedKeys(state().epoch(), Set.of(guest.endpoint))));
     }
 
+    TestChain invite(TestPeer author, TestPeer guest) {
+        return invite(author, guest, UnaryOperator.identity());
+    }
+
     TestChain invite(TestPeer author, TestPeer guest, String rights) {
+        return invite(author, guest, table -> table.with(guest.endpoint, MemberRights.parse(rights)));
+    }
+
+    private TestChain invite(TestPeer author, TestPeer guest, UnaryOperator<RightsTable> change) {
         return append(
                 author,
                 LinkDraft.follow(state(), author.endpoint)
                         .add(guest.endpoint, MemberRole.MEMBER)
-                        .rights(table -> table.with(guest.endpoint, MemberRights.parse(rights)))
+                        .rights(change)
                         .keys(TestPeer.sealedKeys(state().epoch(), Set.of(guest.endpoint))));
     }
 

@@ -46,8 +46,8 @@ final class FrameJudge {
     boolean mayHaveEnded(Epoch epoch, Instant time) {
         KnownChain chain = epochs.chain();
         return epoch.compareTo(chain.state().epoch()) < 0
-                && chain.epochLink(epoch.next())
-                        .filter(link -> time.isBefore(link.content().time().minus(FrameRules.MAX_CLOCK_DIFFERENCE)))
+                && chain.epochStart(epoch.next())
+                        .filter(start -> time.isBefore(start.minus(FrameRules.MAX_CLOCK_DIFFERENCE)))
                         .isEmpty();
     }
 

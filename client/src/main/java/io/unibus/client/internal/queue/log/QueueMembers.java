@@ -8,13 +8,12 @@ import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.chain.LinkAction;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.chain.MemberRights;
-import io.unibus.protocol.chain.RightsTable;
+import io.unibus.protocol.chain.RightsTimeline;
 import io.unibus.protocol.chain.RoomLink;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -29,7 +28,10 @@ public final class QueueMembers implements MemberRoles {
     private final Map<Endpoint, Optional<MemberName>> names = new HashMap<>();
 
     @GuardedBy("this")
-    private final NavigableMap<Long, RightsTable> tables = new TreeMap<>(Map.of(0L, RightsTable.UNLIMITED));
+    private final RightsTimeline rights = new RightsTimeline();
+
+    @GuardedBy("this")
+    private long upgradeLink = Long.MAX_VALUE;
 
     @GuardedBy("this")
     private long lastLink;
@@ -62,7 +64,8 @@ public final class QueueMembers implements MemberRoles {
         if (link.number() == lastLink + 1) {
             lastLink++;
             if (link.content().rights().isPresent()) {
-                tables.put(lastLink, link.content().rights().get());
+                rights.append(link);
+                upgradeLink = Math.min(upgradeLink, lastLink);
             }
             for (LinkAction action : link.content().actions()) {
                 changes.computeIfAbsent(action.endpoint(), first -> new TreeMap<>())
@@ -88,12 +91,12 @@ public final class QueueMembers implements MemberRoles {
         Map.Entry<Long, LinkAction> last =
                 changes.getOrDefault(endpoint, Collections.emptyNavigableMap()).floorEntry(link);
         long asMember = last != null && last.getValue() instanceof LinkAction.Remove ? last.getKey() - 1 : link;
-        return Objects.requireNonNull(tables.floorEntry(asMember)).getValue().of(endpoint);
+        return rights.of(endpoint, asMember);
     }
 
     @Override
     public synchronized boolean hasFlows(long link) {
-        return Objects.requireNonNull(tables.floorKey(link)) > 0;
+        return link >= upgradeLink;
     }
 
     /** Returns the last name of a present or former member. */
