@@ -1363,7 +1363,7 @@ paths:
     post:
       operationId: voidInvitation
       tags: [invitations]
-      summary: End an invitation because a member was removed from its room
+      summary: End an invitation because a member was removed or has lost a right
       description: Like a revocation, but joiners get `invitation-void`.
       responses:
         "200":

@@ -18,6 +18,7 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.UserRole;
 import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.invitation.InvitationProof;
 import io.unibus.protocol.invitation.InvitationStatus;
 import io.unibus.protocol.invitation.InvitationTerms;
@@ -182,6 +183,24 @@ final class EvilInvitationsIT {
         assertThat(admit()).containsExactly(mallory.endpoint());
         inviter.remove(room, mallory.endpoint());
         show(made, use(made, mallory), use(made, bob));
+
+        assertThat(admit()).isEmpty();
+    }
+
+    @Test
+    @Threat("regain a lost right by joining again")
+    void onlyTheLossOfAnOfferedRightVoidsTheString() {
+        NewInvitation made = invite(InvitationRequest.named("runner").uses(5).may(MemberRights.parse("call:a*")));
+        show(made, use(made, mallory));
+        assertThat(admit()).containsExactly(mallory.endpoint());
+        inviter.allow(room, mallory.endpoint(), MemberRights.ALL);
+        inviter.allow(room, mallory.endpoint(), MemberRights.parse("call"));
+        inviter.allowByDefault(room, MemberRights.READ);
+        show(made, use(made, bob));
+        assertThat(admit()).containsExactly(bob.endpoint());
+
+        inviter.allow(room, mallory.endpoint(), MemberRights.parse("call:ab"));
+        show(made, use(made, Identity.generate(random)));
 
         assertThat(admit()).isEmpty();
     }

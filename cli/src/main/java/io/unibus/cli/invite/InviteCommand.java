@@ -196,8 +196,8 @@ public final class InviteCommand extends InviterCommand {
             case VOID ->
                 throw new FatalException(
                         ExitCode.UNEXPECTED,
-                        "the invitation is void" + joined + ", since a member was removed or you may not invite any"
-                                + " more: make a new one");
+                        "the invitation is void" + joined + ", since a member was removed or has lost a right, or"
+                                + " you may not invite any more: make a new one");
             default -> {}
         }
     }

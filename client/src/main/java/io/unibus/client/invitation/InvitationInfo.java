@@ -20,7 +20,7 @@ public record InvitationInfo(InvitationTerms terms, Optional<String> name, State
         USED,
         EXPIRED,
         REVOKED,
-        /** A member was removed from the room since it was made, or the inviter has lost the right to invite. */
+        /** A member was removed since it was made, a joiner has lost a right that it gives, or the inviter may no longer invite. */
         VOID
     }
 

@@ -79,6 +79,11 @@ public final class MemberRights {
         return words.stream().anyMatch(word -> word.startsWith("serve"));
     }
 
+    /** Returns whether these rights allow all that others do. */
+    public boolean includes(MemberRights other) {
+        return other.words.stream().allMatch(this::covers);
+    }
+
     /** Returns the rights that are in both sets. */
     public MemberRights commonWith(MemberRights other) {
         return equals(other)

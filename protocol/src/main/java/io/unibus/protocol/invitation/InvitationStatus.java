@@ -8,7 +8,7 @@ public enum InvitationStatus {
     ACTIVE,
     /** Somebody has withdrawn it. */
     REVOKED,
-    /** Its inviter will admit nobody by it, because a member was removed from the room since. */
+    /** Its inviter will admit nobody by it, because a member was removed or has lost a right since. */
     VOID;
 
     /** @throws MalformedException when it is none of the three */

@@ -9,6 +9,8 @@ import io.unibus.protocol.Member;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainHead;
 import io.unibus.protocol.chain.LinkAction;
+import io.unibus.protocol.chain.MemberRights;
+import io.unibus.protocol.chain.RightsTable;
 import io.unibus.protocol.chain.RoomLink;
 import io.unibus.protocol.invitation.InvitationId;
 import io.unibus.protocol.invitation.InvitationStatus;
@@ -18,6 +20,7 @@ import io.unibus.protocol.invitation.RegisteredInvitation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -67,7 +70,7 @@ final class JoinerAdmission {
         List<Endpoint> admitted = new ArrayList<>();
         if (record.isOpen(now())) {
             try {
-                record.head().ifPresent(head -> requireNoRemoval(record.room(), head));
+                record.head().ifPresent(head -> requireNoLoss(record, head));
                 NotFoundAsEmpty.of(() -> parts.routes().find(record.id()))
                         .ifPresent(registered -> serve(record, registered, admitted));
             } catch (ProblemException e) {
@@ -136,7 +139,7 @@ final class JoinerAdmission {
             return;
         }
         parts.entrance().addSigned(room, joiner, record.name(), record.may(), chain -> {
-            requireNoRemoval(room, record.head().get());
+            requireNoLoss(record, record.head().get());
             if (!parts.chains().lostRemovals(chain).members().isEmpty()) {
                 throw voided();
             }
@@ -151,21 +154,44 @@ final class JoinerAdmission {
         }
     }
 
-    /** Requires that the stored chain has the head, and no removal after it: a removed member may know the string. */
-    private void requireNoRemoval(RoomId room, ChainHead head) {
-        List<RoomLink> links = parts.chains().storedLinks(room, head.number());
+    /**
+     * Requires that the stored chain has the head, and that nobody could undo a later link by joining again. A removed member may know
+     * the string, and a joiner does.
+     */
+    private void requireNoLoss(InvitationRecord record, ChainHead head) {
+        List<RoomLink> links = parts.chains().storedLinks(record.room(), head.number());
         if (links.isEmpty()
                 || !links.get(0).place().equals(head)
                 || links.stream()
                         .skip(1)
                         .flatMap(link -> link.content().actions().stream())
-                        .anyMatch(LinkAction.Remove.class::isInstance)) {
+                        .anyMatch(LinkAction.Remove.class::isInstance)
+                || takesOfferedRight(record, links)) {
             throw voided();
         }
     }
 
+    /** Returns whether one of some links, which remove nobody, takes a right from a joiner that the invitation would still give. */
+    private static boolean takesOfferedRight(InvitationRecord record, List<RoomLink> links) {
+        Set<Endpoint> joiners = new HashSet<>();
+        for (int i = 1; i < links.size(); i++) {
+            RightsTable before = links.get(i - 1).content().rights().orElse(RightsTable.UNLIMITED);
+            RightsTable after = links.get(i).content().rights().orElse(RightsTable.UNLIMITED);
+            MemberRights offered = record.may().orElse(after.byDefault());
+            if (joiners.stream()
+                    .anyMatch(joiner -> !after.of(joiner).includes(before.of(joiner).commonWith(offered)))) {
+                return true;
+            }
+            links.get(i).content().actions().stream()
+                    .map(LinkAction::endpoint)
+                    .filter(record.counted()::contains)
+                    .forEach(joiners::add);
+        }
+        return false;
+    }
+
     private static ProblemException voided() {
-        return new ProblemException(410, VOID, "A member was removed since the invitation was made.");
+        return new ProblemException(410, VOID, "A member was removed or has lost a right since the invitation was made.");
     }
 
     /** Tells the node that a record has ended, so that it refuses joiners at once. */
