@@ -280,6 +280,20 @@ public sealed interface Rejection {
         }
     }
 
+    /** Returned when the rooms of all guests would reserve more than their share of the budget. */
+    record GuestLimit(long limit, long needed) implements Rejection {
+        @Override
+        public RejectionCode type() {
+            return RejectionCode.USER_LIMIT;
+        }
+
+        @Override
+        public String detail() {
+            return "All guests together may reserve " + limit + " bytes, and with this room they would need " + needed
+                    + ": choose a smaller size, or ask a user who is no guest to create it.";
+        }
+    }
+
     /** Returned while rooms are limited for each user, and a room would pass to an owner who is no user. */
     record SuccessorUnknown(Endpoint successor) implements Rejection {
         @Override

@@ -95,6 +95,10 @@ final class RightsIT {
         assertThat(run("send prod Hello --profile DIR/guest").err()).contains("lack the right send");
         assertThat(run("call prod deploy now --wait --profile DIR/guest").err()).contains("lack the right call:deploy");
         assertThat(run("job submit prod search x --profile DIR/guest").err()).contains("carries no jobs");
+        done("room create small --queue --history-bytes 1M --profile DIR/guest");
+        assertThat(run("room create second --queue --history-bytes 1M --profile DIR/guest").err())
+                .contains("All guests together", "user-limit");
+        done("room delete small --yes --profile DIR/guest");
     }
 
     private void takeRightsFromRunningCalls(TestNode node) throws Exception {
@@ -157,7 +161,7 @@ final class RightsIT {
     }
 
     private TestNode start(String data, String store) {
-        return TestNode.start(directory.resolve(data), Map.of(NodeOption.BUS_AUTH, "enforce", NodeOption.STORE, store));
+        return TestNode.start(directory.resolve(data), Map.of(NodeOption.BUS_AUTH, "enforce", NodeOption.STORE, store, NodeOption.HISTORY_MAX_BYTES, "512M"));
     }
 
     private Identity alice() {

@@ -22,6 +22,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Registers, lists and ends the invitations of a store. Its caller decides who may do so. Thread-safe. */
 public final class InvitationRegistry {
@@ -129,15 +132,27 @@ public final class InvitationRegistry {
 
     /** Returns the invitations of everybody, ordered by id. */
     public List<RegisteredInvitation> all() {
-        List<RegisteredInvitation> page = list(Optional.empty(), PageRequest.first(PAGE));
+        return readAll(page -> list(Optional.empty(), page));
+    }
+
+    private static List<RegisteredInvitation> readAll(
+            Function<PageRequest<InvitationId>, List<RegisteredInvitation>> pages) {
+        List<RegisteredInvitation> page = pages.apply(PageRequest.first(PAGE));
         List<RegisteredInvitation> all = new ArrayList<>(page);
         while (page.size() == PAGE) {
-            page = list(
-                    Optional.empty(),
-                    new PageRequest<>(Optional.of(page.get(PAGE - 1).id()), PAGE));
+            page = pages.apply(new PageRequest<>(Optional.of(page.get(PAGE - 1).id()), PAGE));
             all.addAll(page);
         }
         return all;
+    }
+
+    /** Returns all guests, also revoked ones while their invitation is kept. It reads every invitation. */
+    public static Set<Endpoint> guestsIn(UserStore store) {
+        return readAll(page -> store.invitations(Optional.empty(), page)).stream()
+                .filter(invitation -> invitation.terms().isForGuests())
+                .flatMap(invitation -> invitation.redemptions().stream())
+                .map(Redemption::endpoint)
+                .collect(Collectors.toSet());
     }
 
     /** Returns the users that an invitation for guests has created, and that are not revoked. */

@@ -102,6 +102,10 @@ final class HistoryBudget {
                 .orElse(0L);
     }
 
+    long limit() {
+        return mostBytes.getAsLong();
+    }
+
     long used() {
         return store.roomsWithStreams().stream()
                 .map(Room::policy)

@@ -36,6 +36,7 @@ final class HistoryPlacement implements AutoCloseable {
     private final Store store;
     private final HistoryBudget budget;
     private final UserHistories users;
+    private final GuestShare guests;
     private final SharedHistories shared;
     private final HistorySettings settings;
     private final DaemonWorker worker = new DaemonWorker("history-placement");
@@ -46,6 +47,7 @@ final class HistoryPlacement implements AutoCloseable {
         this.store = store;
         this.budget = budget;
         this.users = users;
+        this.guests = new GuestShare(store, budget);
         this.shared = shared;
         this.settings = settings;
     }
@@ -91,7 +93,7 @@ final class HistoryPlacement implements AutoCloseable {
         Function<NewRoom, Outcome<RoomState>> withinBudget =
                 placed -> placed.shard().isPresent()
                         ? createShared(placed, creation)
-                        : budget.createWithin(placed.room().policy(), limit, () -> creation.apply(placed));
+                        : budget.createWithin(placed.room().policy(), limit, () -> createOwn(placed, creation));
         NewRoom atOnce = place(room);
         // Another creation may have taken the last stream since the room was placed.
         return atOnce.shard().isPresent()
@@ -112,9 +114,14 @@ final class HistoryPlacement implements AutoCloseable {
                 && policy.history()
                         .filter(history -> history.maxBytes() <= LARGEST_SHARED)
                         .isPresent()
-                && !(budget.hasSpareStream(policy, settings.limits().ownStreams()) && users.hasSpareStream(room))
+                && !(budget.hasSpareStream(policy, settings.limits().ownStreams()) && users.hasSpareStream(room)
+                        && guests.findExcess(room).isEmpty())
                 // After the first shared room, a node that is absent or behind is no reason to wait.
                 && (settings.gate().get().mayWrite(RecordKind.SHARED_HISTORIES) || store.hasSharedHistories());
+    }
+
+    private Outcome<RoomState> createOwn(NewRoom room, Function<NewRoom, Outcome<RoomState>> creation) {
+        return guests.findExcess(room.room()).map(Outcome::<RoomState>refused).orElseGet(() -> creation.apply(room));
     }
 
     private Outcome<RoomState> createShared(NewRoom room, Function<NewRoom, Outcome<RoomState>> creation) {
