@@ -74,6 +74,7 @@ public final class HealthCheck {
         List<Finding> ofHost = new ArrayList<>(DamageFindings.of(damaged));
         disk.ifPresent(space -> ofHost.addAll(HostFindings.of(space)));
         histories.flatMap(all -> all.shared().lackOfSpace()).ifPresent(ofHost::add);
+        census.untrimmedQueues().ifPresent(ofHost::add);
         tls.report().ifPresent(report -> ofHost.addAll(HostFindings.of(report, now)));
         backups.ifPresent(keeper -> ofHost.addAll(HostFindings.of(keeper.state())));
         ofHost.addAll(HostFindings.ofServer(serverVersion));

@@ -54,6 +54,7 @@ public final class HistoryCensus implements AutoCloseable {
     private final InstantSource clock;
     private final PeriodicService service = new PeriodicService("history-census", log);
     private volatile Optional<Histories> latest = Optional.empty();
+    private volatile Optional<Finding> untrimmed = Optional.empty();
 
     // Only for the service.
     private Map<String, HistoryState> byStream = Map.of();
@@ -93,6 +94,10 @@ public final class HistoryCensus implements AutoCloseable {
         return latest;
     }
 
+    Optional<Finding> untrimmedQueues() {
+        return untrimmed;
+    }
+
     /** Returns the number of nodes, whichever they are, that can fail with all buckets and histories still writable and whole. */
     public int tolerance(ClusterState state) {
         int ofReplicas = latest.map(histories -> histories.toleranceIn(state)).orElse(state.tolerance());
@@ -108,6 +113,7 @@ public final class HistoryCensus implements AutoCloseable {
         Instant now = clock.instant();
         Optional<Map<String, HistoryState>> found = cluster.isPresent() ? survey(cluster.get(), servers) : listOwn();
         found.ifPresent(streams -> {
+            untrimmed = UntrimmedQueues.find(byStream, streams);
             byStream = streams;
             Histories histories = Histories.ofStreams(now, streams)
                     .with(

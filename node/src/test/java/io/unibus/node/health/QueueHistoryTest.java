@@ -24,6 +24,20 @@ final class QueueHistoryTest {
                 List.of(new ReplicaState("n1", true, true, false, 0, Optional.of(7L))));
     }
 
+    private static Map<String, HistoryState> queue(long logBytes) {
+        return Map.of("ROOM_work", stream(logBytes, 800), "QUEUE_work", stream(20, -1));
+    }
+
+    @Test
+    void onlyAQueueWhoseLogStaysFullIsReported() {
+        Map<String, HistoryState> history = Map.of("ROOM_work", stream(800, 800));
+
+        assertThat(UntrimmedQueues.find(queue(700), queue(700)).orElseThrow().text()).contains("queue work");
+        assertThat(UntrimmedQueues.find(queue(600), queue(790))).isEmpty();
+        assertThat(UntrimmedQueues.find(queue(790), queue(710))).isEmpty();
+        assertThat(UntrimmedQueues.find(history, history)).isEmpty();
+    }
+
     @Test
     void queueIsOneHistoryThatIsAsHealthyAsItsWorseStream() {
         Histories histories = Histories.ofStreams(
