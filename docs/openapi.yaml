@@ -2934,7 +2934,7 @@ components:
               - properties: { code: { enum: [malformed-file, malformed-json, malformed-room-id, malformed-limit, malformed-endpoint, malformed-caller, http-400] } }
     FileForbidden:
       description: |
-        `file-sender-only`: the file has another sender. `right-missing`: the caller may not upload. `user-unknown`, `user-revoked`: the caller is no active user.
+        `file-sender-only`: the file has another sender. `right-missing`: the caller may not upload or delete. `user-unknown`, `user-revoked`: the caller is no active user.
       content:
         application/problem+json:
           schema:

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.BulkSubmitException;
 import io.unibus.client.job.ChildJob;
@@ -21,6 +22,7 @@ import io.unibus.client.job.JobResult;
 import io.unibus.client.job.RoomValues;
 import io.unibus.client.job.SharedValue;
 import io.unibus.client.job.SignalWait;
+import io.unibus.protocol.chain.MemberRights;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -294,6 +296,63 @@ final class FlowPromisesTest {
         assertThat(scene.jobs(world.alice).stats().services().get(0).delayed()).isEqualTo(500);
         jobs.get(7).signal("go", "now");
         assertThat(jobs.get(7).await(MOMENT).text()).isEqualTo("now");
+    }
+
+    @Test
+    void unheardSignalsLeaveSpaceForTheApprovalAndForNewJobs() {
+        upgradeAndWork(job -> job.reply(job.waitForSignal("go").text()));
+        JobHandle job = scene.submit(JOB);
+        JobHandle seen = seenBy(world.carol, job.id());
+
+        assertRefused("queue-full", () -> IntStream.range(0, 20).forEach(i -> seen.signal("n" + i, "x".repeat(60_000))));
+        world.time.pass(MOMENT);
+
+        assertThat(seen.signal("n0", "x".repeat(60_000))).as("a repetition").isFalse();
+        assertThat(seen.signal("go", "x".repeat(60_000))).as("what it waits for").isTrue();
+        assertThat(seenBy(world.bob, job.id()).signal("early", "")).isTrue();
+        scene.submit(JOB);
+        job.signal("go", "yes");
+        assertThat(job.await(MOMENT).text()).isEqualTo("yes");
+    }
+
+    @Test
+    void refusalNamesTheJobWhoseSignalsFillTheQueue() {
+        world.alice.in(scene.room).upgrade();
+        JobHandle job = scene.jobs(world.carol).submit(JOB);
+        assertRefused("queue-full", () -> IntStream.range(0, 20).forEach(i -> job.signal("n" + i, "x".repeat(60_000))));
+
+        assertThatThrownBy(() -> scene.submit(JOB)).hasMessageContainingAll(job.id(), "unibus job cancel");
+        seenBy(world.alice, job.id()).cancel();
+        scene.submit(JOB);
+    }
+
+    @Test
+    void growingValuesLeaveSpaceForReplacements() {
+        world.alice.in(scene.room).upgrade();
+        RoomValues values = scene.jobs(world.bob).values();
+        IntStream.range(0, 20).forEach(i -> values.put("v" + i, "9"));
+
+        assertRefused("queue-full", () -> IntStream.range(0, 20).forEach(i -> values.put("v" + i, "x".repeat(60_000))));
+
+        values.put("v0", "x".repeat(59_000));
+        values.put("v19", "10");
+        assertRefused("value-changed", () -> values.put("v19", "x".repeat(60_000), RoomValues.ABSENT));
+        assertThatThrownBy(() -> scene.submit(JOB)).hasMessageContaining("unibus value delete");
+    }
+
+    @Test
+    void formerWorkerCannotCancelItsChild() {
+        world.alice.in(scene.room).upgrade();
+        ServiceHandle worker = scene.jobs(world.bob).work("work", job -> joinAll(job, List.of(CHILD)));
+        JobHandle job = scene.submit(JOB);
+        world.time.pass(MOMENT);
+        worker.close();
+        world.alice.in(scene.room).allow(world.bob.endpoint(), MemberRights.parse("call"));
+        world.time.pass(MOMENT);
+        String child = job.details().children().get(0).id();
+
+        assertRefused("right-missing", seenBy(world.bob, child)::cancel);
+        assertThat(seenBy(world.alice, child).cancel()).isTrue();
     }
 
     @Test

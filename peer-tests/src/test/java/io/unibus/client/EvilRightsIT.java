@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.client.call.CallRequest;
+import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.file.FileUpload;
 import io.unibus.client.job.JobHandle;
@@ -11,6 +12,7 @@ import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobResult;
 import io.unibus.gateway.port.RemotePort;
 import io.unibus.node.TestNode;
 import io.unibus.node.config.NodeOption;
@@ -191,6 +193,24 @@ final class EvilRightsIT {
         assertThat(submitted)
                 .map(job -> job.await(HangLimit.DURATION).text())
                 .containsExactly("800000", "800000", "2000000");
+    }
+
+    @Test
+    void formerWorkerCannotDeleteAResult() {
+        BusRoom room = alice.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withQueue(KEPT));
+        BusRoom theirs = admit(room, "serve");
+        ServiceHandle worker = theirs.jobs().work("large", job -> job.reply("x".repeat(1_000_000)));
+        JobResult result = room.jobs().submit(JobRequest.to("large")).await(HangLimit.DURATION);
+        worker.close();
+        String file = theirs.files().listAll().get(0).id();
+
+        room.allow(guest.endpoint(), MemberRights.READ);
+        POLL.await("the loss of the right", () -> !theirs.rights().of(guest.endpoint()).mayServeAny());
+
+        assertThatThrownBy(() -> theirs.files().delete(file)).hasMessageContaining("right serve:large");
+        ChangedClient.assume(theirs, guest.endpoint(), MemberRights.ALL);
+        assertThatThrownBy(() -> theirs.files().delete(file)).hasMessageContaining("right call or serve");
+        assertThat(result.text()).hasSize(1_000_000);
     }
 
     private void awaitGuestIn(BusRoom room) {

@@ -195,6 +195,7 @@ public final class FileAccess {
     public Outcome<FileId> delete(FileId id) {
         return present(id, storage.find(keyOf(id), Freshness.CONFIRMED).filter(FileRecord::takesSpace))
                 .flatMap(file -> caller.isOwner() ? Outcome.done(file) : own(file))
+                .flatMap(file -> file.isComplete() && file.isLive(now) ? permitted(file) : Outcome.done(file))
                 .map(file -> {
                     storage.delete(file, now);
                     afterDeletion.run();

@@ -29,6 +29,12 @@ public record OwnRights(ChainState chain, Endpoint self) {
         }
     }
 
+    public void requireServe(String service) {
+        if (!granted().mayServe(service)) {
+            throw missing("serve:" + service);
+        }
+    }
+
     public ProblemException missing(String right) {
         return new ProblemException(
                 403,

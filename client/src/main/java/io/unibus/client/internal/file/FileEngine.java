@@ -8,13 +8,16 @@ import io.unibus.client.file.FileProgress;
 import io.unibus.client.file.FileUpload;
 import io.unibus.client.file.RoomFiles;
 import io.unibus.client.file.StoredFile;
+import io.unibus.client.internal.chain.OwnRights;
 import io.unibus.client.internal.http.NotFoundAsEmpty;
 import io.unibus.client.internal.queue.log.HeldFiles;
+import io.unibus.client.internal.queue.log.ResultName;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.job.JobContent;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.JsonWriter;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.internal.file.FileId;
 import io.unibus.protocol.internal.file.FilePage;
@@ -205,7 +208,7 @@ public final class FileEngine implements RoomFiles, HeldFiles {
                     ? new FileId(nameOrId)
                     : resolve(transfer, nameOrId).id();
             try { // a repeated deletion cannot tell whether the file existed
-                var unused = transfer.ask(storage -> storage.status(id));
+                requireRightToDelete(transfer, transfer.ask(storage -> storage.status(id)));
             } catch (ProblemException e) {
                 // An expired file has no status, but can still take space.
                 if (!e.hasCode("file-not-found")
@@ -214,6 +217,19 @@ public final class FileEngine implements RoomFiles, HeldFiles {
                 }
             }
             transfer.tell(storage -> storage.delete(id));
+        }
+    }
+
+    /** Keeps a former worker from deleting the result of another's job. The node does not know which service it belongs to. */
+    private void requireRightToDelete(FileTransfer transfer, FileStatus status) {
+        OwnRights own = room.epochs().ownRights();
+        if (own.chain().policy().isQueue() && !own.granted().equals(MemberRights.ALL)) {
+            openListed(transfer, status)
+                    .map(FileSeals.Opened::file)
+                    .filter(file -> file.sender().equals(own.self()))
+                    .flatMap(ResultName::of)
+                    .filter(result -> !result.submitter().equals(own.self()))
+                    .ifPresent(result -> own.requireServe(result.service()));
         }
     }
 

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.chain.OwnRights;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.job.ResultWaiters;
 import io.unibus.client.internal.job.SlotWatch;
@@ -38,6 +39,7 @@ final class QueueHandle implements JobHandle {
     private final QueueViews views;
     private final QueueIdling idling;
     private final QueueOutput output;
+    private final SpaceReserve reserve;
     private final BinaryId id;
     private final boolean isDuplicate;
     private final LiveLedger live;
@@ -52,6 +54,7 @@ final class QueueHandle implements JobHandle {
             QueueViews views,
             QueueIdling idling,
             QueueOutput output,
+            SpaceReserve reserve,
             LedgerJob job,
             boolean isDuplicate) {
         this.log = log;
@@ -63,6 +66,7 @@ final class QueueHandle implements JobHandle {
         this.isDuplicate = isDuplicate;
         this.idling = idling;
         this.output = output;
+        this.reserve = reserve;
         idling.watch(job);
     }
 
@@ -167,11 +171,11 @@ final class QueueHandle implements JobHandle {
 
     @Override
     public boolean signal(String name, MessageType type, byte[] bytes) {
-        QueueRecord record =
+        QueueRecord.Signal record =
                 new QueueRecord.Signal(id, name, new QueueContent(type, QueueLimits.copyOfSmall("a signal", bytes)));
         log.host().requireFlows("signals");
         log.host().epochs().ownRights().requireCall(latest().terms().service());
-        RecordVerdict verdict = QueueRefusals.verdictOn(log, record);
+        RecordVerdict verdict = reserve.write(record);
         return switch (verdict.kind()) {
             case IGNORED ->
                 throw new ProblemException(
@@ -190,7 +194,21 @@ final class QueueHandle implements JobHandle {
 
     @Override
     public boolean cancel() {
+        requireServingOfParent();
         return QueueRefusals.write(log, new QueueRecord.Cancel(id));
+    }
+
+    /** Refuses a former worker, whom the ledger still takes for the submitter of the children that it has spawned. */
+    private void requireServingOfParent() {
+        OwnRights own = log.host().epochs().ownRights();
+        synchronized (live) {
+            if (latest().source().submitter().equals(own.self())) {
+                live.state()
+                        .parentOf(job)
+                        .filter(parent -> parent.origin().isPresent() || !parent.source().submitter().equals(own.self()))
+                        .ifPresent(parent -> own.requireServe(parent.terms().service()));
+            }
+        }
     }
 
     @Override
@@ -210,6 +228,7 @@ final class QueueHandle implements JobHandle {
 
     @Override
     public boolean forget() {
+        requireServingOfParent();
         return QueueRefusals.write(log, new QueueRecord.Forget(id));
     }
 

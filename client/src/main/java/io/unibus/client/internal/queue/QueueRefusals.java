@@ -1,10 +1,19 @@
 package io.unibus.client.internal.queue;
 
 import io.unibus.client.ProblemException;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.LedgerSignal;
+import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.ledger.LedgerValue;
+import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Turns the ledger's verdicts on a program's records into answers and errors. */
 final class QueueRefusals {
@@ -24,7 +33,42 @@ final class QueueRefusals {
                 409,
                 "queue-full",
                 "Queue " + log.host().epochs().sealingState().subject() + " has no space for " + what
-                        + ". Delete values, drop failed jobs with `unibus job forget`, or move to a larger queue with `unibus job move`.");
+                        + ". Delete values, drop failed jobs with `unibus job forget`, or move to a larger queue with `unibus job move`."
+                        + otherUses(log));
+    }
+
+    static ProblemException noSpaceForEarlySignal(QueueLog log) {
+        return new ProblemException(
+                409,
+                "queue-full",
+                "Queue " + log.host().epochs().sealingState().subject()
+                        + " is half full, and your signals to the jobs of others take more than a sixteenth of it."
+                        + " Send this signal when its job waits for it.");
+    }
+
+    /** Returns sentences about values and signals that take much of the queue, since no worker frees them. */
+    private static String otherUses(QueueLog log) {
+        long much = log.host().policy().maxBytes() / 8;
+        synchronized (log.live()) {
+            LedgerState state = log.live().state();
+            long values = state.space().chargeOfAll(state.valuesWith("").stream().map(LedgerValue::record));
+            String text = values > much ? " Values take " + values + " bytes, which `unibus value delete` frees." : "";
+            List<LedgerJob> signalled = state.jobs().stream()
+                    .filter(job -> !job.flow().signals().isEmpty())
+                    .toList();
+            long signals = state.space().chargeOfAll(signalled.stream().flatMap(QueueRefusals::signalsOf));
+            if (signals > much) {
+                LedgerJob fullest = Collections.max(
+                        signalled, Comparator.comparingLong(job -> state.space().chargeOfAll(signalsOf(job))));
+                text += " Signals take " + signals + " bytes, and job " + fullest.id() + " has the most. `unibus job "
+                        + (fullest.isOpen() ? "cancel" : "forget") + "` frees those.";
+            }
+            return text;
+        }
+    }
+
+    private static Stream<RecordRef> signalsOf(LedgerJob job) {
+        return job.flow().signals().stream().map(LedgerSignal::record);
     }
 
     /** @throws ProblemException {@code queue-full} or {@code job-not-yours} */
@@ -45,7 +89,8 @@ final class QueueRefusals {
                         "Queue " + log.host().epochs().sealingState().subject()
                                 + " has no space for the job: open and failed jobs may fill three quarters of its "
                                 + log.host().policy().maxBytes()
-                                + " bytes, and number about 2,000 for each MiB. Wait for the workers, drop failed jobs with `unibus job forget`, or use a larger queue.");
+                                + " bytes, and number about 2,000 for each MiB. Wait for the workers, drop failed jobs with `unibus job forget`, or use a larger queue."
+                                + otherUses(log));
         };
     }
 }

@@ -21,11 +21,13 @@ final class QueueValues implements RoomValues {
     private final QueueLog log;
     private final QueueIdling idling;
     private final ValueWatches watches;
+    private final SpaceReserve reserve;
 
-    QueueValues(QueueLog log, QueueIdling idling, ValueWatches watches) {
+    QueueValues(QueueLog log, QueueIdling idling, ValueWatches watches, SpaceReserve reserve) {
         this.log = log;
         this.idling = idling;
         this.watches = watches;
+        this.reserve = reserve;
     }
 
     private <T> T read(Function<LedgerState, T> query) {
@@ -67,12 +69,12 @@ final class QueueValues implements RoomValues {
     }
 
     private RecordVerdict write(String name, OptionalLong ifVersion, Optional<QueueContent> content) {
-        QueueRecord record =
+        QueueRecord.Value record =
                 new QueueRecord.Value(name, ifVersion.stream().boxed().findFirst(), content);
         log.host().requireFlows("values");
         log.host().epochs().ownRights().requireSend();
         idling.awaitStart();
-        RecordVerdict verdict = QueueRefusals.verdictOn(log, record);
+        RecordVerdict verdict = reserve.write(record);
         if (verdict.kind() == RecordVerdict.Kind.FULL) {
             throw QueueRefusals.noSpaceFor(log, "the value");
         }

@@ -77,6 +77,7 @@ public final class RoomQueue implements JobEngine {
     private final QueueViews views;
     private final QueueIdling idling;
     private final ValueWatches watches;
+    private final SpaceReserve reserve;
     private final QueueOutput output;
 
     public RoomQueue(QueueHost host) {
@@ -100,6 +101,7 @@ public final class RoomQueue implements JobEngine {
         this.results = new QueueResults(log);
         this.views = new QueueViews(log);
         this.watches = new ValueWatches(log);
+        this.reserve = new SpaceReserve(log);
         this.idling = new QueueIdling(log, () -> isInUse() || !workers.isIdle() || output.isFollowing());
         writer.takeFrom(workers);
         // The caches come first, since the others read them. The writer comes last, and so sends what the others have
@@ -160,7 +162,7 @@ public final class RoomQueue implements JobEngine {
 
     @Override
     public RoomValues values() {
-        return new QueueValues(log, idling, watches);
+        return new QueueValues(log, idling, watches, reserve);
     }
 
     @Override
@@ -239,7 +241,7 @@ public final class RoomQueue implements JobEngine {
         boolean isNew = QueueRefusals.isApplied(log, effect.verdict());
         BinaryId id = effect.verdict().jobs().get(0);
         LedgerJob job = effect.job().orElseGet(() -> doneJob(id, request));
-        return new QueueHandle(log, results, views, idling, output, job, !isNew);
+        return new QueueHandle(log, results, views, idling, output, reserve, job, !isNew);
     }
 
     /** Finds the done job that a submission has repeated. It does not fail, since the other jobs of its batch are stored. */
@@ -282,7 +284,7 @@ public final class RoomQueue implements JobEngine {
                 digits.length() == BinaryId.DIGITS ? find(BinaryId.parse(digits)) : findByPrefix(digits);
         synchronized (live) {
             return job.filter(views::isKept)
-                    .map(found -> new QueueHandle(log, results, views, idling, output, found, false));
+                    .map(found -> new QueueHandle(log, results, views, idling, output, reserve, found, false));
         }
     }
 

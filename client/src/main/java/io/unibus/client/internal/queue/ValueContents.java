@@ -12,16 +12,18 @@ import java.util.Optional;
 final class ValueContents {
     private ValueContents() {}
 
+    /** Returns the content of one version; empty if the node does not show it. */
+    static Optional<QueueContent> read(QueueLog log, LedgerValue value) {
+        return BoundedWaits.awaitRead(
+                        log.host().runtime(), log.records().read(value.record()), "a value", log.records()::isReading)
+                .flatMap(signed -> QueueLog.contentOf(value, signed));
+    }
+
     /** Returns a value, or the later state of its name if that version was replaced and trimmed meanwhile. */
     static Optional<SharedValue> fetch(QueueLog log, LedgerValue first) {
         for (Optional<LedgerValue> next = Optional.of(first); next.isPresent(); ) {
             LedgerValue value = next.get();
-            Optional<QueueContent> content = BoundedWaits.awaitRead(
-                            log.host().runtime(),
-                            log.records().read(value.record()),
-                            "a value",
-                            log.records()::isReading)
-                    .flatMap(signed -> QueueLog.contentOf(value, signed));
+            Optional<QueueContent> content = read(log, value);
             if (content.isPresent()) {
                 return Optional.of(new SharedValue(
                         value.name(),

@@ -8,6 +8,7 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Counts the pinned frames and the weight of the state, and decides what still fits. */
 public final class QueueSpace {
@@ -93,6 +94,11 @@ public final class QueueSpace {
     public int chargeOf(long position) {
         Pin pin = pins.get(position);
         return pin == null ? 0 : pin.charge();
+    }
+
+    /** Returns the charge of the frames that some records pin. */
+    public long chargeOfAll(Stream<RecordRef> records) {
+        return records.mapToLong(RecordRef::position).distinct().map(this::chargeOf).sum();
     }
 
     /** Returns the used share of the space for jobs. */
