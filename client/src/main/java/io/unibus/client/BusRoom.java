@@ -11,6 +11,7 @@ import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.file.RoomFiles;
 import io.unibus.client.internal.room.JoinedRoom;
 import io.unibus.client.internal.room.OperationPolicy;
+import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobSalvage;
 import io.unibus.client.job.RoomValues;
@@ -291,21 +292,43 @@ public final class BusRoom {
         return member;
     }
 
-    /** Adds a member with rights of its own; see {@link Rooms#allow}. */
+    /** Adds a member with rights of its own; see {@link #allow}. */
     public Member invite(Endpoint endpoint, Optional<MemberName> name, MemberRights may) {
+        if (!may.equals(MemberRights.ALL)) {
+            room.requireNoJobsToLose();
+        }
         Member member = rooms.invite(id(), endpoint, name, may);
         room.refresh();
         return member;
     }
 
-    /** Replaces the rights of a member; see {@link Rooms#allow}. */
+    /**
+     * Replaces the rights of a member; see {@link Rooms#allow}. A queue applies them at once, even if nobody works on it.
+     *
+     * @throws ProblemException {@code room-not-a-queue} if this first limit would end open jobs in the room's history
+     */
     public void allow(Endpoint member, MemberRights may) {
-        room.changeKey(() -> rooms.allow(id(), member, may));
+        room.requireNoJobsToLose();
+        changeRights(() -> rooms.allow(id(), member, may));
     }
 
-    /** Replaces the rights of the members who have none of their own; see {@link Rooms#allow}. */
+    /** Replaces the rights of the members who have none of their own; see {@link #allow}. */
     public void allowByDefault(MemberRights may) {
-        room.changeKey(() -> rooms.allowByDefault(id(), may));
+        if (!may.equals(MemberRights.ALL)) {
+            room.requireNoJobsToLose();
+        }
+        changeRights(() -> rooms.allowByDefault(id(), may));
+    }
+
+    private void changeRights(Runnable change) {
+        room.changeKey(change);
+        if (hasFlows()) {
+            try {
+                room.jobs().applyRights();
+            } catch (ClientException e) {
+                ClientLog.warn("the rights are signed, but the queue applies them only from its next write: {0}", e.getMessage());
+            }
+        }
     }
 
     /** Gives this queue children, signals and values, which this client can use at once; see {@link Rooms#upgrade}. */

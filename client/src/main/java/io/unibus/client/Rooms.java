@@ -19,6 +19,7 @@ import io.unibus.client.invitation.InvitationStrings;
 import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.InviteRequest;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
@@ -196,6 +197,12 @@ public final class Rooms {
                 .run();
     }
 
+    /** Creates a queue that is {@linkplain #upgrade upgraded} from its beginning. */
+    public Room createUpgradedQueue(
+            Optional<Subject> subject, HistoryPolicy limits, Optional<MemberName> ownName, MemberRights membersMay) {
+        return changes.createUpgraded(subject, RoomPolicy.DEFAULT.withQueue(limits), ownName, membersMay);
+    }
+
     /** Adds a member, in an encrypted room together with its current key. For owners. */
     public Member invite(RoomId room, Endpoint endpoint, MemberRole role) {
         return invite(room, endpoint, role, Optional.empty());
@@ -229,6 +236,7 @@ public final class Rooms {
     /**
      * Replaces the rights of a member, in a {@link #rekey}. For owners. The first limit in a room cannot be undone: peers of 0.3.0 and
      * earlier can no longer use that room, and it carries no jobs in its history. A queue keeps its jobs, and is {@linkplain #upgrade upgraded}.
+     * A grant of all rights counts as a limit. Prefer {@link BusRoom#allow} in a room with jobs, since this class cannot see them.
      */
     public void allow(RoomId room, Endpoint member, MemberRights may) {
         changes.allow(requireSigned(room), Optional.of(member), may);

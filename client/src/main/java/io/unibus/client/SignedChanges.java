@@ -6,6 +6,8 @@ import io.unibus.client.internal.chain.RoomChains;
 import io.unibus.client.internal.chain.RoomRekeyer;
 import io.unibus.client.internal.chain.UnaskedRemovals;
 import io.unibus.client.internal.http.NotFoundAsEmpty;
+import io.unibus.client.internal.job.JobEngine;
+import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.state.LostRemovals;
 import io.unibus.client.internal.state.PinnedChain;
 import io.unibus.protocol.CreateRoomRequest;
@@ -50,6 +52,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -83,14 +86,25 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
     }
 
     Room create(Optional<Subject> subject, RoomPolicy policy, Optional<MemberName> ownName, MemberRights membersMay) {
+        return create(subject, policy, ownName, draft -> draft.rights(table -> new RightsTable(membersMay, Map.of())));
+    }
+
+    Room createUpgraded(
+            Optional<Subject> subject, RoomPolicy policy, Optional<MemberName> ownName, MemberRights membersMay) {
+        RightsTable first = new RightsTable(membersMay, Map.of());
+        return upgrading(() -> create(subject, policy, ownName, draft -> draft.upgrade().rights(table -> first)));
+    }
+
+    /** @param rights gives the first link its table */
+    private Room create(
+            Optional<Subject> subject, RoomPolicy policy, Optional<MemberName> ownName, UnaryOperator<LinkDraft> rights) {
         CreationNonce nonce = CreationNonce.random(random);
         RoomId room = ChainRoomId.derive(self, nonce);
         Subject chosen = subject.orElseGet(() -> Subject.defaultFor(room));
         RoomSecret secret = RoomSecret.generate(random);
         Map<Endpoint, SealedKey> keys = sealed(secret, room, Epoch.FIRST, Set.of(self));
-        LinkDraft draft = LinkDraft.create(self, nonce, policy, chosen, secret.bytes())
-                .keys(keys)
-                .rights(table -> new RightsTable(membersMay, Map.of()));
+        LinkDraft draft = rights.apply(
+                LinkDraft.create(self, nonce, policy, chosen, secret.bytes()).keys(keys));
         ownName.ifPresentOrElse(
                 name -> draft.add(self, MemberRole.OWNER, name), () -> draft.add(self, MemberRole.OWNER));
         ChainState first = sign(draft);
@@ -139,7 +153,7 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
                             }
                             guard.accept(chain); // after the last request, whose answer a node can delay
                             LinkDraft draft = LinkDraft.follow(state, self).keys(keys);
-                            may.ifPresent(rights -> addEntry(draft, endpoint, rights));
+                            may.ifPresent(rights -> addEntry(state, draft, endpoint, rights));
                             name.ifPresentOrElse(
                                     text -> draft.add(endpoint, role, text), () -> draft.add(endpoint, role));
                             ChainState next = sign(draft);
@@ -156,7 +170,13 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
                 .run();
     }
 
-    private static void addEntry(LinkDraft draft, Endpoint member, MemberRights rights) {
+    private static void addEntry(ChainState before, LinkDraft draft, Endpoint member, MemberRights rights) {
+        if (rights.equals(MemberRights.ALL) && JobEngine.endsAtFirstLimit(before)) {
+            ClientLog.warn(
+                    "{0} gets the default rights, so that {1} can still carry jobs: allow it all before you lower the default",
+                    member, before.subject());
+            return;
+        }
         try {
             draft.rights(table -> table.with(member, rights));
         } catch (MalformedException e) { // it must not end a client that admits joiners in the background
@@ -223,8 +243,12 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
                     "Only an owner may upgrade " + state.subject() + ". Ask one to run `unibus room upgrade " + room
                             + "`.");
         }
+        Room unused = upgrading(() -> rekey(room, Optional.empty(), true, (before, draft) -> draft.upgrade()));
+    }
+
+    private static Room upgrading(Supplier<Room> change) {
         try {
-            Room unused = rekey(room, Optional.empty(), true, (before, draft) -> draft.upgrade());
+            return change.get();
         } catch (ProblemException e) {
             if (!e.hasCode("malformed-room-link")) {
                 throw e;
@@ -238,7 +262,7 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
 
     private static Endpoint requireLimitable(Endpoint member, ChainState state) {
         if (state.member(member).orElseThrow(() -> notAMember(member, state)).isOwner()) {
-            throw new MalformedException("rights", "an owner has all of them: remove it, and invite it as a member");
+            throw new MalformedException("rights", member + " is an owner, and so has all rights. To limit it, remove it and invite it as a member");
         }
         return member;
     }

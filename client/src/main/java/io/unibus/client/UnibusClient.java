@@ -9,6 +9,7 @@ import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.ElasticPool;
 import io.unibus.client.invitation.InvitationStrings;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
@@ -134,6 +135,13 @@ public final class UnibusClient implements AutoCloseable {
     public BusRoom createRoom(
             Optional<Subject> subject, RoomPolicy policy, Optional<MemberName> ownName, MemberRights membersMay) {
         Room room = rooms.create(subject, policy, ownName, membersMay);
+        return whenGranted(directory.joinListed(room.roomId()));
+    }
+
+    /** Creates a queue that has children, signals and values from its beginning; see {@link Rooms#upgrade}. */
+    public BusRoom createUpgradedQueue(
+            Optional<Subject> subject, HistoryPolicy limits, Optional<MemberName> ownName, MemberRights membersMay) {
+        Room room = rooms.createUpgradedQueue(subject, limits, ownName, membersMay);
         return whenGranted(directory.joinListed(room.roomId()));
     }
 

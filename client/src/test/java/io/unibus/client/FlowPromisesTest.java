@@ -341,6 +341,15 @@ final class FlowPromisesTest {
     }
 
     @Test
+    void ownerWritesABatchAfterAChangeOfRights() {
+        long before = scene.room.history().last();
+
+        world.alice.in(scene.room).allow(world.bob.endpoint(), MemberRights.READ);
+
+        assertThat(scene.room.history().last()).isEqualTo(before + 1);
+    }
+
+    @Test
     void formerWorkerCannotCancelItsChild() {
         world.alice.in(scene.room).upgrade();
         ServiceHandle worker = scene.jobs(world.bob).work("work", job -> joinAll(job, List.of(CHILD)));

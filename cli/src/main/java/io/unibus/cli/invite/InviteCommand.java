@@ -128,8 +128,8 @@ public final class InviteCommand extends InviterCommand {
             InvitationStrings strings = rooms.invitationStrings();
             Optional<RoomId> id = Optional.ofNullable(named).map(rooms::find);
             request.may()
-                    .ifPresent(rights -> firstLimit.confirm(
-                            rooms, id.orElseThrow(), rights, spec.commandLine().getErr()));
+                    .ifPresent(rights -> firstLimit.confirmInvitation(
+                            peer, rooms, id.orElseThrow(), rights, spec.commandLine().getErr()));
             NewInvitation made = strings.create(id.map(trusting::toRoom).orElse(trusting));
             print(made);
             if (named != null && noWait) {

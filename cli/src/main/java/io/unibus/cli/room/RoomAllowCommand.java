@@ -1,13 +1,20 @@
 package io.unibus.cli.room;
 
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.client.ClientException;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.Rooms;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.VerifiedChain;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.chain.MemberRights;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -75,10 +82,39 @@ final class RoomAllowCommand extends OneRoomCommand {
 
     private Optional<Endpoint> allow(Rooms rooms, RoomId room, MemberRights given) {
         Optional<Endpoint> endpoint = Optional.ofNullable(member).map(text -> memberIn(rooms, room, text));
-        firstLimit.confirm(rooms, room, given, spec.commandLine().getErr());
-        return rekeying(rooms, room, Set.of(), () -> {
+        Optional<ChainState> before = rooms.verify(room).map(VerifiedChain::state);
+        before.ifPresent(chain -> confirm(chain, endpoint, given));
+        var unused = rekeying(rooms, room, Set.of(), () -> {
             endpoint.ifPresentOrElse(one -> rooms.allow(room, one, given), () -> rooms.allowByDefault(room, given));
-            return endpoint;
+            return room;
         });
+        if (before.filter(chain -> chain.policy().isQueue()).isPresent()) {
+            writeBatch(room);
+        }
+        return endpoint;
+    }
+
+    private void confirm(ChainState chain, Optional<Endpoint> endpoint, MemberRights given) {
+        if (endpoint.filter(chain::isOwner).isPresent()) {
+            throw new FatalException(
+                    ExitCode.USAGE,
+                    member + " is an owner of " + chain.subject()
+                            + ", and so has all rights. To limit it, remove it and invite it as a member");
+        }
+        if (endpoint.isPresent() || !given.equals(MemberRights.ALL)) {
+            firstLimit.confirm(peer(), chain, given, spec.commandLine().getErr());
+        }
+    }
+
+    /**
+     * Writes a record without an effect, since a ledger knows new rights only once a batch names their link. It connects only now, so that
+     * no fault of the bus keeps an owner from taking a right away.
+     */
+    private void writeBatch(RoomId queue) {
+        try (UnibusClient bus = bus(peer().identity(), notices()).connect()) {
+            boolean unused = bus.room(queue).jobs().unschedule(UUID.randomUUID().toString());
+        } catch (ClientException e) {
+            notices().tell("the rights are signed, but the queue applies them only from its next write: " + e.getMessage());
+        }
     }
 }

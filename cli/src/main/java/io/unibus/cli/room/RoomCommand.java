@@ -141,30 +141,15 @@ public final class RoomCommand extends BaseCommand {
             Room created = withRooms(
                     identity,
                     client,
-                    rooms -> rooms.create(Optional.ofNullable(subject), policy(), memberName, membersMay));
-            if (flows) {
-                upgrade(identity, client, created);
-            } else {
-                print(created);
-            }
-        }
-
-        private void upgrade(Identity identity, ControlPlaneClient client, Room created) {
+                    rooms -> flows
+                            ? rooms.createUpgradedQueue(
+                                    Optional.ofNullable(subject), policy().history().orElseThrow(), memberName, membersMay)
+                            : rooms.create(Optional.ofNullable(subject), policy(), memberName, membersMay));
             RoomUsage usage = RoomUsage.none(created.policy());
-            usage.showFlows(true);
-            try {
-                Room upgraded = withRooms(identity, client, rooms -> {
-                    rooms.upgrade(created.roomId());
-                    return client.room(created.roomId());
-                });
-                print(upgraded, usage);
-            } catch (ClientException e) {
-                notices()
-                        .tell(
-                                "the queue was created, but its upgrade has failed: repeat that with `unibus room upgrade "
-                                        + created.subject() + "`");
-                throw e;
+            if (flows) {
+                usage.showFlows(true);
             }
+            print(created, usage);
         }
 
         private RoomPolicy policy() {

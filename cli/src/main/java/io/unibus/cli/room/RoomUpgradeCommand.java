@@ -1,11 +1,13 @@
 package io.unibus.cli.room;
 
+import io.unibus.cli.terminal.ConfirmationPrompt;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.Rooms;
 import io.unibus.protocol.RoomId;
 import java.util.Set;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** {@code unibus room upgrade}: gives a queue children, signals and values. */
 @Command(
@@ -17,6 +19,9 @@ import picocli.CommandLine.Command;
         },
         footer = {"", "Example:", "  unibus room upgrade team.jobs"})
 final class RoomUpgradeCommand extends OneRoomCommand {
+    @Mixin
+    private final ConfirmationPrompt confirmation = new ConfirmationPrompt();
+
     @Override
     void run(Identity identity, ControlPlaneClient client, RoomId room) {
         boolean isChanged = withRooms(identity, client, rooms -> upgrade(rooms, room));
@@ -37,6 +42,9 @@ final class RoomUpgradeCommand extends OneRoomCommand {
         if (hasFlows(rooms, room)) {
             return false;
         }
+        confirmation.askAtTerminal(
+                spec.commandLine().getErr(),
+                "An upgrade cannot be undone, and shuts out members with unibus 0.3.0 or earlier. Go on?");
         return rekeying(rooms, room, Set.of(), () -> {
             rooms.upgrade(room);
             notices()

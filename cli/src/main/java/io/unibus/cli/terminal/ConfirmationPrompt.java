@@ -34,6 +34,17 @@ public final class ConfirmationPrompt {
         }
     }
 
+    /** Asks like {@link #require} if a person can answer, and lets a script go on. */
+    public void askAtTerminal(PrintWriter out, String question) {
+        if (TerminalProbe.isTerminal(TerminalProbe.INPUT)) {
+            require(out, question);
+        }
+    }
+
+    public boolean isAnswered() {
+        return yes;
+    }
+
     private static String readAnswer() {
         try {
             String line = new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine();

@@ -1,7 +1,6 @@
 package io.unibus.gateway.operation;
 
 import io.unibus.client.BusRoom;
-import io.unibus.client.ClientException;
 import io.unibus.client.RoomRef;
 import io.unibus.client.VerifiedChain;
 import io.unibus.gateway.json.Json;
@@ -45,26 +44,12 @@ final class RoomOperations {
                     policy.history().orElse(new HistoryPolicy(DEFAULT_HISTORY_AGE, DEFAULT_HISTORY_BYTES)));
         }
         Optional<Subject> subject = params.text("subject").map(Subject::new);
-        BusRoom room = request.client()
-                .createRoom(
-                        subject,
-                        policy,
-                        Params.name(params),
-                        Params.rights(params, "members_may").orElse(MemberRights.ALL));
-        if (flows) {
-            upgradeNew(room);
-        }
-        return view(room);
-    }
-
-    private static void upgradeNew(BusRoom queue) {
-        try {
-            queue.upgrade();
-        } catch (ClientException e) {
-            throw GatewayException.of(e)
-                    .after("The queue " + queue.id().value()
-                            + " was created, but its upgrade has failed. Open it and upgrade it again.");
-        }
+        Optional<MemberName> name = Params.name(params);
+        MemberRights membersMay = Params.rights(params, "members_may").orElse(MemberRights.ALL);
+        return view(
+                flows
+                        ? request.client().createUpgradedQueue(subject, policy.history().orElseThrow(), name, membersMay)
+                        : request.client().createRoom(subject, policy, name, membersMay));
     }
 
     private static JsonMap view(BusRoom room) {

@@ -146,11 +146,6 @@ public final class GatewayException extends RuntimeException {
         return new GatewayException(code, number, getMessage(), getCause(), details.with(name, value));
     }
 
-    /** Returns this error with sentences before its message, which say what the request has already done. */
-    public GatewayException after(String done) {
-        return new GatewayException(code, number, done + " " + getMessage(), getCause(), details);
-    }
-
     /** Returns its further fields. */
     public JsonMap details() {
         return details;

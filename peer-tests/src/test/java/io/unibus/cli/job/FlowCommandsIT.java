@@ -72,6 +72,7 @@ final class FlowCommandsIT {
         assertThat(succeed("room upgrade plain")).contains("already");
         assertThat(succeed("room show plain --json")).contains("\"flows\":true", "\"epoch\":2");
         succeed("room create fresh --queue --flows --history-bytes 8M");
+        assertThat(succeed("room show fresh --json")).contains("\"epoch\":1");
         assertThat(succeed("room show fresh")).contains("FLOWS").endsWith("yes");
     }
 

@@ -8,9 +8,12 @@ import io.unibus.client.CallException;
 import io.unibus.client.ChangedClient;
 import io.unibus.client.ClientException;
 import io.unibus.client.ClientListener;
+import io.unibus.client.From;
 import io.unibus.client.Identity;
+import io.unibus.client.MessageHistory;
 import io.unibus.client.Profile;
 import io.unibus.client.Receipt;
+import io.unibus.client.Rooms;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnibusClientBuilder;
 import io.unibus.client.call.CallReply;
@@ -22,6 +25,7 @@ import io.unibus.gateway.port.TcpTarget;
 import io.unibus.node.TestNode;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.UserRole;
 import io.unibus.protocol.chain.MemberRights;
@@ -64,6 +68,10 @@ final class RightsIT {
             asAlice("room invite prod --name bob " + bob.endpoint(), node);
             assertThat(run("room allow prod bob read --profile DIR/alice").err())
                     .contains("first limit", "--yes");
+            assertThat(run("room allow prod " + alice().endpoint() + " read --profile DIR/alice").err())
+                    .contains("is an owner of prod")
+                    .doesNotContain("malformed");
+            limitRoomsWithJobs(node);
             admitGuest(node);
             takeRightsFromRunningCalls(node);
             assertNodeFollowsRights(node);
@@ -80,6 +88,31 @@ final class RightsIT {
             assertThat(asAlice("room members prod --json", node))
                     .contains("\"may\":\"read\"", "\"may\":\"call:search\"");
         }
+    }
+
+    private void limitRoomsWithJobs(TestNode node) {
+        asAlice("room create work --history 1h", node);
+        asAlice("job submit work upper accepted", node);
+        String invite = "room invite work " + bob.endpoint() + " --profile DIR/alice --may ";
+        assertThat(run(invite + "read").err()).contains("would be lost: 1", "--yes");
+        assertThat(run(invite + "all").err()).contains("not signed");
+        try (UnibusClient owner = connect(node, alice(), Optional.empty())) {
+            assertThatThrownBy(() -> owner.room("work").allow(bob.endpoint(), MemberRights.ALL))
+                    .hasMessageContaining("open jobs (1)");
+        }
+        asAlice("room allow work --members-may read --yes", node);
+        asAlice("room delete work --yes", node);
+
+        RoomId queue = new Rooms(node.client(alice()), alice())
+                .createUpgradedQueue(
+                        Optional.empty(), new HistoryPolicy(Duration.ofHours(1), 1 << 20), Optional.empty(), MemberRights.ALL)
+                .roomId();
+        asAlice("room allow " + queue + " --members-may read", node);
+        try (UnibusClient owner = connect(node, alice(), Optional.empty());
+                MessageHistory log = owner.room(queue).history(From.beginning())) {
+            assertThat(log.iterator()).as("a batch that names the new link").hasNext();
+        }
+        asAlice("room delete --yes " + queue, node);
     }
 
     private void admitGuest(TestNode node) {

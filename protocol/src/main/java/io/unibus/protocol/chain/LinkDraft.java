@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -147,14 +146,12 @@ public final class LinkDraft {
     }
 
     /**
-     * Changes the rights of members. Owners keep all, and those who are removed lose their entries. The room's first limit makes this link
-     * and all later ones of version 2.
+     * Changes the rights of members. Owners keep all, and those who are removed lose their entries. The room's first entry or lower default makes
+     * this link and all later ones of version 2.
      */
     public LinkDraft rights(UnaryOperator<RightsTable> change) {
         RightsTable table = change.apply(rights.orElse(RightsTable.UNLIMITED));
-        boolean limits = Stream.concat(Stream.of(table.byDefault()), table.entries().values().stream())
-                .anyMatch(given -> !given.equals(MemberRights.ALL));
-        if (limits || rights.isPresent()) {
+        if (!table.equals(RightsTable.UNLIMITED) || rights.isPresent()) {
             rights = Optional.of(RightsTable.decode(table.encode())); // nothing is signed that readers would refuse
         }
         return this;

@@ -52,11 +52,19 @@ public final class MemberRights {
                 if (!WORD.matcher(word).matches()) {
                     throw new MalformedException(
                             "rights",
-                            "give read, all, or a list of send, call, call:NAME, serve and serve:NAME, such as send,call:deploy,serve:tcp/*");
+                            shown(word) + " is no right: give read, all, or a list of send, call, call:NAME, serve and serve:NAME, such as send,call:deploy,serve:tcp/*");
                 }
                 yield Stream.of(word);
             }
         };
+    }
+
+    /** Quotes a wrong word, but none that is as long as a seed or could control a terminal. */
+    private static String shown(String word) {
+        if (word.isEmpty()) {
+            return "an empty word";
+        }
+        return word.matches("\\P{C}{1,56}") ? "'" + word + "'" : "a word of " + word.length() + " characters";
     }
 
     /** Returns whether the member may send messages and files. */

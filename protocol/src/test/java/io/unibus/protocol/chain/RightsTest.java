@@ -33,7 +33,7 @@ final class RightsTest {
     private final TestPeer bob = new TestPeer("bob");
     private final TestPeer carol = new TestPeer("carol");
     private final TestChain chain =
-            TestChain.create(alice, "rights").invite(alice, bob, "all").invite(alice, carol, "send,call:a*");
+            TestChain.create(alice, "rights").invite(alice, bob).invite(alice, carol, "send,call:a*");
 
     @ParameterizedTest
     @CsvSource(
@@ -49,6 +49,18 @@ final class RightsTest {
             })
     void otherListsAreRefused(String typed) {
         assertThatThrownBy(() -> MemberRights.parse(typed)).isInstanceOf(MalformedException.class);
+    }
+
+    @Test
+    void refusalNamesTheWrongWordUnlessItCouldBeASecret() {
+        assertThatThrownBy(() -> MemberRights.parse("send, cal:db")).hasMessageContaining("'cal:db' is no right");
+        assertThatThrownBy(() -> MemberRights.parse("SU" + "A".repeat(56))).hasMessageNotContaining("SUA");
+    }
+
+    @Test
+    void grantOfAllIsSignedBeforeTheFirstLimit() {
+        assertThat(TestChain.create(alice, "all").invite(alice, bob, "all").state().rights())
+                .contains(RightsTable.UNLIMITED.with(bob.endpoint, MemberRights.ALL));
     }
 
     @Test

@@ -150,6 +150,13 @@ public final class RoomQueue implements JobEngine {
         live.wake();
     }
 
+    /** {@inheritDoc} A ledger knows a link only once a batch names it, so this writes an empty one. */
+    @Override
+    public void applyRights() {
+        idling.awaitStart();
+        var unused = log.writer().writeAndAwait(new PendingWrite());
+    }
+
     @Override
     public boolean isQueue() {
         return true;

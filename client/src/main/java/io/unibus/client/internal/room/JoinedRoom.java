@@ -28,6 +28,7 @@ import io.unibus.client.internal.queue.log.QueueHost;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.receive.ReadStart;
 import io.unibus.client.internal.runtime.ClientFailures;
+import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobSalvage;
 import io.unibus.client.reading.ManualSubscription;
 import io.unibus.protocol.BusSubjects;
@@ -171,6 +172,28 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
                 "room-not-a-queue",
                 "Room " + room.subject()
                         + " limits its members, so it carries no jobs. Use calls here, or create a queue for the jobs.");
+    }
+
+    /** Refuses a first limit that would end open jobs. It reads them apart, since a limit ends a room whose jobs have begun. */
+    public void requireNoJobsToLose() {
+        if (epochs.isEmpty() || !JobEngine.endsAtFirstLimit(epochs.get().sealingState())) {
+            return;
+        }
+        JobEngine reader = historyJobs(epochs.get());
+        try {
+            long open = reader.list().stream()
+                    .filter(job -> job.state() == JobInfo.State.WAITING || job.state() == JobInfo.State.RUNNING)
+                    .count();
+            if (open > 0) {
+                throw new ProblemException(
+                        409,
+                        "room-not-a-queue",
+                        "Room " + room.subject() + " is no queue, so its first limit would end its open jobs (" + open
+                                + ") for good. Let them end, or give them up with `unibus room allow --yes`.");
+            }
+        } finally {
+            reader.close(new ClientClosedException("the jobs have been counted"));
+        }
     }
 
     /** Reads what is left of a queue. It does not begin the jobs, which would end the room if the queue is damaged. */
