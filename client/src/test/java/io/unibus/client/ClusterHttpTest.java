@@ -89,6 +89,20 @@ final class ClusterHttpTest {
         assertThat(client.preferred()).isEqualTo(second.url());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {502, 504})
+    void proxyThatHasLostItsNodeIsLeftButNoWriteIsRepeated(int status) {
+        first.answerWith("GET /status", status, "text/html", "down");
+        second.answerWith("GET /status", 200, "application/json", OK);
+        second.answerWith("POST /rooms", status, "text/html", "down");
+
+        assertThat(client.request("GET", "/status", new byte[0])).asString().isEqualTo(OK);
+        assertThatExceptionOfType(OutcomeUnknownException.class)
+                .isThrownBy(() -> client.request("POST", "/rooms", new byte[0]));
+        assertThat(first.requests()).hasSize(1);
+        assertThat(client.preferred()).isEqualTo(first.url());
+    }
+
     @Test
     void anotherIsAskedWhenANodeCannotDecide() throws IOException {
         FakeNode undecided = FakeNode.start();

@@ -38,13 +38,19 @@ public record AnswerHead(int status, boolean isHttp11, Map<String, List<String>>
 
     static Map<String, List<String>> readHeaders(InputStream in) throws IOException {
         Map<String, List<String>> headers = new HashMap<>();
+        List<String> values = new ArrayList<>();
         int left = MAX_BYTES;
         for (String line = readLine(in, left); !line.isEmpty(); line = readLine(in, left)) {
             left -= line.length();
             int colon = line.indexOf(':');
-            if (colon > 0) {
-                headers.computeIfAbsent(line.substring(0, colon).toLowerCase(Locale.ROOT), name -> new ArrayList<>())
-                        .add(line.substring(colon + 1).strip());
+            if (line.startsWith(" ") || line.startsWith("\t")) { // continues the last header (RFC 9112, 5.2)
+                if (!values.isEmpty()) {
+                    values.add((values.remove(values.size() - 1) + " " + line.strip()).strip());
+                }
+            } else if (colon > 0) {
+                values = headers.computeIfAbsent(
+                        line.substring(0, colon).toLowerCase(Locale.ROOT), name -> new ArrayList<>());
+                values.add(line.substring(colon + 1).strip());
             }
         }
         return headers;

@@ -2,6 +2,7 @@ package io.unibus.client.internal.http;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.ClientException;
+import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
@@ -19,7 +20,7 @@ import java.util.function.Function;
 /**
  * Sends requests to any node of a cluster. Stays with one node as long as it answers. Tries the next one when a node
  * cannot be reached, is not trusted, cannot decide now or has another time, since it has then changed nothing; does not repeat a
- * write of unknown outcome. Thread-safe.
+ * write of unknown outcome, but sends the next request elsewhere. A proxy that has lost its node counts as that node. Thread-safe.
  */
 public final class ClusterHttp {
     private static final int UNAVAILABLE = 503;
@@ -179,13 +180,16 @@ public final class ClusterHttp {
                 ClientLog.debug("passed over a node: {0}", e.finding());
                 distrust = distrust.or(() -> Optional.of(e));
                 putLast(node);
+            } catch (OutcomeUnknownException e) {
+                putLast(node);
+                throw e;
             } catch (ProblemException e) {
                 if (e.hasCode("signature-outdated")) {
                     wrongClock = Optional.of(e);
                     putLast(node);
                     continue;
                 }
-                if (e.status() != UNAVAILABLE) {
+                if (e.status() != UNAVAILABLE && !NodeHttp.isOfProxy(e)) {
                     throw e;
                 }
                 answered = node.url() + " answers: " + e.getMessage() + "; and ";

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -15,6 +16,7 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -51,16 +53,23 @@ final class HttpConnection implements AutoCloseable {
      */
     static HttpConnection open(URI url, Optional<HttpProxy> proxy, Optional<SSLContext> tls, Duration limit)
             throws IOException {
+        int defaultPort = tls.isPresent() ? 443 : 80;
+        int port = url.getPort() < 0 ? defaultPort : url.getPort();
         HttpConnection connection;
         try {
-            connection = new HttpConnection(SocketChannel.open());
-        } catch (IOException e) {
+            connection = dial(
+                    proxy.map(HttpProxy::address)
+                            .orElseGet(() -> InetSocketAddress.createUnresolved(url.getHost(), port)),
+                    limit);
+        } catch (SocketTimeoutException e) {
+            throw new ConnectTimeoutException();
+        } catch (IOException | IllegalArgumentException e) { // the latter for a port that is too high
             throw unconnected(url, e);
         }
         try {
-            connection.connect(url, proxy, tls, limit);
+            connection.begin(url, port, proxy, tls);
             return connection;
-        } catch (IOException | RuntimeException e) { // the latter for an address of a kind that the host lacks
+        } catch (IOException | RuntimeException e) {
             connection.close();
             throw connection.alarm.hasRung() ? new ConnectTimeoutException() : unconnected(url, e);
         }
@@ -77,17 +86,16 @@ final class HttpConnection implements AutoCloseable {
         return unconnected;
     }
 
-    private void connect(URI url, Optional<HttpProxy> proxy, Optional<SSLContext> tls, Duration limit)
-            throws IOException {
-        int defaultPort = tls.isPresent() ? 443 : 80;
-        int port = url.getPort() < 0 ? defaultPort : url.getPort();
-        InetSocketAddress firstHop =
-                proxy.map(HttpProxy::resolve).orElseGet(() -> new InetSocketAddress(url.getHost(), port));
-        if (firstHop.isUnresolved()) {
-            throw new IOException("the host name cannot be resolved");
-        }
-        alarm.ringIn(limit);
-        channel.connect(firstHop);
+    /** Connects, and leaves the rest of the time for the tunnel and for TLS. */
+    private static HttpConnection dial(InetSocketAddress hop, Duration limit) throws IOException {
+        List<InetAddress> addresses = HostDialer.addressesOf(hop.getHostString());
+        long deadline = System.nanoTime() + limit.toNanos();
+        HttpConnection connection = new HttpConnection(HostDialer.connect(addresses, hop.getPort(), deadline));
+        connection.alarm.ringIn(Duration.ofNanos(deadline - System.nanoTime()));
+        return connection;
+    }
+
+    private void begin(URI url, int port, Optional<HttpProxy> proxy, Optional<SSLContext> tls) throws IOException {
         Socket socket = channel.socket();
         socket.setTcpNoDelay(true);
         if (tls.isEmpty()) {

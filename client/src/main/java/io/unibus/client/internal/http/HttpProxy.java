@@ -16,10 +16,6 @@ import java.util.Optional;
 public record HttpProxy(InetSocketAddress address, Optional<String> authorization) {
     static final int PASSWORD_REQUIRED = 407;
 
-    InetSocketAddress resolve() {
-        return address.isUnresolved() ? new InetSocketAddress(address.getHostString(), address.getPort()) : address;
-    }
-
     /** Returns the line of a request that has the password; empty text without one. */
     String loginHeader() {
         return authorization

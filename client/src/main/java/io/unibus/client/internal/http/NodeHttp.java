@@ -165,9 +165,12 @@ public final class NodeHttp {
      * proxy timed out.
      */
     private static boolean leavesOutcomeOpen(ProblemException e) {
-        return e.status() == 500
-                || e.hasCode("outcome-unknown")
-                || (e.status() > 500 && e.hasCode("http-" + e.status()));
+        return e.status() == 500 || e.hasCode("outcome-unknown") || isOfProxy(e);
+    }
+
+    /** Returns whether a proxy has answered in place of its node, as with 502 or 504 (RFC 9110, 15.6). */
+    static boolean isOfProxy(ProblemException e) {
+        return e.status() > 500 && e.hasCode("http-" + e.status());
     }
 
     /** Signs a request again if its refusal has confirmed a jump of the clock, as after the host's sleep. */

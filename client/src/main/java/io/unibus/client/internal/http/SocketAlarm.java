@@ -1,19 +1,24 @@
 package io.unibus.client.internal.http;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.internal.runtime.ElasticPool;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Closes a connection at a deadline. A socket's own time-out would end neither a write nor a trickle. It uses the timer of the Java
- * platform. Thread-safe.
+ * Closes a connection at a deadline. A socket's own time-out would end neither a write nor a trickle. Thread-safe.
  */
 final class SocketAlarm {
+    /** The timer of the Java platform would not do, since a program's callback can block it, even with a request. */
+    private static final ScheduledThreadPoolExecutor TIMERS = timers();
+
     private final Runnable close;
 
     @GuardedBy("this")
-    private CompletableFuture<Boolean> timer = CompletableFuture.completedFuture(false);
+    private @Nullable Future<?> timer;
 
     @GuardedBy("this")
     private long timerAt;
@@ -31,23 +36,40 @@ final class SocketAlarm {
         this.close = close;
     }
 
+    /** Returns an executor whose thread ends by itself after the last connection. */
+    private static ScheduledThreadPoolExecutor timers() {
+        ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(1, ElasticPool.named("unibus-http-timer"));
+        timers.setRemoveOnCancelPolicy(true);
+        timers.setKeepAliveTime(10, TimeUnit.SECONDS);
+        timers.allowCoreThreadTimeOut(true);
+        return timers;
+    }
+
     /** Moves the deadline. Only an earlier one costs a new timer. */
     synchronized void ringIn(Duration time) {
         deadline = System.nanoTime() + time.toNanos();
-        if (!isCancelled && (timer.isDone() || deadline - timerAt < 0)) {
-            timer.complete(false);
-            timer = new CompletableFuture<>();
+        if (!isCancelled && (timer == null || deadline - timerAt < 0)) {
+            stopTimer();
             timerAt = deadline;
-            var unused = timer.thenAccept(isDue -> {
-                if (isDue && rings()) {
-                    close.run();
-                }
-            });
-            var unusedToo = timer.completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS);
+            timer = TIMERS.schedule(this::closeIfDue, time.toNanos(), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private synchronized void stopTimer() {
+        if (timer != null) {
+            timer.cancel(false);
+            timer = null;
+        }
+    }
+
+    private void closeIfDue() {
+        if (rings()) {
+            close.run();
         }
     }
 
     private synchronized boolean rings() {
+        stopTimer();
         long left = deadline - System.nanoTime();
         if (left > 0) {
             ringIn(Duration.ofNanos(left));
@@ -63,6 +85,6 @@ final class SocketAlarm {
 
     synchronized void cancel() {
         isCancelled = true;
-        timer.complete(false);
+        stopTimer();
     }
 }

@@ -15,11 +15,13 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -69,6 +71,33 @@ final class ConnectionPoolTest {
         answer(socket, form);
 
         assertThat(bodyOf(second)).isEqualTo("hello");
+    }
+
+    @Test
+    void foldedLineContinuesItsHeader() throws IOException {
+        assertThat(AnswerHead.readHeaders(new ByteArrayInputStream(bytesOf(" stray: 1|A:| b|\tc: d|E: f||"))))
+                .isEqualTo(Map.of("a", List.of("b c: d"), "e", List.of("f")));
+    }
+
+    @Test
+    void laterAddressIsTriedIfTheFirstRefuses() throws IOException {
+        List<InetAddress> addresses = List.of(InetAddress.getAllByName("127.0.14.1")[0], server.getInetAddress());
+        long deadline = System.nanoTime() + HangLimit.DURATION.toNanos();
+
+        try (SocketChannel channel = HostDialer.connect(addresses, server.getLocalPort(), deadline)) {
+            assertThat(channel.getRemoteAddress()).isEqualTo(server.getLocalSocketAddress());
+        }
+    }
+
+    @Test
+    void requestOnTheTimerOfThePlatformTimesOut() {
+        NodeRequest request = new NodeRequest("GET", url, Map.of(), new byte[0], Duration.ofMillis(100));
+
+        assertThat(CompletableFuture.supplyAsync(
+                        () -> catchThrowable(() -> pool.send(request)),
+                        CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS, Runnable::run)))
+                .succeedsWithin(HangLimit.DURATION)
+                .isInstanceOfAny(SocketTimeoutException.class, ConnectTimeoutException.class);
     }
 
     @Test
