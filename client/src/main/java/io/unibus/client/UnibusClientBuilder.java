@@ -20,6 +20,7 @@ import io.unibus.client.internal.runtime.ThreadRuntime;
 import io.unibus.client.internal.state.ClientState;
 import io.unibus.client.internal.state.MemoryPins;
 import io.unibus.client.internal.state.TransientRoomMemory;
+import io.unibus.client.internal.text.TypedUrl;
 import io.unibus.client.internal.token.InviterAddress;
 import io.unibus.protocol.BusSubjects;
 import java.net.URI;
@@ -93,12 +94,12 @@ public final class UnibusClientBuilder {
     }
 
     private static URI urlIn(ProfilePlaces environment) {
+        String url = environment.variable("UNIBUS_URL").orElse("").strip();
         try {
-            return ProfileText.ofNode(
-                    URI.create(environment.variable("UNIBUS_URL").orElse("").strip()));
+            return ProfileText.ofNode(URI.create(url));
         } catch (IllegalArgumentException e) {
             throw new IdentityException(
-                    "UNIBUS_IDENTITY needs the URL of a node in UNIBUS_URL, like http://127.0.0.1:8420");
+                    "UNIBUS_IDENTITY needs the URL of a node in UNIBUS_URL, like http://127.0.0.1:8420" + TypedUrl.advice(url));
         }
     }
 

@@ -5,6 +5,7 @@ import io.unibus.cli.value.GivenPath;
 import io.unibus.cli.value.TypedDuration;
 import io.unibus.client.From;
 import io.unibus.client.internal.text.TypedPath;
+import io.unibus.client.internal.text.TypedUrl;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.Subject;
@@ -158,7 +159,7 @@ public final class ArgumentConverters {
             } catch (URISyntaxException e) {
                 // refused below, like a URI of another kind
             }
-            throw new TypeConversionException("a node's URL is like http://127.0.0.1:8420, not '" + text + "'");
+            throw new TypeConversionException("a node's URL is like http://127.0.0.1:8420, not '" + text + "'" + TypedUrl.advice(text));
         }
     }
 
@@ -174,7 +175,7 @@ public final class ArgumentConverters {
                 // refused below, like a URI of another kind
             }
             throw new TypeConversionException("the URL of a bus is like nats://127.0.0.1:4222, "
-                    + (text.contains("@") ? "without a user" : "not '" + text + "'"));
+                    + (text.contains("@") ? "without a user" : "not '" + text + "'" + TypedUrl.advice(text)));
         }
 
         private static boolean isBusScheme(@Nullable String scheme) {

@@ -18,19 +18,34 @@ public record HttpTarget(URI url) {
     private static final Pattern ESCAPE = Pattern.compile("%(?:[uU]00)?(\\p{XDigit}{2})");
     private static final int MAX_DECODINGS = 4;
 
+    /** Matches a name with an underscore, as containers have them. {@link URI} finds neither host nor port in it. */
+    private static final Pattern UNDERSCORED = Pattern.compile("(?=.*_)(?<host>[\\w.-]+)(?::(?<port>\\d{1,5}))?");
+
     /**
      * Parses a URL.
      *
      * @throws IllegalArgumentException with a text that does not repeat the URL, which may hold a secret
      */
     public static HttpTarget parse(String text) {
-        return uriOf(text)
+        HttpTarget target = uriOf(text)
                 .filter(url -> "http".equals(url.getScheme()) || "https".equals(url.getScheme()))
-                .filter(url -> url.getHost() != null && url.getPort() <= 0xFFFF)
+                .filter(url -> url.getHost() != null || underscored(url).isPresent())
                 .filter(url -> url.getUserInfo() == null && url.getFragment() == null)
                 .map(HttpTarget::new)
+                .filter(parsed -> parsed.port() <= 0xFFFF)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "it must be a URL like http://127.0.0.1:8000/api, without a user or a fragment"));
+        if (target.isSecure() && underscored(target.url).isPresent()) {
+            throw new IllegalArgumentException(
+                    "no certificate is valid for a host name with an underscore: give the host an alias without one");
+        }
+        return target;
+    }
+
+    private static Optional<Matcher> underscored(URI url) {
+        return Optional.ofNullable(url.getRawAuthority())
+                .map(UNDERSCORED::matcher)
+                .filter(Matcher::matches);
     }
 
     private static Optional<URI> uriOf(String text) {
@@ -89,16 +104,24 @@ public record HttpTarget(URI url) {
 
     /** Returns the name or address of the server, without the brackets of IPv6. */
     String host() {
-        return url.getHost().replace("[", "").replace("]", "");
+        return hostInUrl().replace("[", "").replace("]", "");
     }
 
-    int port() {
-        return url.getPort() >= 0 ? url.getPort() : defaultPort();
+    public String hostInUrl() {
+        return underscored(url).map(name -> name.group("host")).orElseGet(url::getHost);
+    }
+
+    public int port() {
+        int given = underscored(url)
+                .map(name -> name.group("port"))
+                .map(Integer::parseInt)
+                .orElseGet(url::getPort);
+        return given >= 0 ? given : defaultPort();
     }
 
     /** Returns the value of {@code Host}. */
     public String authority() {
-        return url.getHost() + (port() == defaultPort() ? "" : ":" + port());
+        return hostInUrl() + (port() == defaultPort() ? "" : ":" + port());
     }
 
     private int defaultPort() {

@@ -63,6 +63,20 @@ final class HttpTargetTest {
     }
 
     @Test
+    void hostMayHaveAnUnderscoreWithoutTls() {
+        HttpTarget target = HttpTarget.parse("http://model_api:8000/v1");
+
+        assertThat(target.host()).isEqualTo("model_api");
+        assertThat(target.port()).isEqualTo(8000);
+        assertThat(HttpTarget.parse("http://model_api").authority()).isEqualTo("model_api");
+        assertThatIllegalArgumentException().isThrownBy(() -> HttpTarget.parse("http://user@model_api"));
+        assertThatIllegalArgumentException().isThrownBy(() -> HttpTarget.parse("http://model_api:70000"));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> HttpTarget.parse("https://model_api"))
+                .withMessageContaining("underscore");
+    }
+
+    @Test
     void queryOfTheOperatorIsNotExtended() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> target("/api?user=guest").resolve("?user=root"));

@@ -6,6 +6,7 @@ import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
 import io.unibus.client.internal.runtime.CheckedClock;
+import io.unibus.client.internal.text.TypedUrl;
 import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.Headers;
 import io.unibus.protocol.MalformedException;
@@ -295,7 +296,7 @@ public final class NodeHttp {
                 || url.getRawUserInfo() != null
                 || url.getRawQuery() != null
                 || url.getRawFragment() != null) {
-            throw new MalformedException("url", "a node's URL is like http://127.0.0.1:8420");
+            throw new MalformedException("url", "a node's URL is like http://127.0.0.1:8420" + TypedUrl.advice(url.toString()));
         }
         String text = url.toString();
         return URI.create(text.endsWith("/") ? text.substring(0, text.length() - 1) : text);

@@ -3,6 +3,7 @@ package io.unibus.client.internal.profile;
 import io.unibus.client.internal.text.SavedText;
 import io.unibus.client.internal.text.Setting;
 import io.unibus.client.internal.text.SettingLines;
+import io.unibus.client.internal.text.TypedUrl;
 import io.unibus.client.internal.text.UnclearTextException;
 import java.io.ByteArrayInputStream;
 import java.net.URI;
@@ -93,7 +94,7 @@ public record ProfileText(String seed, List<URI> urls, List<X509Certificate> aut
         try {
             return new URI(text);
         } catch (URISyntaxException e) {
-            throw malformedUrl();
+            throw malformedUrl(text);
         }
     }
 
@@ -105,13 +106,13 @@ public record ProfileText(String seed, List<URI> urls, List<X509Certificate> aut
                 || url.getRawQuery() != null
                 || url.getRawFragment() != null
                 || url.toString().contains(",")) {
-            throw malformedUrl();
+            throw malformedUrl(url.toString());
         }
         return URI.create(url.toString().replaceFirst("/$", ""));
     }
 
-    private static IllegalArgumentException malformedUrl() {
-        return new IllegalArgumentException("one of its URLs is not like https://bus.example.com:8420");
+    private static IllegalArgumentException malformedUrl(String url) {
+        return new IllegalArgumentException("one of its URLs is not like https://bus.example.com:8420" + TypedUrl.advice(url));
     }
 
     private static X509Certificate certificate(List<String> base64, int number) {

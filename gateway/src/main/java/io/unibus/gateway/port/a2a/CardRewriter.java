@@ -1,10 +1,10 @@
 package io.unibus.gateway.port.a2a;
 
+import io.unibus.gateway.forward.HttpTarget;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.json.MalformedJsonException;
 import io.unibus.gateway.port.http.TargetServer;
-import java.net.URI;
 import java.net.URL;
 import java.util.List;
 import java.util.Locale;
@@ -85,11 +85,10 @@ final class CardRewriter {
     }
 
     private boolean namesServer(Matcher url) {
-        URI target = server.url();
+        HttpTarget target = new HttpTarget(server.url());
         String port = Objects.requireNonNullElse(url.group("port"), defaultPort(url.group("scheme")));
-        boolean hasPort = port.equals(
-                target.getPort() < 0 ? defaultPort(target.getScheme()) : Integer.toString(target.getPort()));
-        boolean hasHost = url.group("host").equalsIgnoreCase(target.getHost())
+        boolean hasPort = port.equals(Integer.toString(target.port()));
+        boolean hasHost = url.group("host").equalsIgnoreCase(target.hostInUrl())
                 || THIS_MACHINE.matcher(url.group("host")).matches();
         return (hasHost && hasPort) || url.group("origin").equalsIgnoreCase(listener);
     }
