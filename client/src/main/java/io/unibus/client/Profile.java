@@ -5,6 +5,7 @@ import io.unibus.client.internal.profile.ProfileFile;
 import io.unibus.client.internal.profile.ProfileLine;
 import io.unibus.client.internal.profile.ProfilePlaces;
 import io.unibus.client.internal.profile.ProfileText;
+import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.text.UnclearTextException;
 import java.io.IOException;
 import java.net.URI;
@@ -71,6 +72,9 @@ public final class Profile {
     static Profile load(ProfilePlaces places) {
         Optional<String> secret = places.secret();
         if (secret.isEmpty()) {
+            places.emptyChoice()
+                    .ifPresent(empty ->
+                            ClientLog.warn("{0}, so the default profile applies: give it a value, or unset it", empty));
             return load(places.chosen());
         }
         try {

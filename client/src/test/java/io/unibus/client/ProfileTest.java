@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -146,6 +147,28 @@ final class ProfileTest {
         for (int length = 20; length < line.length(); length++) {
             refuses(line.substring(0, length), "damaged or incomplete");
         }
+    }
+
+    @Test
+    void refusalSaysWhatWasGivenInPlaceOfAProfile() throws IOException {
+        Profile saved = Profile.create(directory.resolve("default"), identity, URLS, List.of());
+
+        refuses(Base64.getEncoder().encodeToString(saved.export().getBytes(StandardCharsets.UTF_8)), "in base64");
+        refuses(Base64.getMimeEncoder().encodeToString(Files.readAllBytes(saved.file())), "in base64");
+        refuses("/run/secrets/worker\n", "is a path");
+        refuses("export UNIBUS_PROFILE_SECRET='" + saved.export() + "'", "NAME=value");
+        refuses("WORKER=" + saved.export(), "NAME=value");
+        refuses("unibus1" + "0a".repeat(60), "is an invitation");
+        refuses(Files.readString(saved.file()).replace("a.example", "bus_node"), "underscore");
+    }
+
+    @Test
+    void emptyVariableIsNamedUnlessAnotherChoosesTheIdentity() {
+        assertThat(new ProfilePlaces(Map.of(Profile.SECRET_VARIABLE, "")).emptyChoice())
+                .contains("UNIBUS_PROFILE_SECRET is set but empty");
+        assertThat(new ProfilePlaces(Map.of(Profile.SECRET_VARIABLE, "x", "UNIBUS_PROFILE", "")).emptyChoice())
+                .isEmpty();
+        assertThat(new ProfilePlaces(Map.of()).emptyChoice()).isEmpty();
     }
 
     @Test

@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -89,7 +91,8 @@ public final class PeerOptions {
             throw new CommandLine.ParameterException(
                     command.commandLine(),
                     "an identity is missing: run `unibus join` with an invitation, or give --profile NAME or"
-                            + " --identity FILE");
+                            + " --identity FILE"
+                            + emptyVariables());
         }
         Profile loaded = profile.load();
         // Beside UNIBUS_IDENTITY, UNIBUS_STATE is the state of that identity.
@@ -100,6 +103,13 @@ public final class PeerOptions {
                 choice.addressFor(loaded, profile).forPeer(),
                 () -> state.orElseGet(loaded::stateDirectory),
                 transport::applyTo);
+    }
+
+    private static String emptyVariables() {
+        return Stream.of(Profile.SECRET_VARIABLE, "UNIBUS_PROFILE", "UNIBUS_IDENTITY")
+                .filter(name -> "".equals(System.getenv(name)))
+                .map(name -> "; " + name + " is set but empty")
+                .collect(Collectors.joining());
     }
 
     private static Optional<Path> nonEmpty(@Nullable Path path) {

@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
@@ -39,7 +41,44 @@ public final class ProfileLine {
     public static ProfileText parse(byte[] content) throws UnclearTextException {
         String text = SavedText.decode(content, MAX_TEXT_BYTES);
         String word = SavedText.unquote(SavedText.strip(text).replaceAll("\\s", ""));
-        return ProfileText.parse(word.startsWith(PREFIX) ? SavedText.decode(unpack(word), MAX_TEXT_BYTES) : text);
+        if (word.startsWith(PREFIX)) {
+            return ProfileText.parse(SavedText.decode(unpack(word), MAX_TEXT_BYTES));
+        }
+        try {
+            return ProfileText.parse(text);
+        } catch (IllegalArgumentException | UnclearTextException e) {
+            Optional<String> mistake = mistakeIn(word);
+            if (mistake.isPresent()) {
+                throw new IllegalArgumentException(mistake.get(), e);
+            }
+            throw e;
+        }
+    }
+
+    /** Returns what was given in place of a profile, if that is one of the usual slips. */
+    private static Optional<String> mistakeIn(String word) {
+        if (word.matches("(export)?UNIBUS_\\w+=.*|\\w+=[\"']?" + PREFIX + ".*")) {
+            return Optional.of("it is a whole line NAME=value, so leave out the name and the equals sign");
+        }
+        if (word.matches("(?i)(unibusjoin)?unibus[1-9][0-9a-z]{20}.*")) {
+            return Optional.of("it is an invitation, from which `unibus join` makes a profile");
+        }
+        if (isInBase64(word)) {
+            return Optional.of("it is a profile in base64, so decode it first");
+        }
+        if (word.matches("[^=#]*[/\\\\][^=#+]*|[\\w-]+\\.\\w+") && !word.contains("://") && !word.contains("-----")) {
+            return Optional.of("it is a path, which belongs in UNIBUS_PROFILE or --profile");
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isInBase64(String word) {
+        try {
+            String decoded = new String(Base64.getDecoder().decode(word), StandardCharsets.UTF_8);
+            return decoded.contains(PREFIX) || decoded.contains("seed=");
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 
     /** Returns whether a text, such as the name of a file, contains such a line. */

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -41,6 +42,14 @@ public record ProfilePlaces(Map<String, String> environment) {
     /** Returns the profile that the environment holds, unless it names another. */
     public Optional<String> secret() {
         return variable("UNIBUS_PROFILE").isPresent() ? Optional.empty() : variable(SECRET_VARIABLE);
+    }
+
+    /** Returns a clause about a variable for the identity that is empty, as a missing secret leaves it, unless another is set. */
+    public Optional<String> emptyChoice() {
+        List<String> names = List.of(SECRET_VARIABLE, "UNIBUS_PROFILE", "UNIBUS_IDENTITY");
+        return names.stream().anyMatch(name -> variable(name).isPresent())
+                ? Optional.empty()
+                : names.stream().filter(environment::containsKey).findFirst().map(name -> name + " is set but empty");
     }
 
     /** Returns whether the environment holds or names a profile, or the default one exists. */
