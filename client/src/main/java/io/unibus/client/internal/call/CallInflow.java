@@ -129,9 +129,14 @@ final class CallInflow {
                 || takenBytes - reportedBytes >= CallOutflow.WINDOW_BYTES / REPORT_SHARE;
     }
 
-    CallMessage.Ack acknowledge(CallId call, boolean mayBorrow) {
+    /** Returns the bytes beyond the usual window that it could use. */
+    long wantedGrowth() {
+        return hasEnded ? 0 : growth;
+    }
+
+    CallMessage.Ack acknowledge(CallId call, long offeredGrowth) {
         reportedParts = takenParts;
         reportedBytes = takenBytes;
-        return new CallMessage.Ack(call, received, takenParts, takenBytes, mayBorrow ? growth : 0);
+        return new CallMessage.Ack(call, received, takenParts, takenBytes, offeredGrowth);
     }
 }

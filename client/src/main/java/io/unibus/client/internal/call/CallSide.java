@@ -61,6 +61,7 @@ abstract class CallSide {
     private boolean isOver;
     private @Nullable CompletableFuture<Boolean> change;
     private long heardAt;
+    private long lastPartAt;
     private long ackAt = NEVER;
     private long probeAt = NEVER;
     private long probeDelay;
@@ -127,6 +128,7 @@ abstract class CallSide {
         route = null;
         if (left != null) {
             left.flow().close();
+            left.budget().withdrawOffer(this);
             left.leave(last.apply(left.id()));
         }
     }
@@ -137,6 +139,7 @@ abstract class CallSide {
             acknowledged(ack, now);
         } else if (message instanceof CallMessage.Part part) {
             ackSoon(now);
+            lastPartAt = now;
             if (in.accept(part, route != null && !route.budget().isFull())) {
                 partArrived();
             }
@@ -241,7 +244,7 @@ abstract class CallSide {
     /** Adds what is due to a frame, and wakes the channel again if more is. */
     void drainTo(FrameDraft frame, CallId call, long now) {
         if (owesAck) {
-            frame.add(in.acknowledge(call, mayBorrow()));
+            frame.add(in.acknowledge(call, offerGrowth(Objects.requireNonNull(route).budget(), now)));
             owesAck = false;
             ackAt = now + LONGEST_PAUSE;
             clock.wakeAt(ackAt);
@@ -257,6 +260,15 @@ abstract class CallSide {
         }
         drainItemsTo(frame, Objects.requireNonNull(route), now);
         expectAnswer(now);
+    }
+
+    /** Returns the growth to offer to the sender. An idle call leaves its share to others. */
+    private long offerGrowth(WindowBudget budget, long now) {
+        if (in.wantedGrowth() > 0 && now - lastPartAt < LONGEST_PAUSE && mayBorrow()) {
+            return budget.offer(this, in.wantedGrowth());
+        }
+        budget.withdrawOffer(this);
+        return 0;
     }
 
     private void drainItemsTo(FrameDraft frame, Route place, long now) {

@@ -194,7 +194,7 @@ final class CallerSide extends CallSide {
 
     @Override
     void otherEnded(CallMessage.End end) {
-        detach(call -> Optional.of(in.acknowledge(call, /* mayBorrow= */ false)));
+        detach(call -> Optional.of(in.acknowledge(call, /* offeredGrowth= */ 0)));
         if (end.code().isEmpty()) {
             end(Optional.empty());
             return;
