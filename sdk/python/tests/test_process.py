@@ -21,6 +21,18 @@ from tests.harness import (
 )
 from tests.test_sync import echo
 
+EARLY_SIGTERM = """
+import os, signal
+
+os.register_at_fork(after_in_child=lambda: os.kill(os.getpid(), signal.SIGTERM))  # runs before the library's hook
+from unibus._sigterm import on_sigterm
+
+with on_sigterm(lambda: None):
+    if os.fork() == 0:
+        os._exit(0)
+    print(os.waitstatus_to_exitcode(os.wait()[1]), signal.SIGTERM in signal.pthread_sigmask(signal.SIG_BLOCK, ()))
+"""
+
 FORKING_PROGRAM = """
 import asyncio, os, subprocess, sys, time, unibus
 
@@ -125,6 +137,11 @@ class EndTest(BusTest):
 
 
 class ForkTest(BusTest):
+    @asynchronous
+    async def test_sigterm_ends_the_child_of_a_draining_worker_in_its_first_moment(self) -> None:
+        async with program("-c", EARLY_SIGTERM) as process:
+            self.assertEqual(await next_line(process), "-15 False")
+
     @asynchronous
     async def test_forked_processes_use_the_room_of_their_parent_and_leave_no_gateway(self) -> None:
         launcher = script('echo $$ >>"$0.pids"; exec unibus "$@"')

@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator
 
 _listeners: list[Callable[[], object]] = []
 _installation = contextlib.ExitStack()
+_forking = threading.local()
 
 
 @contextlib.contextmanager
@@ -34,10 +35,21 @@ def _notify(number: int, frame: object) -> None:
         listener()
 
 
+def _hold_back() -> None:
+    """Blocks SIGTERM across a fork. Python would discard one that reaches the child before it has its own handler."""
+    _forking.has_blocked = bool(_listeners) and signal.SIGTERM not in signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGTERM})
+
+
+def _let_through() -> None:
+    if getattr(_forking, "has_blocked", False):
+        signal.pthread_sigmask(signal.SIG_UNBLOCK, {signal.SIGTERM})
+
+
 def _forget() -> None:
     """Lets SIGTERM end a handler's forked child, as `multiprocessing` expects."""
     _listeners.clear()
     _installation.close()
+    _let_through()
 
 
-os.register_at_fork(after_in_child=_forget)
+os.register_at_fork(before=_hold_back, after_in_parent=_let_through, after_in_child=_forget)
