@@ -10,8 +10,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.unibus.client.BusRoom;
 import io.unibus.client.CallException;
 import io.unibus.client.Identity;
+import io.unibus.client.ProblemException;
 import io.unibus.client.Rooms;
 import io.unibus.client.UnibusClient;
+import io.unibus.client.file.FileUpload;
+import io.unibus.client.file.RoomFiles;
+import io.unibus.client.file.StoredFile;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobRequest;
 import io.unibus.embeddednats.StoreSize;
@@ -42,6 +46,7 @@ import io.unibus.streams.jetstream.Freshness;
 import io.unibus.streams.jetstream.JetStreamClient;
 import io.unibus.streams.jetstream.KeyedStream;
 import io.unibus.testsupport.HangLimit;
+import io.unibus.testsupport.Polling;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -52,6 +57,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -257,6 +264,44 @@ final class FileStorageIT {
                 "the disk is free",
                 () -> StoreSize.of(Optional.of(directory.resolve("jetstream"))).bytes() < 2 << 20);
         assertThat(bob.reserve(1, 80, WEEK).missing()).containsExactly(new ChunkRange(0, 79));
+    }
+
+    @Test
+    void onlyAnOwnStalledUploadGivesWayToANewOne() {
+        bob.reserve(1, 21, WEEK);
+        alice.reserve(2, 50, WEEK);
+        alice.reserve(3, 30, WEEK);
+        alice.write(3, 0);
+        try (UnibusClient client =
+                UnibusClient.builder(node.http()).identity(ALICE).stateless().connect()) {
+            RoomFiles files = client.room(alice.room()).files();
+
+            StoredFile again = files.put(FileUpload.of("again", new byte[5 << 20]));
+
+            assertThat(files.listAll())
+                    .extracting(StoredFile::id)
+                    .containsExactlyInAnyOrder(id(1).hex(), id(2).hex(), again.id());
+        }
+    }
+
+    @Test
+    void uploadThatMovesKeepsItsSpace() {
+        alice.reserve(1, 80, WEEK);
+        try (UnibusClient client =
+                UnibusClient.builder(node.http()).identity(ALICE).stateless().connect()) {
+            RoomFiles files = client.room(alice.room()).files();
+            CompletableFuture<StoredFile> second =
+                    CompletableFuture.supplyAsync(() -> files.put(FileUpload.of("second", new byte[10 << 20])));
+            AtomicInteger chunk = new AtomicInteger();
+
+            Polling.everyMillis(1_000).await("the refusal", () -> {
+                alice.write(1, chunk.getAndIncrement());
+                return second.isDone();
+            });
+
+            assertThatThrownBy(second::join).cause().isInstanceOf(ProblemException.class).hasMessageContaining("are taken");
+            assertThat(alice.status(1).missing()).hasSize(1);
+        }
     }
 
     @Test

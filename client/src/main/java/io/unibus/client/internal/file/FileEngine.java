@@ -20,7 +20,6 @@ import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.internal.file.FileId;
-import io.unibus.protocol.internal.file.FilePage;
 import io.unibus.protocol.internal.file.FileReservation;
 import io.unibus.protocol.internal.file.FileStatus;
 import java.io.IOException;
@@ -28,7 +27,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -110,7 +108,7 @@ public final class FileEngine implements RoomFiles, HeldFiles {
     public List<StoredFile> listAll() {
         return run(
                 TIMEOUT,
-                transfer -> readPages(transfer, true).stream()
+                transfer -> transfer.list(/* all= */ true).stream()
                         .map(status -> openListed(transfer, status)
                                 .map(FileSeals.Opened::file)
                                 .orElseGet(() -> seals.outline(status)))
@@ -119,24 +117,11 @@ public final class FileEngine implements RoomFiles, HeldFiles {
     }
 
     private List<FileSeals.Opened> readAll(FileTransfer transfer) {
-        return readPages(transfer, false).stream()
+        return transfer.list(/* all= */ false).stream()
                 .flatMap(status -> openListed(transfer, status).stream())
                 .filter(opened -> opened.rights().maySend())
                 .sorted(Comparator.comparing(opened -> opened.file().sentAt()))
                 .toList();
-    }
-
-    private static List<FileStatus> readPages(FileTransfer transfer, boolean all) {
-        List<FileStatus> files = new ArrayList<>();
-        Optional<FileId> next = Optional.empty();
-        do {
-            Optional<FileId> after = next;
-            FilePage page = transfer.ask(storage -> storage.page(after, all));
-            files.addAll(page.files());
-            next = page.next()
-                    .filter(id -> id.hex().compareTo(after.map(FileId::hex).orElse("")) > 0);
-        } while (next.isPresent());
-        return files;
     }
 
     /** Leaves out what does not open, since one member's bad file must not hide all others. */

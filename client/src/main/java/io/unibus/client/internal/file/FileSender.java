@@ -73,14 +73,17 @@ final class FileSender {
     }
 
     private FileStatus reserve(FileId id, FileReservation wanted) {
+        StalledUploads stalled = new StalledUploads(room, transfer, wanted);
         while (true) {
             try {
                 return transfer.ask(storage -> storage.reserve(id, wanted, wanted.isHeld() && spaceWait.isEmpty()));
             } catch (ProblemException e) {
-                if (spaceWait.isEmpty() || !(e.hasCode("files-full") || e.hasCode("user-limit"))) {
+                if (!e.hasCode("files-full") && !e.hasCode("user-limit")) {
                     throw e;
                 }
-                spaceWait.get().after(e);
+                if (e.detail().contains(FileReservation.NEVER_FITS) || !stalled.deleteNext()) {
+                    spaceWait.orElseThrow(() -> e).after(e);
+                }
             }
         }
     }

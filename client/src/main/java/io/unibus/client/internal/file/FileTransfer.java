@@ -7,8 +7,13 @@ import io.unibus.client.internal.http.HttpFileStorage;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.RequestRetries;
+import io.unibus.protocol.internal.file.FileId;
+import io.unibus.protocol.internal.file.FilePage;
+import io.unibus.protocol.internal.file.FileStatus;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +56,20 @@ final class FileTransfer implements AutoCloseable {
             request.accept(storage);
             return true;
         });
+    }
+
+    /** Lists the complete files that no queue holds, or all that take space. */
+    List<FileStatus> list(boolean all) {
+        List<FileStatus> files = new ArrayList<>();
+        Optional<FileId> next = Optional.empty();
+        do {
+            Optional<FileId> after = next;
+            FilePage page = ask(storage -> storage.page(after, all));
+            files.addAll(page.files());
+            next = page.next()
+                    .filter(id -> id.hex().compareTo(after.map(FileId::hex).orElse("")) > 0);
+        } while (next.isPresent());
+        return files;
     }
 
     private static ClientException explain(ClientException failure) {
