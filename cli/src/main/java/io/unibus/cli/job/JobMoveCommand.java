@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
@@ -37,6 +38,12 @@ import picocli.CommandLine.Parameters;
 final class JobMoveCommand extends JobRoomCommand {
     @Parameters(index = "1", paramLabel = "NEW", description = "The queue that takes over.")
     private String targetName = "";
+
+    @Option(
+            names = "--allow-open-jobs",
+            description =
+                    "Copy the values although ROOM has open jobs. Give it only if these write no values. Default: refuse, with exit code 75.")
+    private boolean allowsOpenJobs;
 
     @Mixin
     private final ConfirmationPrompt confirmation = new ConfirmationPrompt();
@@ -66,7 +73,14 @@ final class JobMoveCommand extends JobRoomCommand {
                                 + targetName + "` first.");
             }
             QueueMove move = new QueueMove(room, target, notices()::tell);
-            confirm(schedules, move.values().size());
+            int values = move.values().size();
+            if (mayFork(values, openJobs(room.jobs()))) {
+                throw new FatalException(
+                        ExitCode.TRY_AGAIN,
+                        "nothing was moved, since open jobs could change the values after their copy: wait until "
+                                + commandText("list") + " shows none, or give --allow-open-jobs if they write no values");
+            }
+            confirm(schedules, values);
             report(move.run(schedules), room.jobs());
         });
     }
@@ -76,9 +90,7 @@ final class JobMoveCommand extends JobRoomCommand {
         addRow(table, "values", outcome.values());
         addRow(table, "schedules", outcome.schedules());
         table.print(out());
-        long open = old.stats().services().stream()
-                .mapToLong(service -> service.waiting() + service.delayed() + service.running())
-                .sum();
+        long open = openJobs(old);
         out().println("Open jobs in " + roomName() + ": " + open);
         if (!outcome.isComplete()) {
             throw new FatalException(
@@ -87,6 +99,23 @@ final class JobMoveCommand extends JobRoomCommand {
                             + commandText("unschedule", "NAME") + " or `unibus value delete " + roomName()
                             + " NAME`, and run this command again");
         }
+        if (mayFork(outcome.values().size(), open)) {
+            throw new FatalException(
+                    ExitCode.UNEXPECTED,
+                    "jobs have arrived during the move, and can still change the old values: run this command again"
+                            + " when they have ended, and before you use " + targetName);
+        }
+    }
+
+    /** Returns whether a value, such as a counter, could go on in both queues. */
+    private boolean mayFork(int values, long openJobs) {
+        return values > 0 && openJobs > 0 && !allowsOpenJobs;
+    }
+
+    private static long openJobs(JobQueue jobs) {
+        return jobs.stats().services().stream()
+                .mapToLong(service -> service.waiting() + service.delayed() + service.running())
+                .sum();
     }
 
     private void confirm(List<JobSchedule> schedules, int values) {

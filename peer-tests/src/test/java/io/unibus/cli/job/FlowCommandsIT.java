@@ -191,7 +191,9 @@ final class FlowCommandsIT {
         larger.values().put("newer", "new");
         larger.jobs().schedule("clash", RARELY, TOKYO, request.text("costs"));
 
-        CommandRun first = scene.run("alice", move);
+        assertFails("alice", move, 75, "--allow-open-jobs");
+        assertThat(larger.values().get("rest")).isEmpty();
+        CommandRun first = scene.run("alice", move + " --allow-open-jobs");
 
         assertThat(first.exitCode()).isEqualTo(1);
         assertThat(first.err())
