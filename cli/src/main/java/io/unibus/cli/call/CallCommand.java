@@ -4,6 +4,7 @@ import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.HeaderOption;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.terminal.ExitHook;
+import io.unibus.cli.terminal.InheritedInput;
 import io.unibus.cli.terminal.PipeWatcher;
 import io.unibus.cli.terminal.StandardOutput;
 import io.unibus.cli.terminal.TerminalProbe;
@@ -106,7 +107,7 @@ public final class CallCommand extends BusRoomCommand implements IExitCodeGenera
                 transfer.send(StandardInput.open(err()));
             }
             if (TerminalProbe.isTerminal(TerminalProbe.ERROR)) {
-                progress.showOn(err(), words.isEmpty() ? StandardInput.length() : 0);
+                progress.showOn(err(), words.isEmpty() ? InheritedInput.length() : 0);
             }
             try (PipeWatcher pipe = new PipeWatcher(transfer::outputClosed)) {
                 pipe.start();

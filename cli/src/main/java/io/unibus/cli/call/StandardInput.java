@@ -2,6 +2,7 @@ package io.unibus.cli.call;
 
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.InheritedInput;
 import io.unibus.cli.terminal.TerminalProbe;
 import io.unibus.client.CallException;
 import io.unibus.client.job.JobContent;
@@ -10,14 +11,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
 /** The standard input of this process, as the source of a body. */
 public final class StandardInput {
-    private static final Path PATH = Path.of("/dev/fd/0");
     private static final int SMALL_BYTES = 64 << 10;
 
     private StandardInput() {}
@@ -28,7 +26,7 @@ public final class StandardInput {
             err.println("unibus: reading the body from the terminal; Ctrl-D ends it");
             err.flush();
         }
-        return wasClosed() ? InputStream.nullInputStream() : System.in;
+        return InheritedInput.open();
     }
 
     /** Returns the words as text, or else all of the input, for a signal or a value. Input that is UTF-8 counts as text. */
@@ -48,20 +46,6 @@ public final class StandardInput {
             return JobContent.of(isText ? MessageType.TEXT : MessageType.BYTES, bytes);
         } catch (IOException e) {
             throw new FatalException(ExitCode.UNEXPECTED, "cannot read standard input: " + e.getMessage(), e);
-        }
-    }
-
-    /** Returns its length if it is a file, and 0 otherwise. */
-    static long length() {
-        return wasClosed() || !Files.isRegularFile(PATH) ? 0 : PATH.toFile().length();
-    }
-
-    /** Returns whether the process began without it. Then the JVM's own class library has taken the free descriptor. */
-    private static boolean wasClosed() {
-        try {
-            return Files.isSameFile(PATH, Path.of(System.getProperty("java.home"), "lib", "modules"));
-        } catch (IOException e) {
-            return false;
         }
     }
 }

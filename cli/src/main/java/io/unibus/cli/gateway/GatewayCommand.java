@@ -6,6 +6,7 @@ import io.unibus.cli.peer.RekeyOption;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.program.Version;
 import io.unibus.cli.terminal.ExitHook;
+import io.unibus.cli.terminal.InheritedInput;
 import io.unibus.client.ClientListener;
 import io.unibus.client.UnibusClient;
 import io.unibus.gateway.Gateway;
@@ -113,7 +114,7 @@ public final class GatewayCommand extends BaseCommand {
         PrintStream protocol = System.out;
         System.setOut(System.err); // whatever a library prints must not get between the lines
         try (Gateway gateway = Gateway.start(Version.current(), this::connectForProgram)) {
-            StdioServer server = new StdioServer(gateway, System.in, new FailingOutput(protocol));
+            StdioServer server = new StdioServer(gateway, InheritedInput.open(), new FailingOutput(protocol));
             Optional<ProgramProcess> program = ProgramProcess.find();
             program.ifPresent(ProgramSignals::leaveTo);
             Optional<Thread> watch = program.map(found -> DaemonThreads.start(

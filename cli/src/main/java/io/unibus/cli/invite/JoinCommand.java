@@ -5,6 +5,7 @@ import io.unibus.cli.options.BaseCommand;
 import io.unibus.cli.options.ProfileOption;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.InheritedInput;
 import io.unibus.cli.terminal.TerminalProbe;
 import io.unibus.client.Profile;
 import io.unibus.client.invitation.InvitationString;
@@ -64,7 +65,7 @@ public final class JoinCommand extends BaseCommand {
                             + ": join where that profile has its file, or name a file with --profile");
         }
         InvitationString string = words.isEmpty() || words.equals(List.of("-"))
-                ? StringInput.read(System.in, prompt())
+                ? StringInput.read(InheritedInput.open(), prompt())
                 : InvitationString.parse(String.join(" ", words));
         Path file = profile.file();
         Duration quiet = wait.compareTo(QUIET_WAIT) < 0 ? wait : QUIET_WAIT;

@@ -1,9 +1,9 @@
 package io.unibus.cli.job;
 
+import io.unibus.cli.options.EmptyOption;
 import io.unibus.cli.options.JsonOption;
 import io.unibus.cli.options.TimeConverters;
 import io.unibus.cli.terminal.PrintableText;
-import io.unibus.cli.terminal.TerminalProbe;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.job.JobRequest;
@@ -63,6 +63,9 @@ final class JobScheduleCommand extends JobRoomCommand {
     private ZoneId zone = ZoneId.of("UTC");
 
     @Mixin
+    private final EmptyOption empty = new EmptyOption();
+
+    @Mixin
     private final JobOptions jobOptions = new JobOptions();
 
     @Mixin
@@ -70,11 +73,14 @@ final class JobScheduleCommand extends JobRoomCommand {
 
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
-        JobRequest empty = jobOptions.requestTo(service);
-        if (words.isEmpty() && TerminalProbe.isTerminal(TerminalProbe.INPUT)) {
-            store(identity, empty);
+        JobRequest bare = jobOptions.requestTo(service);
+        if (empty.appliesTo(words)) {
+            store(identity, bare);
         } else {
-            JobOptions.withBody(empty, words, err(), request -> store(identity, request));
+            JobOptions.withBody(bare, words, err(), request -> {
+                empty.warnOfInput(words, request.content().size());
+                store(identity, request);
+            });
         }
     }
 

@@ -1,10 +1,10 @@
 package io.unibus.cli.job;
 
 import io.unibus.cli.call.StandardInput;
+import io.unibus.cli.options.EmptyOption;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PrintableText;
-import io.unibus.cli.terminal.TerminalProbe;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.job.JobContent;
@@ -13,6 +13,7 @@ import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobPhase;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code unibus job signal}: stores a signal in a job. */
@@ -38,10 +39,13 @@ final class JobSignalCommand extends JobRoomCommand {
             description = "The content; words are joined by a space.")
     private List<String> words = List.of();
 
+    @Mixin
+    private final EmptyOption empty = new EmptyOption();
+
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
-        boolean isBare = words.isEmpty() && TerminalProbe.isTerminal(TerminalProbe.INPUT);
-        JobContent content = StandardInput.smallContent(isBare ? List.of("") : words, err());
+        JobContent content = StandardInput.smallContent(empty.appliesTo(words) ? List.of("") : words, err());
+        empty.warnOfInput(words, content.size());
         withJobs(identity, jobs -> send(find(jobs, id), content));
     }
 

@@ -7,6 +7,7 @@ import io.unibus.cli.options.TimeConverters;
 import io.unibus.cli.peer.ServingLoop;
 import io.unibus.cli.peer.StderrNotices;
 import io.unibus.cli.terminal.ExitHook;
+import io.unibus.cli.terminal.InheritedInput;
 import io.unibus.cli.terminal.PipeWatcher;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ControlPlaneClient;
@@ -123,7 +124,7 @@ final class McpConnectCommand extends BusRoomCommand {
             pipe.start();
             ExitHook.during(
                     () -> {
-                        bridge.run(System.in);
+                        bridge.run(InheritedInput.open());
                         return true;
                     },
                     end);

@@ -7,6 +7,7 @@ import io.unibus.cli.peer.StderrNotices;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.program.Version;
+import io.unibus.cli.terminal.InheritedInput;
 import io.unibus.client.ClientListener;
 import io.unibus.client.UnibusClient;
 import io.unibus.mcp.rooms.RoomsServer;
@@ -66,7 +67,7 @@ final class McpRoomsCommand extends BaseCommand {
         OutputStream output = new FileOutputStream(FileDescriptor.out); // System.out would hide a failure
         try (RoomsServer server =
                 new RoomsServer(this::connect, rooms, allowsSignals, Version.current(), output, notices::tell)) {
-            server.serve(System.in);
+            server.serve(InheritedInput.open());
         } catch (IOException e) {
             throw new FatalException(ExitCode.UNEXPECTED, "cannot read standard input: " + e.getMessage(), e);
         }

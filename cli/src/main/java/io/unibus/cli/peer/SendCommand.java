@@ -6,6 +6,7 @@ import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.PeerCommand;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.InheritedInput;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ClientException;
 import io.unibus.client.ControlPlaneClient;
@@ -132,7 +133,7 @@ public final class SendCommand extends PeerCommand {
 
     private static byte[] read(String file) {
         boolean isInput = file.equals("-");
-        try (InputStream input = isInput ? System.in : new FileInputStream(file)) {
+        try (InputStream input = isInput ? InheritedInput.open() : new FileInputStream(file)) {
             byte[] bytes = new byte[FrameMessage.MAX_BYTES + 1];
             int length = input.readNBytes(bytes, 0, bytes.length);
             if (length > FrameMessage.MAX_BYTES) {
@@ -197,8 +198,8 @@ public final class SendCommand extends PeerCommand {
     private InputStream input() {
         try {
             return json || typeOr(MessageType.TEXT).equals(MessageType.TEXT)
-                    ? TextInput.openLines(System.in)
-                    : System.in;
+                    ? TextInput.openLines(InheritedInput.open())
+                    : InheritedInput.open();
         } catch (IOException e) {
             throw unreadable(e);
         }

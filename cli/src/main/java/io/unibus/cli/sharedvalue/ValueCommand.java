@@ -66,6 +66,9 @@ public final class ValueCommand extends BaseCommand {
         @Override
         protected void run(Identity identity, ControlPlaneClient client) {
             JobContent content = StandardInput.smallContent(words, err());
+            if (words.isEmpty() && content.size() == 0) {
+                notices().tell("there is neither TEXT nor input, so the value is empty: give \"\" if you mean that");
+            }
             withValues(identity, values -> {
                 long stored = expected.apply(version -> values.put(name, content.type(), content.bytes(), version));
                 if (json.isSet()) {

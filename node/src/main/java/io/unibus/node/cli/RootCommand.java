@@ -15,6 +15,7 @@ import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.BaseCommand;
 import io.unibus.cli.options.LocalNode;
 import io.unibus.cli.options.NodeChoice;
+import io.unibus.cli.options.TextOrInput;
 import io.unibus.cli.peer.IdentityCommand;
 import io.unibus.cli.peer.ListenCommand;
 import io.unibus.cli.peer.ProfileCommand;
@@ -180,6 +181,10 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
         unibus.registerConverter(Path.class, new ArgumentConverters.ToPath());
         unibus.setParameterExceptionHandler(RootCommand::reportUsage);
         unibus.setExecutionExceptionHandler((e, command, parsed) -> report(e, command));
+        unibus.setExecutionStrategy(parsed -> {
+            TextOrInput.check(parsed);
+            return new CommandLine.RunLast().execute(parsed);
+        });
         unibus.setUsageHelpAutoWidth(true);
         unibus.setExpandAtFiles(false); // or a message with @word would send the contents of that file
         return unibus;

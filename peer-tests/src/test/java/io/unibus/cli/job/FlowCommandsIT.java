@@ -19,6 +19,8 @@ import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands that upgrade and move a queue, and those for children, signals, output and values. */
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -168,6 +171,30 @@ final class FlowCommandsIT {
         assertFails("bob", "value get flows a/n", 1, "no value");
         assertFails("bob", "value delete flows a/n", 1, "no value");
         watch.destroy();
+    }
+
+    @Test
+    void doubtfulInputIsRefusedOrReported(@TempDir Path directory) throws Exception {
+        String file = " <'" + Files.writeString(directory.resolve("input"), "one\ntwo\n") + "'";
+        String signal = "job signal flows " + jobs.submit("absent", "").id();
+
+        assertThat(inShell("run -" + file + "; echo $?", "value put flows in")).contains("is a dash").endsWith("2\n");
+        assertFails("alice", "value get flows in", 1, "no value");
+        assertThat(inShell("run </dev/null", "value put flows in")).contains("the value is empty");
+        assertThat(inShell("run text" + file, "value put flows in")).contains("is ignored");
+        assertThat(inShell("{ read l; run; }" + file, "value put flows in")).contains("the rest of");
+        assertThat(inShell("{ read l; run -- -; }" + file + "; : | run -", "value put flows in"))
+                .doesNotContain("unibus:");
+        assertThat(succeed("value get flows in --json")).contains("\"text\":\"-\"");
+        assertThat(inShell("{ run a --empty; run b; }" + file, signal)).containsSubsequence("'a'", "took 8 bytes");
+    }
+
+    /** Returns all that a script prints in which {@code run} stands for a command. */
+    private static String inShell(String script, String command) throws IOException, InterruptedException {
+        String prelude = "exec 2>&1; words=(\"$@\"); run() { \"${words[@]}\" \"$@\"; }; ";
+        Process shell = scene.startBy(List.of("bash", "-c", prelude + script, "bash"), "alice", command);
+        assertThat(exitCode(shell)).isZero();
+        return new String(shell.getInputStream().readAllBytes(), UTF_8);
     }
 
     @Test

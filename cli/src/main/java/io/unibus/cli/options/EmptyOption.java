@@ -1,0 +1,35 @@
+package io.unibus.cli.options;
+
+import io.unibus.cli.terminal.TerminalProbe;
+import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The option {@code --empty} of the commands that read nothing at a terminal, and so surprise in a script. */
+public final class EmptyOption {
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec command;
+
+    @Option(names = "--empty", description = "Give it no content, and do not read standard input.")
+    private boolean isSet;
+
+    /** Returns whether there is no content, given the words of TEXT. */
+    public boolean appliesTo(List<String> words) {
+        if (isSet && !words.isEmpty()) {
+            throw new ParameterException(command.commandLine(), "--empty means no content: leave out TEXT");
+        }
+        return isSet || (words.isEmpty() && TerminalProbe.isTerminal(TerminalProbe.INPUT));
+    }
+
+    /** Warns if a content of this size has come from standard input. */
+    public void warnOfInput(List<String> words, long bytes) {
+        if (words.isEmpty() && bytes > 0) {
+            TextOrInput.warn(
+                    command.commandLine(),
+                    "took " + bytes + " bytes of standard input as the content: give --empty if you meant none");
+        }
+    }
+}
