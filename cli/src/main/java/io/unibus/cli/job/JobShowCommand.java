@@ -101,7 +101,8 @@ final class JobShowCommand extends JobRoomCommand {
         job.signals()
                 .forEach(signal -> table.row(
                         "SIGNAL",
-                        "from " + JobCells.member(signal.sender(), signal.senderName()) + ": " + signal.name()));
+                        "from " + JobCells.member(signal.sender(), signal.senderName()) + ": " + signal.name()
+                                + (isUnheard(signal, job) ? " (not heard: the handler does not accept this sender)" : "")));
         for (var error : job.errors()) {
             String first =
                     error.text().lines().findFirst().map(line -> ": " + line).orElse("");
@@ -109,6 +110,11 @@ final class JobShowCommand extends JobRoomCommand {
             error.text().lines().skip(1).forEach(line -> table.row("", line));
         }
         return table;
+    }
+
+    /** Returns whether the handler has passed over a signal. Each one wakes the job, so a job that waits has seen them all. */
+    private static boolean isUnheard(JobDetails.SignalInfo signal, JobDetails job) {
+        return job.awaitedSignal().equals(Optional.of(signal.name()));
     }
 
     /** Returns the older job that holds up this one's group. */
