@@ -21,7 +21,7 @@ final class UnreadParts {
     @GuardedBy("this")
     private final ShownParts shown = new ShownParts();
 
-    /** What is left of the parts that one fetched part has caused. */
+    /** The rest of the parts that one fetched part has caused. */
     @GuardedBy("this")
     private final Deque<OutputPart> ready = new ArrayDeque<>();
 
