@@ -46,10 +46,7 @@ final class ControlLogin implements AuthHandler {
         return to(address, clusterKey, "HISTORY");
     }
 
-    /** Connects to the account that holds the histories of rooms, over TLS. */
-    static Connection toHistory(String address, Path clusterKey, SSLContext trust) {
-        return overTls(address, clusterKey, trust, "HISTORY");
-    }
+    
 
     static Connection overTls(String address, Path clusterKey, SSLContext trust, String account) {
         return to(

@@ -1,6 +1,5 @@
 package io.unibus.cluster;
 
-import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.api.ClusterInfo;
@@ -35,14 +34,7 @@ record HarmTarget(DiskHarm harm, ClusterNode victim, Path directory, long sequen
             }
             boolean isOfBucket = harm.part() == Part.BUCKET || (harm.part().isOfRaft() && random.nextBoolean());
             String account = isOfBucket ? "CONTROL" : "HISTORY";
-            Connection connection = logIn(cluster, account);
-            try {
-                return inAccount(cluster, harm, account, connection.jetStreamManagement(), random);
-            } catch (IOException | JetStreamApiException e) {
-                throw new SetbackException("the streams of " + account, e);
-            } finally {
-                close(connection);
-            }
+            return AccountRequests.send(cluster, cluster.node(1), account, connection -> inAccount(cluster, harm, account, connection.jetStreamManagement(), random));
         });
     }
 
@@ -105,23 +97,6 @@ record HarmTarget(DiskHarm harm, ClusterNode victim, Path directory, long sequen
                 .flatMap(status -> status.object("cluster"))
                 .flatMap(servers -> servers.string("meta_leader"))
                 .orElse("");
-    }
-
-    private static Connection logIn(Cluster cluster, String account) {
-        ClusterNode node = cluster.node(1);
-        try {
-            return ControlLogin.overTls(node.nats(), cluster.key(), node.trust().orElseThrow(), account);
-        } catch (AssertionError e) {
-            throw new SetbackException("a reload of the server may have met the login", e);
-        }
-    }
-
-    private static void close(Connection connection) {
-        try {
-            connection.close();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** Does the damage, and returns where; empty if there is no such file now. */

@@ -2,8 +2,6 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nats.client.Connection;
-import io.nats.client.JetStreamApiException;
 import io.unibus.client.Identity;
 import io.unibus.client.RawHistory;
 import io.unibus.client.Rooms;
@@ -13,7 +11,6 @@ import io.unibus.protocol.RoomHint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.testsupport.Polling;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -155,42 +152,17 @@ final class LiveDeliveryProbe {
     }
 
     /** Makes a node the leader of the history with its own stream, since the leader's server publishes the stored messages. */
-    private void lead(ClusterNode node) throws InterruptedException {
+    private void lead(ClusterNode node) {
         String stream = BusSubjects.historyStream(ownStream);
         byte[] preference =
                 ("{\"placement\":{\"preferred\":\"" + node.name() + "\"}}").getBytes(StandardCharsets.UTF_8);
-        Connection history = Retries.value("a login at " + node, () -> logIn(node));
-        try {
-            Retries.value(node + " to lead " + stream, () -> {
-                String leader = leaderOf(stream, history);
-                if (!leader.equals(node.name())) {
-                    history.publish("$JS.API.STREAM.LEADER.STEPDOWN." + stream, history.createInbox(), preference);
-                    throw new SetbackException("its leader is " + leader);
-                }
-                return leader;
-            });
-        } finally {
-            history.close();
-        }
-    }
-
-    private Connection logIn(ClusterNode node) {
-        try {
-            return ControlLogin.toHistory(
-                    node.nats(), cluster.key(), node.trust().orElseThrow());
-        } catch (AssertionError e) {
-            throw new SetbackException("a reload of the server may have met the login", e);
-        }
-    }
-
-    private static String leaderOf(String stream, Connection history) {
-        try {
-            return String.valueOf(history.jetStreamManagement()
-                    .getStreamInfo(stream)
-                    .getClusterInfo()
-                    .getLeader());
-        } catch (IOException | JetStreamApiException e) {
-            throw new SetbackException("no leader answers", e);
-        }
-    }
+        Retries.value(node + " to lead " + stream, () -> AccountRequests.send(cluster, node, "HISTORY", history -> {
+ String leader = String.valueOf(history.jetStreamManagement().getStreamInfo(stream).getClusterInfo().getLeader());
+ if (!leader.equals(node.name())) {
+   var unused = history.request("$JS.API.STREAM.LEADER.STEPDOWN." + stream, preference, Duration.ofSeconds(2));
+   throw new SetbackException("its leader is " + leader);
+ }
+ return leader;
+}));
+}
 }
