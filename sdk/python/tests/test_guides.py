@@ -182,6 +182,8 @@ class FlowGuidesTest(BusTest):
         self.assertEqual(await guide.run("FakeJob"), "text more ['page[0]', 'page[1]']")
         result = await FakeJob('["a", "b"]', children={"page[0]": "A"}).run(await guide.handler("survey"))
         self.assertEqual(result.json(), ["A", "deadline"])
+        result = await FakeJob('["de"]', children={"text[de]": "Flut"}).run(await guide.handler("publish"))
+        self.assertEqual(result.json(), ["Flut"])
 
     @asynchronous
     async def test_output(self) -> None:

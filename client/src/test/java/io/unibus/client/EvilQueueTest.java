@@ -21,8 +21,10 @@ import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueRecordCodec;
 import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.SignalWait;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.frame.FrameHeader;
@@ -303,6 +305,26 @@ final class EvilQueueTest {
         scene.submit(JobRequest.to("other"));
         Epoch epoch = room.header(lastFrame().bytes()).orElseThrow().epoch();
         assertThat(room.control().key(epoch, carol.endpoint())).isEmpty();
+    }
+
+    @Test
+    @Threat("backdate a signal to before a time-out")
+    void backdatedSignalCountsUntilTheTimeOutIsStored() {
+        alice.in(room).upgrade();
+        SignalWait wait = SignalWait.named("approve").allow(List.of(carol.endpoint())).timeout(Duration.ofSeconds(20));
+        JobHandler handler = job -> job.reply(job.waitForSignal(wait).isPresent() ? "heard" : "late");
+        JobHandle job = scene.submit(JOB);
+        scene.work(bob, handler);
+        bob.stop();
+        ChainState upgraded = room.control().chain().orElseThrow();
+byte[] early = replay.keyOf(upgraded.epoch()).newSealer(carol.endpoint(), carol.identity::sign, random).seal(
+                List.of(batchOf(carol, new QueueRecord.Signal(BinaryId.parse(job.id()), "approve", FORGED.content()))),
+                world.time.instant(), upgraded).array(); world.time.pass(Duration.ofSeconds(40));
+
+        append(early);
+        scene.work(alice, handler);
+
+        assertThat(job.await(MOMENT).text()).isEqualTo("heard");
     }
 
     @Test

@@ -208,7 +208,7 @@ final class FlowPromisesTest {
             ChildJob child = job.spawn("slow", CHILD.text("late").delay(MOMENT.multipliedBy(2)));
             ChildOutcome outcome =
                     job.joinOutcomes(List.of(child), Optional.of(MOMENT)).get(0);
-            job.sleep("nap", MOMENT.multipliedBy(2));
+            job.join(List.of(child));
             job.reply(outcome.orThrow().text());
         });
         JobHandle job = scene.submit(JOB);

@@ -93,8 +93,8 @@ final class QueueResults implements LedgerObserver {
             search.request();
         } else if (!job.isOpen()) {
             deliver(job);
-        } else if (job.status() == LedgerJob.Status.RUNNING) {
-            live.wake(); // its lease must be watched now
+        } else if (job.status() == LedgerJob.Status.RUNNING || job.flow().openChildren() > 0) {
+            live.wake(); // the leases must be watched now
         }
     }
 

@@ -114,12 +114,17 @@ public final class RoomQueue implements JobEngine {
                 watches,
                 workers,
                 output,
-                new LeaseWatch(log, job -> workers.worksOn(job.source()) || (results.isAwaited(job) && mayEvict(job))),
+                new LeaseWatch(log, job -> workers.worksOn(job.source()) || (isWaitedFor(job) && mayEvict(job))),
                 new ScheduleTicker(log, workers),
                 new QueueUpkeep(log, keeper, this::isInUse),
                 keeper,
                 idling,
                 writer));
+    }
+
+    /** Returns whether this client waits for a job or an ancestor of it, or would run one of those. */
+    private boolean isWaitedFor(LedgerJob job) {
+        return log.live().state().lineOf(job).stream().anyMatch(one -> results.isAwaited(one) || workers.worksOn(one.source()));
     }
 
     private boolean mayEvict(LedgerJob job) {

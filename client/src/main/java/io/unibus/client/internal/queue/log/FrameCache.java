@@ -10,6 +10,7 @@ import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.RecordNote;
 import io.unibus.client.internal.runtime.SerialTask;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberRights;
@@ -35,11 +36,11 @@ public final class FrameCache implements LedgerObserver {
     /** The number of waiting jobs whose frames may be fetched ahead. */
     private static final int LOOKAHEAD = 1_024;
 
-    /** A record, the member that has signed it, and its rights at that time, which a false checkpoint cannot widen. */
-    public record SignedRecord(QueueRecord record, Endpoint sender, MemberRights rights) {
+    /** A record, the member that has signed it, and its rights at that time, which a false checkpoint cannot widen. The time is that of its frame. */
+    public record SignedRecord(QueueRecord record, Endpoint sender, MemberRights rights, long time, Optional<RecordNote> note) {
         public static SignedRecord of(QueueBatch batch, int index, QueueMembers members) {
             Endpoint sender = batch.writer().sender();
-            return new SignedRecord(batch.records().get(index), sender, members.rightsOf(sender, batch.link()));
+            return new SignedRecord(batch.records().get(index), sender, members.rightsOf(sender, batch.link()), batch.time(), RecordNote.after(batch.records(), index));
         }
     }
 

@@ -5,6 +5,7 @@ import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueRecordCodec;
+import io.unibus.client.internal.queue.record.RecordNote;
 import io.unibus.protocol.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +59,12 @@ public final class PendingWrite {
                 || record instanceof QueueRecord.Spawn;
         lasts |= record instanceof QueueRecord.Value || record instanceof QueueRecord.Signal;
         return true;
+    }
+
+    /** Adds the note of its last record, unless no frame can hold both. */
+    public PendingWrite noting(Optional<RecordNote> note) {
+        note.ifPresent(content -> offer(content.toRecord(), QueueBatch.MAX_RECORD_BYTES));
+        return this;
     }
 
     /** Notes that its frame will be pinned although its records do not show it, as for the result of a child. */

@@ -2,7 +2,6 @@ package io.unibus.client.internal.queue.worker;
 
 import io.unibus.client.CallException;
 import io.unibus.client.internal.codec.binary.BinaryId;
-import io.unibus.client.internal.queue.ledger.LedgerChild;
 import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.QueueLog;
@@ -39,11 +38,11 @@ final class ChildResults {
     }
 
     /** @param late the indexes of the children that were open at the time-out */
-    List<ChildOutcome> outcomesOf(List<LedgerChild> children, BitSet late) {
+    List<ChildOutcome> outcomesOf(List<JoinedChild> children, BitSet late) {
         List<ChildOutcome> outcomes = new ArrayList<>();
         try {
             for (int i = 0; i < children.size(); i++) {
-                LedgerChild child = children.get(i);
+                JoinedChild child = children.get(i);
                 ChildJob named = new ChildJob(child.name(), child.id().toString());
                 if (late.get(i) || child.result().isEmpty()) {
                     outcomes.add(new ChildOutcome(named, Optional.empty(), Optional.of(errorOf(child, late.get(i)))));
@@ -60,11 +59,11 @@ final class ChildResults {
         return outcomes;
     }
 
-    private void readAhead(List<LedgerChild> children) {
+    private void readAhead(List<JoinedChild> children) {
         Set<Long> positions = new HashSet<>();
         long bytes = 0;
         synchronized (log.live()) {
-            for (LedgerChild child : children) {
+            for (JoinedChild child : children) {
                 RecordRef result = child.result().orElse(null);
                 if (result != null && bytes < MEMORY_BYTES) {
                     bytes += positions.add(result.position())
@@ -76,7 +75,7 @@ final class ChildResults {
         }
     }
 
-    private JobResult resultOf(LedgerChild child) {
+    private JobResult resultOf(JoinedChild child) {
         FrameCache.SignedRecord signed = verified(child, Objects.requireNonNull(reads.remove(child.id())));
         JobContent content = contentOf(signed);
         keptBytes += content.fileId().isEmpty() ? content.size() : 0;
@@ -90,7 +89,7 @@ final class ChildResults {
     }
 
     private FrameCache.SignedRecord verified(
-            LedgerChild child, CompletableFuture<Optional<FrameCache.SignedRecord>> read) {
+            JoinedChild child, CompletableFuture<Optional<FrameCache.SignedRecord>> read) {
         return (read.isDone() ? BoundedWaits.valueOf(read) : waits.await(read))
                 .filter(signed -> signed.record() instanceof QueueRecord.Done done
                         && done.job().equals(child.id())
@@ -102,12 +101,12 @@ final class ChildResults {
         return log.files().contentOf(((QueueRecord.Done) done.record()).result(), BoundedWaits.FOR_EVER);
     }
 
-    private CallException errorOf(LedgerChild child, boolean isLate) {
-        String which = "the child '" + child.name() + "'";
+    private CallException errorOf(JoinedChild child, boolean isLate) {
+        String which = JoinedChild.describe(child.name());
         if (isLate) {
             return new CallException(CallException.DEADLINE, which + " has not ended within the time-out of the join");
         }
-        String text = waits.look(job -> log.live().state().jobOf(child).stream()
+        String text = waits.look(job -> log.live().state().job(child.id()).stream()
                 .flatMap(failed -> failed.failures().stream())
                 .filter(failure ->
                         failure.attempt() == child.attempt() && !failure.text().isEmpty())

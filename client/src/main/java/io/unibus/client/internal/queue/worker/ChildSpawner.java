@@ -36,6 +36,8 @@ final class ChildSpawner {
     private final QueueAttempt attempt;
     private final AttemptWaits waits;
     private final ChildSpace space;
+ private final JobDecisions decisions;
+ private final Map<String, ChildRequests.Digests> digests = new HashMap<>();
 
     /** The children that are not known to be stored, in their order. */
     private final Map<String, JobRequest> missing = new LinkedHashMap<>();
@@ -46,18 +48,21 @@ final class ChildSpawner {
     /** Those that become files only for lack of space in the queue, and can wait if the node takes no file. */
     private final Set<String> displaced = new HashSet<>();
 
-    ChildSpawner(QueueLog log, QueueAttempt attempt, AttemptWaits waits, ChildSpace space) {
+    ChildSpawner(QueueLog log, QueueAttempt attempt, AttemptWaits waits, ChildSpace space, JobDecisions decisions) {
         this.log = log;
         this.attempt = attempt;
         this.waits = waits;
-        this.space = space;
+        this.space = space; this.decisions = decisions;
     }
 
-    List<ChildJob> spawn(Map<String, JobRequest> children) {
+    List<ChildJob> spawn(Map<String, JobRequest> children, ChildRequests requests) {
         waits.requireFlows("child jobs");
-        missing.putAll(children);
+        digests.putAll(requests.check(children));
+JoinFailures decided = decisions.finalFailures();
+missing.putAll(children);
+missing.keySet().removeIf(name -> decided.ofChild(name).isPresent());
         try {
-            while (waits.look(this::lacksAny)) {
+            while (waits.look(this::lacksAny)) { decisions.beforeChild();
                 if (!write(draft())) {
                     makeSpace();
                 }
@@ -68,9 +73,7 @@ final class ChildSpawner {
         return waits.look(job -> children.keySet().stream()
                 .map(name -> new ChildJob(
                         name,
-                        job.flow()
-                                .child(name)
-                                .orElseThrow(() -> AttemptWaits.missing("the child " + name))
+                        JoinedChild.find(job, name, decided).orElseThrow(() -> AttemptWaits.missing("the child " + name))
                                 .id()
                                 .toString()))
                 .toList());
@@ -188,7 +191,8 @@ final class ChildSpawner {
             if (!space.admits(job, more, write.size() == 0) || !write.offer(record, bytes)) {
                 break;
             }
-            claim = more;
+            write.noting(Optional.ofNullable(digests.get(record.name())).map(ChildRequests.Digests::toNote));
+claim = more;
         }
         if (write.size() == 0) {
             return Optional.empty();

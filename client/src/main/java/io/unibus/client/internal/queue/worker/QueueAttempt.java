@@ -9,6 +9,7 @@ import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.RecordNote;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.protocol.MalformedException;
@@ -60,6 +61,10 @@ final class QueueAttempt {
 
     @GuardedBy("live")
     private long backoff = 1_000;
+
+    /** The note of a child's spawn, which its result must carry on. */
+    @GuardedBy("live")
+    private Optional<RecordNote> requestNote = Optional.empty();
 
     @GuardedBy("live")
     private Optional<QueueRecord> outcome = Optional.empty();
@@ -151,8 +156,9 @@ final class QueueAttempt {
     }
 
     /** Takes the options of the job's record, just before its handler runs. */
-    void started(QueueRecord.Submit record) {
+    void started(QueueRecord.Submit record, Optional<RecordNote> note) {
         synchronized (live) {
+            requestNote = note;
             backoff = record.backoff();
             if (record.timeLimit() > 0) {
                 limitAt = clock.now() + TimeUnit.MILLISECONDS.toNanos(record.timeLimit());
@@ -199,7 +205,7 @@ final class QueueAttempt {
             progressAt = clock.now() + PROGRESS_INTERVAL;
         }
         if (isEnding && isOver(written) && correctBackoff() && isDueAfterRefusal()) {
-            PendingWrite write = PendingWrite.of(outcome.orElseThrow());
+            PendingWrite write = PendingWrite.of(outcome.orElseThrow()).noting(outcome.orElseThrow() instanceof QueueRecord.Done ? requestNote : Optional.empty());
             written = Optional.of(log.writer().write(job.origin().isPresent() ? write.pinning() : write));
             writtenAt = clock.now();
         }

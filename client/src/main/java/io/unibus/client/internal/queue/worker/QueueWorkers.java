@@ -38,6 +38,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
     private final StepSpace steps;
     private final ChildSpace children;
     private final QueueOutput output;
+    private final NoteCache notes = new NoteCache();
 
     @GuardedBy("live")
     private final Map<String, Service> services = new LinkedHashMap<>();
@@ -59,7 +60,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
             this.offer = offer;
             this.handler = handler;
             this.withdrawal = withdrawal;
-            this.stores = new QueuedJob.Stores(steps, children, new ResultSpace(log, offer, children), output);
+            this.stores = new QueuedJob.Stores(steps, children, new ResultSpace(log, offer, children), output, notes, new OnceWarnings());
         }
 
         /** {@inheritDoc} Their outcomes are stored by then. */

@@ -48,7 +48,7 @@ final class QueuedJob implements IncomingJob {
     /** The time for a thread that the handler has just started to begin the step that asks for a signal. */
     private static final Duration THREAD_START = Duration.ofMillis(25);
 
-    record Stores(StepSpace steps, ChildSpace children, ResultSpace results, QueueOutput output) {}
+    record Stores(StepSpace steps, ChildSpace children, ResultSpace results, QueueOutput output, NoteCache notes, OnceWarnings warnings) {}
 
     private final QueueLog log;
     private final Stores stores;
@@ -58,7 +58,10 @@ final class QueuedJob implements IncomingJob {
     private final OutputEmitter emitter;
     private final StepRun steps = new StepRun(this);
     private final AttemptWaits waits;
-    private final ArrivalWaits arrivals;
+    private final JobDecisions decisions;
+    private final ChildRequests childRequests;
+    private final ChildJoins joins;
+    private final SignalWaits signals;
 
     private QueuedJob(QueueLog log, QueueAttempt attempt, QueueRecord.Submit record, Stores stores) {
         this.stores = stores;
@@ -67,7 +70,10 @@ final class QueuedJob implements IncomingJob {
         this.job = attempt.job;
         this.record = record;
         this.waits = new AttemptWaits(log, attempt);
-        this.arrivals = new ArrivalWaits(log, waits, this);
+        this.decisions = new JobDecisions(log, waits, this, stores.notes(), stores.warnings());
+        this.childRequests = new ChildRequests(log, waits, stores.notes(), stores.warnings());
+        this.joins = new ChildJoins(log, waits, this, decisions);
+        this.signals = new SignalWaits(log, waits, this, decisions);
         this.emitter = stores.output().emitterOf(job.id(), attempt.token, attempt.decided());
     }
 
@@ -111,7 +117,7 @@ final class QueuedJob implements IncomingJob {
             attempt.leave(
                     "the job is not due yet", new QueueRecord.Release(attempt.job.id(), attempt.token, record.due()));
         }
-        attempt.started(record);
+        attempt.started(record, attempt.job.origin().flatMap(spawn -> found).flatMap(FrameCache.SignedRecord::note));
         QueuedJob job = new QueuedJob(log, attempt, record, stores);
         return attempt.run.run(
                 same -> job.steps.run(again -> job.handleWith(handler)),
@@ -121,11 +127,10 @@ final class QueuedJob implements IncomingJob {
     }
 
     private void handleWith(JobHandler handler) throws Exception {
-        try {
-            handler.handle(this);
-        } finally {
-            boolean unused = Thread.interrupted(); // only a cancellation may cut the steps short
+        if (job.origin().isPresent()) {
+            decisions.requireNotDecided();
         }
+        handler.handle(this);
     }
 
     @Override
@@ -265,7 +270,7 @@ final class QueuedJob implements IncomingJob {
     /** Returns whether the step is known to be stored. */
     private boolean write(QueueRecord.Step step) {
         try {
-            return waits.await(stores.steps().store(attempt, step));
+            return decisions.write(step, note -> waits.await(stores.steps().store(attempt, step, note)));
         } catch (OutcomeUnknownException e) {
             return false;
         }
@@ -333,7 +338,7 @@ final class QueuedJob implements IncomingJob {
 
     @Override
     public List<ChildJob> storeChildren(Map<String, JobRequest> children) {
-        return new ChildSpawner(log, attempt, waits, stores.children()).spawn(children);
+        return new ChildSpawner(log, attempt, waits, stores.children(), decisions).spawn(children, childRequests);
     }
 
     @Override
@@ -343,7 +348,7 @@ final class QueuedJob implements IncomingJob {
 
     @Override
     public List<ChildOutcome> storeJoin(String name, List<String> children, Optional<Duration> timeout) {
-        return arrivals.join(name, children, timeout);
+        return joins.join(name, children, timeout);
     }
 
     @Override
@@ -361,7 +366,7 @@ final class QueuedJob implements IncomingJob {
 
     @Override
     public Optional<JobSignal> storeSignalWait(String name, SignalWait wait) {
-        return arrivals.signal(name, wait);
+        return signals.signal(name, wait);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.RecordNote;
 import io.unibus.client.internal.runtime.ClientLog;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
@@ -32,7 +34,10 @@ import java.util.stream.Stream;
  */
 final class StepSpace {
     /** More than a frame adds to the charge of a step, and than the weight of any step. */
-    private static final int OVERHEAD = 1_024;
+    static final int OVERHEAD = 1_024;
+
+    /** The size of a note that the overhead includes. */
+    static final int FREE_NOTE_BYTES = 256;
 
     /** The limits of the waiting values, beyond which parking gives a value up. */
     private static final long MAX_KEPT_BYTES = 32 << 20;
@@ -57,7 +62,8 @@ final class StepSpace {
     private static final class Pending {
         final QueueAttempt attempt;
         final QueueRecord.Step step;
-        final int charge;
+        final Optional<RecordNote> note;
+final int charge;
         final long since;
         final CompletableFuture<Boolean> isStored = new CompletableFuture<>();
         boolean isSent;
@@ -66,12 +72,11 @@ final class StepSpace {
         /** The earliest time for another write, after the ledger has refused one. */
         long retryAt;
 
-        Pending(QueueAttempt attempt, QueueRecord.Step step, long since) {
+        Pending(QueueAttempt attempt, QueueRecord.Step step, Optional<RecordNote> note, long since) {
             this.attempt = attempt;
-            this.step = step;
+            this.step = step; this.note = note;
             this.charge = step.value().bytes().length
-                    + (step.name() + step.value().type().value()).getBytes(StandardCharsets.UTF_8).length
-                    + OVERHEAD;
+                    + (step.name() + step.value().type().value()).getBytes(StandardCharsets.UTF_8).length + Math.max(0, note.map(RecordNote::size).orElse(0) - FREE_NOTE_BYTES) + OVERHEAD;
             this.since = since;
         }
     }
@@ -109,8 +114,7 @@ final class StepSpace {
     }
 
     /** Returns whether the step is known to be stored. It fails as {@code queue-full} if the end of no other job would make space. */
-    CompletableFuture<Boolean> store(QueueAttempt attempt, QueueRecord.Step step) {
-        Pending added = new Pending(attempt, step, live.clock().now());
+    CompletableFuture<Boolean> store(QueueAttempt attempt, QueueRecord.Step step, Optional<RecordNote> note) { Pending added = new Pending(attempt, step, note, live.clock().now());
         synchronized (live) {
             pending.add(added);
             attempt.space.forgetRefusal();
@@ -133,7 +137,7 @@ final class StepSpace {
 
     @GuardedBy("live")
     private void send(Pending one) {
-        PendingWrite write = log.writer().write(one.step);
+        PendingWrite write = log.writer().write(PendingWrite.of(one.step).noting(one.note));
         one.isSent = true;
         sentCharge += one.charge;
         sentWeight += OVERHEAD;

@@ -1,0 +1,68 @@
+package io.unibus.client.internal.queue.worker;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.ledger.RecordRef;
+import io.unibus.client.internal.queue.log.FrameCache;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.RecordNote;
+import io.unibus.client.internal.runtime.BoundedWaits;
+import io.unibus.protocol.chain.MemberRights;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Reads the notes of pinned records, and remembers them, so that replays do not fetch large frames for them again. Thread-safe. */
+final class NoteCache {
+    private static final int MAX_BYTES = 2 << 20;
+    private static final int ENTRY_BYTES = 256;
+
+    /** A signed record without its content. Its job is {@link BinaryId#ZERO} unless an attempt has written it. */
+    record Noted(BinaryId job, MemberRights rights, Optional<RecordNote> note) {
+        int size() {
+            return ENTRY_BYTES + note.map(RecordNote::size).orElse(0);
+        }
+    }
+
+    @GuardedBy("this")
+    private final Map<BinaryId, Noted> known = new LinkedHashMap<>();
+
+    @GuardedBy("this")
+    private long bytes;
+
+    /** Returns the records in their order; empty for one that the node does not show. */
+    List<Optional<Noted>> readAll(AttemptWaits waits, List<RecordRef> records) {
+        List<CompletableFuture<Optional<Noted>>> reads = records.stream().map(record -> read(waits, record)).toList();
+        try {
+            return reads.stream().map(read -> read.isDone() ? BoundedWaits.valueOf(read) : waits.await(read)).toList();
+        } finally {
+            reads.forEach(read -> read.cancel(false));
+        }
+    }
+
+    private CompletableFuture<Optional<Noted>> read(AttemptWaits waits, RecordRef record) {
+        synchronized (this) {
+            Noted noted = known.get(record.id());
+            if (noted != null) {
+                return CompletableFuture.completedFuture(Optional.of(noted));
+            }
+        }
+        CompletableFuture<Optional<FrameCache.SignedRecord>> whole = waits.read(record);
+        CompletableFuture<Optional<Noted>> noted = whole.thenApply(found -> found.map(signed -> keep(record.id(), signed)));
+        var unused = noted.whenComplete((found, failure) -> whole.cancel(false));
+        return noted;
+    }
+
+    private synchronized Noted keep(BinaryId id, FrameCache.SignedRecord signed) {
+        BinaryId job = signed.record() instanceof QueueRecord.OfAttempt record ? record.job() : BinaryId.ZERO;
+        Noted noted = new Noted(job, signed.rights(), signed.note());
+        bytes += known.put(id, noted) == null ? noted.size() : 0;
+        for (Iterator<Noted> oldest = known.values().iterator(); bytes > MAX_BYTES; oldest.remove()) {
+            bytes -= oldest.next().size();
+        }
+        return noted;
+    }
+}

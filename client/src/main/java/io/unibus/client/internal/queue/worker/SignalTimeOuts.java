@@ -1,0 +1,80 @@
+package io.unibus.client.internal.queue.worker;
+
+import io.unibus.client.CallException;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.RecordRef;
+import io.unibus.client.internal.queue.log.FrameCache;
+import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Tells from the steps and the errors of a job which time-outs of its waits for signals a retry by hand has voided. Thread-safe. */
+final class SignalTimeOuts {
+    /** The steps that a wait needs for its deadline and its decision. */
+    private static final int STEPS_OF_WAIT = 2;
+
+    private final AttemptWaits waits;
+
+    /** The number of steps up to the last action of an earlier run; negative until it is needed. */
+    private volatile int finalSteps = -1;
+
+    /** The steps that lie between a void time-out and the wait that has replaced it. */
+private final Set<String> voided = ConcurrentHashMap.newKeySet();
+
+SignalTimeOuts(AttemptWaits waits) {
+        this.waits = waits;
+    }
+
+    /** Returns whether an earlier run has stored an action after a step. */
+    boolean isFollowed(String name) {
+        List<LedgerJob.Step> steps = waits.look(LedgerJob::steps);
+        if (finalSteps < 0) {
+            int count = steps.size();
+            while (count > 0 && !isEarlierAction(read(steps.get(count - 1).value()))) {
+                count--;
+            }
+            finalSteps = count;
+        }
+        return steps.stream().limit(finalSteps).anyMatch(step -> step.name().equals(name));
+    }
+
+    private boolean isEarlierAction(QueueRecord.Step step) {
+        return step.token() < waits.look(LedgerJob::token) && WaitSteps.isAction(step);
+    }
+
+    /** Notes that a retry has voided a time-out. It has voided the later ones too, although the new wait may now follow those. */
+void replaced(String name, String next) {
+ waits.look(LedgerJob::steps).stream().map(LedgerJob.Step::name).dropWhile(step -> !step.equals(name)).takeWhile(step -> !step.endsWith(next)).forEach(voided::add);
+}
+
+/** Returns whether the job was retried since an attempt has stored a time-out, which neither a step nor a child follows. */
+    boolean isVoid(String name, int attempt) {
+        if (waits.look(LedgerJob::steps).size() + STEPS_OF_WAIT > QueueLimits.MAX_STEPS) { return false; }
+if (voided.contains(name)) { return true; }
+if (!waits.look(job -> isRetriedSince(job, attempt)) || isFollowed(name)) {
+            return false;
+        }
+        long decided = read(waits.look(job -> job.step(name)).orElseThrow(() -> waits.notShown("a step"))).token();
+        return waits.look(job -> job.flow().children().stream()
+                .mapToLong(child -> child.origin().token())
+                .noneMatch(token -> token >= decided && token < job.token()));
+    }
+
+    /** Returns whether more handlers have failed since an attempt than the job has used attempts. Only a retry gives those back. */
+    private static boolean isRetriedSince(LedgerJob job, int attempt) {
+        int used = job.terms().attempts() - (job.maxAttempts() - job.attempts()) - 1;
+        long failed = job.failures().stream()
+                .filter(failure -> failure.attempt() >= attempt && !failure.code().equals(CallException.ABANDONED))
+                .count();
+        return failed > Math.max(0, used);
+    }
+
+    private QueueRecord.Step read(RecordRef record) {
+        if (waits.await(waits.read(record)).map(FrameCache.SignedRecord::record).orElse(null) instanceof QueueRecord.Step step) {
+            return step;
+        }
+        throw waits.notShown("a step");
+    }
+}

@@ -1,0 +1,132 @@
+package io.unibus.client.internal.queue.worker;
+
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.codec.binary.BinaryInput;
+import io.unibus.client.internal.codec.binary.BinaryOutput;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.LedgerSignal;
+import io.unibus.client.internal.queue.log.FrameCache;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.runtime.BoundedWaits;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobSignal;
+import io.unibus.client.job.SignalWait;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.MemberRole;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The waits for signals of one attempt. Thread-safe. */
+final class SignalWaits {
+    /** Signals, and the job's arrivals at the same moment. A threshold that counts from there loses no wake-up. */
+    private record Seen(List<LedgerSignal> entries, int arrivals) {}
+
+    private final QueueLog log;
+    private final AttemptWaits waits;
+    private final IncomingJob incoming;
+    private final WaitSteps steps;
+    private final SignalTimeOuts timeOuts;
+    private final JobDecisions decisions;
+
+    /** The names of the waits that have got a signal. */
+    private final Map<LedgerSignal, String> receivers = new ConcurrentHashMap<>();
+
+    SignalWaits(QueueLog log, AttemptWaits waits, IncomingJob incoming, JobDecisions decisions) {
+        this.log = log;
+        this.waits = waits;
+        this.incoming = incoming;
+        this.steps = new WaitSteps(waits, incoming);
+        this.timeOuts = new SignalTimeOuts(waits);
+        this.decisions = decisions;
+    }
+
+    Optional<JobSignal> signal(String name, SignalWait wait) {
+        waits.requireFlows("signals");
+        Seen seen = waits.look(job -> new Seen(
+                job.flow().signals().stream().filter(signal -> signal.name().equals(wait.name())).toList(),
+                job.flow().arrivals()));
+        return heardSender(name, wait, seen).map(sender -> {
+            LedgerSignal signal = seen.entries().stream()
+                    .filter(one -> one.sender().equals(sender))
+                    .findFirst()
+                    .orElseThrow(() -> waits.notShown("a signal"));
+            if (!receivers.computeIfAbsent(signal, first -> name).equals(name)) {
+                throw JobFailureException.permanent(
+                        "signal-name-reused",
+                        "an earlier wait has got the signal '" + wait.name() + "': number the names, such as '"
+                                + wait.name() + "-2'");
+            }
+            QueueContent content = ((QueueRecord.Signal) fetch(signal).record()).content();
+ return new JobSignal(signal.name(), sender, log.members().nameOf(sender), log.files().contentOf(content, BoundedWaits.FOR_EVER));
+ });
+ }
+
+    /** Returns the decision that counts. A step cannot change, so each retry that voids a time-out decides under a new name. */
+    private Optional<Endpoint> heardSender(String name, SignalWait wait, Seen seen) {
+        for (int retries = 0; ; retries++) {
+            String step = stepOf(name, retries);
+            BinaryInput decision = WaitSteps.read(steps.find(step).orElseGet(() -> decide(step, wait, seen)));
+            if (decision.flag()) {
+                return Optional.of(decision.endpoint());
+            }
+            String next = stepOf(name, retries + 1);
+            int attempt = decision.isAtEnd() ? 0 : decision.count(); // 0.4.0 stores none
+            if (steps.find(next).isEmpty() && steps.deadlineOf(next).isEmpty() && !timeOuts.isVoid(step, attempt)) {
+                if (!timeOuts.isFollowed(step)) {
+                    decisions.signalTimedOut();
+                }
+                return Optional.empty();
+            }
+ timeOuts.replaced(step, next);
+        }
+    }
+
+    private static String stepOf(String name, int retries) {
+        return retries == 0 ? name : "retry " + retries + " of wait " + BinaryId.digestOf(new BinaryOutput().text(name).toBytes());
+    }
+
+    private byte[] decide(String step, SignalWait wait, Seen seen) {
+        long deadline = wait.timeout().flatMap(limit -> steps.deadlineOf(step)).orElse(QueueRecord.Wait.ENDLESS);
+        for (LedgerSignal signal : seen.entries()) {
+            if (hears(wait, signal.sender()) && fetch(signal).time() <= deadline) {
+                return steps.store(step, new BinaryOutput().flag(true).endpoint(signal.sender()).toBytes());
+            }
+        }
+        steps.leaveUnlessLate(step, wait.timeout(), "the signal '" + wait.name() + "'", seen.arrivals() + 1, QueueRecord.Wait.SIGNAL_PREFIX + wait.name());
+        return steps.store(step, new BinaryOutput().flag(false).number(incoming.attempt()).toBytes());
+    }
+
+    private boolean hears(SignalWait wait, Endpoint sender) {
+        Optional<MemberRole> role = log.members().roleOf(sender, waits.look(job -> log.live().state().link()));
+        if (role.isEmpty()) {
+            return false;
+        }
+        return wait.allowed().isEmpty() ? role.get() == MemberRole.OWNER || isTopSubmitter(sender) : wait.allowed().contains(sender);
+    }
+
+    /** Returns whether a member has signed the topmost job, whatever a checkpoint says. The ids of its descendants derive from it. */
+    private boolean isTopSubmitter(Endpoint member) {
+        List<LedgerJob> line = waits.look(job -> log.live().state().lineOf(job));
+        LedgerJob top = line.get(line.size() - 1);
+        if (top.origin().isPresent() || !top.source().submitter().equals(member)) {
+            return false;
+        }
+        var unused = waits.await(waits.read(top.source().record()))
+                .flatMap(signed -> QueueLog.submissionOf(top, signed))
+                .orElseThrow(() -> waits.notShown("the topmost ancestor"));
+        return true;
+    }
+
+    /** Returns a signal only as its sender has signed it for this job. */
+    private FrameCache.SignedRecord fetch(LedgerSignal signal) {
+ return waits.await(waits.read(signal.record()))
+   .filter(signed -> signed.sender().equals(signal.sender()) && signed.rights().mayCall(incoming.service())
+      && signed.record() instanceof QueueRecord.Signal record && record.job().toString().equals(incoming.id()) && record.name().equals(signal.name()))
+   .orElseThrow(() -> waits.notShown("a signal"));
+    }
+}
