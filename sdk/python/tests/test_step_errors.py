@@ -22,6 +22,16 @@ class FakeStepErrorsTest(Test):
             FakeJob("").run_sync(handler)
         work.assert_called_once()
 
+    @asynchronous
+    async def test_long_step_beside_a_sleep_runs_once(self) -> None:
+        async def handler(job: unibus.IncomingJob) -> None:
+            await asyncio.gather(job.sleep("nap", 1), job.step("render", work))
+
+        work = Mock(side_effect=lambda: asyncio.sleep(0.1))
+        with patch("unibus._steps.FINISH_SECONDS", 0.01):
+            await FakeJob("").run(handler)
+        work.assert_called_once()
+
     def test_caught_invalid_value_fails_the_job(self) -> None:
         def handler(job: sync.IncomingJob) -> None:
             for name in "ab":

@@ -8,6 +8,8 @@ import { StepFailures, type StoreText } from './failures.js';
 import { deferred, onAbort, settled } from './waiting.js';
 
 const FINISH_MS = 60_000;
+/** The time that a wait gives the steps beside it, whose work a replay would repeat. */
+const WORK_MS = 3_600_000;
 const MAX_LOGGED = 1000;
 
 /** What can end a handler. */
@@ -78,7 +80,7 @@ export class StepRun {
       const isWait = kind !== 'spawn';
       if (isWait) await this.#awaitSiblings();
       use.isClosed = true;
-      await this.#awaitSteps();
+      await this.#awaitSteps(isWait ? WORK_MS : FINISH_MS);
       while (isWait && this.#isSpawning()) {
         await this.#changed.promise;
         await this.#awaitSteps();
@@ -90,6 +92,9 @@ export class StepRun {
         return await body(use.stored);
       } catch (error) {
         if (isWait && error instanceof JobSleep) void this.#becomeLate();
+        if (error instanceof CallError && error.code === 'child-changed') {
+          this.failures.fatal = new PermanentError(error.code, error.message); // a fallback would run beside the children
+        }
         throw error;
       }
     });
@@ -258,9 +263,9 @@ export class StepRun {
     }
   }
 
-  async #awaitSteps(): Promise<void> {
-    if (await this.#until(() => this.#haveStepsEnded(), performance.now() + FINISH_MS)) return;
-    this.#log(`Steps of '${this.#service}' have not finished within ${FINISH_MS / 1000} s, so their values are lost`);
+  async #awaitSteps(limitMs = FINISH_MS): Promise<void> {
+    if (await this.#until(() => this.#haveStepsEnded(), performance.now() + limitMs)) return;
+    this.#log(`Steps of '${this.#service}' have not finished within ${limitMs / 1000} s, so their values are lost`);
   }
 
   #notify(): void {

@@ -15,7 +15,7 @@ from collections.abc import Awaitable, Callable, Iterator
 from dataclasses import dataclass, field
 from typing import Any, Literal, Protocol, TypeVar
 
-from ._errors import JobSleep, PermanentError
+from ._errors import CallError, JobSleep, PermanentError
 from ._siblings import busy_tasks
 from ._step_failures import StepFailures
 from ._values import Content
@@ -23,6 +23,8 @@ from ._values import Content
 _log = logging.getLogger("unibus")
 
 FINISH_SECONDS = 60.0
+_WORK_SECONDS = 3600.0  # that a wait gives the steps beside it, whose work a replay would repeat
+_DELAYED_JOINS = 4
 _TASK_SECONDS = 2.0  # for a handler's other tasks to begin a step before a wait is sent
 _THREAD_SECONDS = 0.25  # the same for threads, of which nothing tells whether they are busy
 _LOOK_SECONDS = 0.02
@@ -151,6 +153,7 @@ class StepRun:
         self._slow_tasks: set[asyncio.Task[Any]] = set()  # each delays only one wait
         self._changed = asyncio.Event()
         self._begun = 0
+        self._joins = 0
         self._errors = 0
         self._ended = False
 
@@ -193,6 +196,8 @@ class StepRun:
             if kind != "spawn":
                 await self._await_siblings(use)
             use.closed = True
+            if kind != "spawn":
+                await self._until(lambda: not self._has_work_beside(use), _WORK_SECONDS)
             await self._await_steps()
             while kind != "spawn" and self._is_spawning():
                 await self._until(lambda: not self._is_spawning(), FINISH_SECONDS)
@@ -206,6 +211,10 @@ class StepRun:
             return value
         except JobSleep:
             self.asleep = True
+            raise
+        except CallError as error:
+            if error.code == "child-changed":  # a fallback would run beside the children
+                self.failures.fatal = PermanentError(error.code, error.message)
             raise
         finally:
             self.end(use, is_over)
@@ -282,6 +291,8 @@ class StepRun:
             return same if same.abandoned else None
         if kind in ("sleep", "wait") or any(map(self._is_working, self._outer())):
             return None
+        if self.uses_threads and not self._have_steps_ended():  # it may be a part of a running step
+            return None
         return next((use for use in self._open.values() if use.closed and use.kind != kind), None)
 
     def _outer(self) -> tuple[StepUse, ...]:
@@ -293,6 +304,10 @@ class StepRun:
 
     def _have_steps_ended(self) -> bool:
         return not any(map(self._is_working, self._open.values()))
+
+    def _has_work_beside(self, wait: StepUse) -> bool:
+        """Returns whether a step works that cannot be waiting for this wait. An earlier one may have handed it to another thread."""
+        return any(self._is_working(use) and (use.number > wait.number or not self.uses_threads) for use in self._open.values())
 
     def _is_spawning(self) -> bool:
         return any(use.kind == "spawn" for use in self._open.values())
@@ -313,7 +328,7 @@ class StepRun:
         ):
             begun = self._begun
             await _let_tasks_run()
-            if begun == self._begun and (self.uses_threads or self._busy_tasks()) and not await self._is_stored(wait):
+            if begun == self._begun and (self.uses_threads or self._busy_tasks()) and await self._may_be_new(wait):
                 await self._await_next_use(wait, begun)
             if begun == self._begun:
                 return
@@ -337,9 +352,12 @@ class StepRun:
     def _busy_tasks(self) -> set[asyncio.Task[Any]]:
         return busy_tasks(self) - self._slow_tasks
 
-    async def _is_stored(self, wait: StepUse) -> bool:
-        """Returns whether an earlier run has got past a wait. The name of a join can be too long for a step."""
-        return _fits(wait.stored) and await self._store.find_step(wait.stored) is not None
+    async def _may_be_new(self, wait: StepUse) -> bool:
+        """Returns false if an earlier run has got past a wait. A join stores nothing that shows this, so threads delay only a few."""
+        if wait.kind == "wait" and wait.name.startswith("join "):
+            self._joins += self.uses_threads
+            return self._joins <= _DELAYED_JOINS
+        return await self._store.find_step(wait.stored) is None
 
     async def _await_steps(self) -> None:
         if not await self._until(self._have_steps_ended, FINISH_SECONDS):

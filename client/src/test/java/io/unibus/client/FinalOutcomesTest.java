@@ -212,13 +212,13 @@ final class FinalOutcomesTest {
     @Test
 void requestsThatDifferInAHeaderCannotSwap() {
  JobHandle order = failed(job -> {
-   job.join(job.spawnAll("text", (isDown ? Stream.of("de", "da") : Stream.of("da", "de")).map(language -> CHILD.header("lang", language)).toList()));
+   try { job.join(job.spawnAll("text", (isDown ? Stream.of("de", "da") : Stream.of("da", "de")).map(language -> CHILD.header("lang", language)).toList())); } catch (JobFailureException e) { act(job, "step"); }
    requireUp();
  });
 
  order.retry();
 
- assertFails("child-changed", order);
+ assertFails("child-changed", order); assertThat(effects).doesNotContain("invoice");
 }
 
 @Test

@@ -76,7 +76,7 @@ final class StepFailures {
 
     /** Stores the noted failures. One that does not fit is left out, with a warning. */
     void store() {
-        for (Unstored next = unstored.poll(); next != null; next = unstored.poll()) {
+        for (Unstored next = unstored.peek(); next != null; next = unstored.peek()) {
             try {
                 CallPart unused = store(next.name(), next.failure(), next.innerCounts());
             } catch (CallException e) {
@@ -85,6 +85,8 @@ final class StepFailures {
                 }
                 StepLog.notStored(job.id(), next.name(), e);
             }
+ unstored.remove(next); // not sooner, or another thread would go on before it is stored
+
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /** The names under which steps are stored. All languages follow the rule in {@code gateway/PROTOCOL.md}. */
 final class StepNames {
     private static final Pattern DERIVED = Pattern.compile(" ↻[0-9]+\\z");
-    static final int MAX_LENGTH = 256;
+    private static final int MAX_LENGTH = 256;
 
     private StepNames() {}
 

@@ -20,7 +20,10 @@ import java.util.stream.Stream;
 final class StepOrder {
     private static final Duration FINISH_TIME = Duration.ofSeconds(60);
 
-    /** The time that other threads get to begin a step before a wait is sent. */
+    /** The time that a wait gives the steps beside it, whose work a replay would repeat. */
+private static final Duration WORK_TIME = Duration.ofHours(1);
+
+/** The time that other threads get to begin a step before a wait is sent. */
     private static final Duration SIBLING_TIME = Duration.ofMillis(250);
 
     private final IncomingJob job;
@@ -149,6 +152,7 @@ final class StepOrder {
     /** Holds back new steps until a sleep, spawn or wait has ended, and waits for those that have begun. */
     synchronized void close(StepUse pause) {
         pause.isClosed = true;
+if (pause.kind.isWait() && !job.isCancelled()) { boolean unused = await(() -> !hasWorkBeside(pause), WORK_TIME); }
         awaitEnd(pause.kind.isWait() ? this::isQuiet : this::haveStepsEnded);
         requireRunning();
         if (pause.kind.isWait() && !repeatable.isEmpty() && sleepers.isEmpty()) {
@@ -156,7 +160,12 @@ final class StepOrder {
         }
     }
 
-    synchronized void fellAsleep() {
+    /** Returns whether a step works that cannot be waiting for the caller. An earlier one may have handed the wait to another thread. */
+private synchronized boolean hasWorkBeside(StepUse wait) {
+ return open.values().stream().anyMatch(use -> isWorking(use) && (use.number > wait.number || Thread.currentThread().equals(handler)));
+}
+
+synchronized void fellAsleep() {
         sleepers.add(Thread.currentThread());
     }
 

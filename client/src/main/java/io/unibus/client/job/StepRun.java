@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * it only to implement {@link IncomingJob}, or to run handlers in another process. Thread-safe.
  */
 public final class StepRun {
-    private final IncomingJob job;
+    private static final int DELAYED_JOINS = 4;
+
+private final AtomicInteger joins = new AtomicInteger();
+private final IncomingJob job;
     private final StepOrder order;
     private final StepFailures failures;
 
@@ -33,7 +37,7 @@ public final class StepRun {
         this.failures = new StepFailures(job);
     }
 
-    /** Runs a handler, and then calls {@link #finish}. Raced waits and an invalid value are thrown even if the handler has caught them. */
+    /** Runs a handler, and then calls {@link #finish}. Raced waits, a changed child and an invalid value are thrown even if the handler has caught them. */
     public void run(JobHandler handler) throws Exception {
         hasHandler = true;
         try {
@@ -229,7 +233,7 @@ public final class StepRun {
     private <T> T pause(String name, Kind kind, Function<String, T> action) {
         StepUse use = order.begin(name, kind);
         try {
-            if (kind.isWait() && order.usesThreads() && !isStored(use)) {
+            if (kind.isWait() && order.usesThreads() && mayBeNew(use)) {
                 order.awaitSiblings();
             }
             order.close(use);
@@ -242,15 +246,17 @@ public final class StepRun {
                 order.fellAsleep();
             }
             throw e;
-        } finally {
+        } catch (JobFailureException e) {
+ throw e.code().equals("child-changed") ? order.fail(e) : e; // a fallback would run beside the children
+ } finally {
             order.end(use);
         }
     }
 
-    /** Returns whether an earlier run has got past a wait. The name of a join can be too long for a step. */
-    private boolean isStored(StepUse wait) {
-        return wait.stored.length() <= StepNames.MAX_LENGTH && job.findStep(wait.stored).isPresent();
-    }
+    /** Returns false if an earlier run has got past a wait. A join stores nothing that shows this, so only the first few count as new. */
+private boolean mayBeNew(StepUse wait) {
+ return wait.kind == Kind.WAIT && wait.name.startsWith("join ") ? joins.incrementAndGet() <= DELAYED_JOINS : job.findStep(wait.stored).isEmpty();
+}
 
     /** Refuses further steps, and waits up to 60 s for those that have begun. An interrupt ends the wait. A cancelled job does not wait. */
     public void finish() {
