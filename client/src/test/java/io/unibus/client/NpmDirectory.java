@@ -2,11 +2,13 @@ package io.unibus.client;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +46,20 @@ public record NpmDirectory(Path directory, Optional<Path> programs) {
         }
     }
 
+    /** Installs the packages in place, once for each package.json. Tests in several processes may call it at once. */
+    public void installOnce() throws IOException, InterruptedException {
+        Path wanted = directory.resolve("package.json");
+        Path installed = directory.resolve("node_modules/.installed-package.json");
+        Path lock = Files.createDirectories(Path.of("../target")).resolve("npm.lock");
+        try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            var unused = channel.lock();
+            if (!Files.exists(installed) || Files.mismatch(wanted, installed) >= 0) {
+                installPackages();
+                Files.copy(wanted, installed, StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+    }
+
     private static void copy(Path from, Path to) throws IOException {
         Files.createDirectories(to);
         try (DirectoryStream<Path> sources = Files.newDirectoryStream(from, "*.{mjs,json}")) {
@@ -58,7 +74,7 @@ public record NpmDirectory(Path directory, Optional<Path> programs) {
      *
      * @throws AssertionError when it fails, with its output
      */
-    String run(Duration limit, List<String> command) throws IOException, InterruptedException {
+    public String run(Duration limit, List<String> command) throws IOException, InterruptedException {
         Ended ended = execute(limit, command);
         if (!ended.exitCode.equals(Optional.of(0))) {
             throw new AssertionError(String.join(" ", command) + " ended with " + describe(ended));

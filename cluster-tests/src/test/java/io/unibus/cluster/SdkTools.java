@@ -6,11 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.unibus.client.NpmDirectory;
 import java.io.File;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,16 +49,7 @@ final class SdkTools {
                 succeeds("node", "-e", "process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)")
                         && succeeds("sh", "-c", "command -v npm"),
                 "there is no Node.js of version 20 or newer with npm");
-        Path wanted = TYPESCRIPT.resolve("package.json");
-        Path installed = TYPESCRIPT.resolve("node_modules/.installed-package.json");
-        Path lock = scenario.root().resolveSibling("npm.lock"); // test classes run in several processes
-        try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            var unused = channel.lock();
-            if (!Files.exists(installed) || Files.mismatch(wanted, installed) >= 0) {
-                new NpmDirectory(TYPESCRIPT, Optional.empty()).installPackages();
-                Files.copy(wanted, installed, StandardCopyOption.REPLACE_EXISTING);
-            }
-        }
+        new NpmDirectory(TYPESCRIPT, Optional.empty()).installOnce();
     }
 
     /** Builds the package elsewhere than in its own directory, where its tests may be building it. */

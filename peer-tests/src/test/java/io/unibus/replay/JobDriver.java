@@ -1,0 +1,176 @@
+package io.unibus.replay;
+
+import io.unibus.client.ProblemException;
+import io.unibus.client.job.JobDetails;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.LiveOutput;
+import io.unibus.client.job.OutputPart;
+import io.unibus.replay.Op.Sending;
+import io.unibus.testsupport.HangLimit;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/** Plays the people around one job of a real queue: it sends the signals, retries the job, and follows its output. One thread at a time advances it. */
+final class JobDriver {
+    private final Trial trial;
+    private final JobHandle job;
+    private final Set<String> failures = new HashSet<>();
+    private final Set<String> seenWaits = new HashSet<>();
+    private Optional<LiveOutput> output = Optional.empty();
+    private boolean isOver;
+
+    JobDriver(Trial trial, JobHandle job) {
+        this.trial = trial;
+        this.job = job;
+    }
+
+    /** Does what precedes the first run. The job is also given as the member who will be removed has it. */
+    void prepare(Supplier<JobHandle> ofGuest) {
+        for (Op.Wait wait : trial.waits()) {
+            if (wait.sending() == Sending.BEFORE_START) {
+                send(wait);
+            } else if (wait.sending() == Sending.BY_FORMER_MEMBER) {
+                ofGuest.get().signal(wait.name(), "yes");
+            }
+        }
+        trial.beforeEachRun(this::letDeadlinesPass);
+        follow();
+    }
+
+    /** Holds a run back, as a busy worker would. */
+    private void letDeadlinesPass() {
+        for (Op.Wait wait : trial.waits()) {
+            long until = trial.ask(model -> model.timesOf(wait).afterDeadline());
+            while (System.currentTimeMillis() < until) {
+                LockSupport.parkUntil(until);
+            }
+            if (until > 0 && wait.sending() == Sending.AFTER_DEADLINE) {
+                send(wait);
+            }
+        }
+    }
+
+    /** Returns whether {@link #advance} has something to do. It does not block. */
+    boolean isDue() {
+        if (isOver) {
+            return false;
+        }
+        JobDetails now = job.details();
+        return trial.isJudged()
+                || Set.of(JobPhase.DONE, JobPhase.FAILED).contains(now.phase())
+                || now.awaitedSignal().filter(name -> !seenWaits.contains(name)).isPresent();
+    }
+
+    boolean isOver() {
+        return isOver;
+    }
+
+    void advance() {
+        try {
+            isOver = trial.isJudged() || react(job.details());
+        } catch (RuntimeException e) {
+            trial.fail("a command has failed: " + e);
+        }
+        if (isOver) {
+            output.ifPresent(LiveOutput::close);
+        }
+    }
+
+    /** Returns whether the job has reached its last end. */
+    private boolean react(JobDetails now) {
+        if (now.phase() == JobPhase.DONE) {
+            trial.tell("the job is done", model -> {
+                now.errors().forEach(error -> model.attemptFailed("!" + error.code()));
+                model.done();
+            });
+            output.ifPresent(this::read);
+            return true;
+        }
+        if (now.phase() == JobPhase.FAILED) {
+            return !retry(now);
+        }
+        for (Op.Wait wait : trial.waits()) {
+            if (now.awaitedSignal().equals(Optional.of(wait.name())) && seenWaits.add(wait.name())) {
+                List<String> children = now.children().stream().map(JobDetails.ChildInfo::name).toList();
+                trial.tell("the job waits for " + wait.name(), model -> model.waits(wait, children));
+                if (wait.sending() == Sending.WHEN_AWAITED) {
+                    send(wait);
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Retries the job, unless its handler has made a mistake, or has thrown the same final failure of a child before. */
+    private boolean retry(JobDetails failed) {
+        String outcome = "!" + failed.info().error().orElseThrow();
+        trial.tell(
+                "the job fails as " + outcome + ": " + failed.errors().get(failed.errors().size() - 1).text(),
+                model -> failed.errors().forEach(error -> model.attemptFailed("!" + error.code())));
+        if (!trial.ask(model -> model.failed(outcome)) || !failures.add(outcome)) {
+            return false;
+        }
+        trial.waits().stream()
+                .filter(wait -> wait.sending() == Sending.BEFORE_RETRY && trial.ask(model -> model.hasReturned(wait)))
+                .forEach(this::send);
+        trial.tell("the job is retried", ReplayModel::retry);
+        if (!job.retry()) {
+            trial.fail("a retry is refused");
+        }
+        follow();
+        return true;
+    }
+
+    private void send(Op.Wait wait) {
+        if (trial.ask(model -> model.timesOf(wait).isSent())) {
+            return;
+        }
+        trial.tell(wait.name() + " is sent", model -> model.timesOf(wait).sending(System.currentTimeMillis()));
+        try {
+            job.signal(wait.name(), "yes");
+        } catch (ProblemException e) {
+            if (!e.hasCode("job-ended")) { // which a job may have after a time-out
+                throw e;
+            }
+        }
+        if (!trial.ask(ReplayModel::hasChildren)) { // the end of a child can begin a run that has not read the signal yet
+            trial.tell(wait.name() + " is stored", model -> model.timesOf(wait).stored(System.currentTimeMillis()));
+        }
+    }
+
+    /** Follows the output from its beginning, since a follower ends with each failure. */
+    private void follow() {
+        if (Op.find(Op.Step.class, trial.handler).anyMatch(Op.Step::emits)) {
+            output.ifPresent(LiveOutput::close);
+            output = Optional.of(job.output());
+        }
+    }
+
+    /** Reads the output as the guide says. */
+    private void read(LiveOutput live) {
+        List<String> shown = new ArrayList<>();
+        for (Optional<OutputPart> next = live.next(HangLimit.DURATION); next.isPresent(); next = live.next(HangLimit.DURATION)) {
+            OutputPart part = next.get();
+            if (part.gap()) {
+                trial.note("a follower has a gap");
+                return;
+            }
+            if (part.restarted()) {
+                shown.clear();
+            }
+            shown.add(part.text());
+        }
+        trial.tell("a follower has missed nothing", model -> model.shown(shown));
+    }
+
+    void giveUp() {
+        JobDetails now = job.details();
+        trial.fail("the job hangs: " + now.phase() + ", waiting for " + now.waitsFor() + ", with " + now.children());
+    }
+}

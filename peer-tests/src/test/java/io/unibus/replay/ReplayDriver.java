@@ -1,0 +1,142 @@
+package io.unibus.replay;
+
+import io.unibus.client.BusRoom;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.UnibusClientBuilder;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.JobRequest;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.RoomPolicy;
+import io.unibus.testing.TestBus;
+import io.unibus.testsupport.HangLimit;
+import io.unibus.testsupport.Polling;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Takes generated handlers to their ends, in real queues or as fake jobs. The interpreter works as the user {@code worker}. */
+final class ReplayDriver implements Interpreter.World, AutoCloseable {
+    private static final int JOBS_OF_A_QUEUE = 200;
+    private static final RoomPolicy QUEUE = RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(1), 32 << 20));
+    private static final JobRequest REQUEST = JobRequest.to("handler").attempts(100).backoff(Duration.ofMillis(1));
+
+    private final TestBus bus;
+    private final Map<Long, Trial> trials = new ConcurrentHashMap<>();
+    private final ExecutorService people = Executors.newFixedThreadPool(64);
+
+    ReplayDriver(TestBus bus) {
+        this.bus = bus;
+    }
+
+    @Override
+    public String report(long seed, int run, String event, int id, String outcome) {
+        return Objects.requireNonNull(trials.get(seed)).report(run, event, id, outcome);
+    }
+
+    List<Trial> runAsFakes(Interpreter interpreter, List<Long> seeds) {
+        List<CompletableFuture<Trial>> running = seeds.stream()
+                .map(seed -> CompletableFuture.supplyAsync(() -> runAsFake(interpreter, seed), people))
+                .toList();
+        return running.stream().map(trial -> trial.orTimeout(2L * HangLimit.SECONDS, TimeUnit.SECONDS).join()).toList();
+    }
+
+    private Trial runAsFake(Interpreter interpreter, long seed) {
+        AtomicLong time = new AtomicLong(); // a fake's time-out passes at once
+        Trial trial = new Trial("a fake", seed, HandlerGenerator.forFake(seed), interpreter.usesThreads(), () -> time.addAndGet(1_000));
+        trials.put(seed, trial);
+        List<Op.Wait> heard = trial.waits().stream().filter(wait -> wait.sending() == Op.Sending.BEFORE_START).toList();
+        heard.forEach(wait -> trial.tell(wait.name() + " is stored", model -> {
+            model.timesOf(wait).sending(0);
+            model.timesOf(wait).stored(0);
+        }));
+        Interpreter.Script script = new Interpreter.Script(seed, List.of(), heard.stream().map(Op.Wait::name).toList(), trial.handler);
+        boolean goesOn = true;
+        while (goesOn) {
+            goesOn = goesOnAfter(interpreter.runFake(script), trial) && !trial.hasFailed();
+        }
+        return trial;
+    }
+
+    private static boolean goesOnAfter(String outcome, Trial trial) {
+        if (outcome.equals("done")) {
+            trial.tell("the fake job is done", ReplayModel::done);
+            return false;
+        }
+        trial.tell("the fake job throws " + outcome, model -> model.attemptFailed(outcome));
+        if (outcome.startsWith("!flaky") || outcome.equals("!abandoned")) {
+            return true;
+        }
+        // A fake reopens each failed child, whatever has followed its join.
+        if (!trial.ask(model -> model.failed(outcome) && !model.hasFinalFailureOfChild())) {
+            return false;
+        }
+        trial.tell("the fake job is retried", ReplayModel::retry);
+        return true;
+    }
+
+    List<Trial> runInQueues(Interpreter interpreter, List<Long> seeds) {
+        List<Trial> all = seeds.stream().map(seed -> new Trial("a queue", seed, HandlerGenerator.forQueue(seed), interpreter.usesThreads(), System::currentTimeMillis)).toList();
+        all.forEach(trial -> trials.put(trial.seed, trial));
+        for (int from = 0; from < all.size(); from += JOBS_OF_A_QUEUE) {
+            try (UnibusClient owner = bus.connect("owner", UnibusClientBuilder::stateless)) {
+                BusRoom room = owner.createRoom(Optional.empty(), QUEUE);
+                room.upgrade();
+                room.invite(bus.profile("worker").identity().endpoint());
+                List<JobDriver> jobs = submit(room, all.subList(from, Math.min(from + JOBS_OF_A_QUEUE, all.size())));
+                interpreter.work(room.id().value());
+                finish(jobs);
+            }
+        }
+        return all;
+    }
+
+    /** Fills a queue before its worker comes, which therefore knows each early signal and the removal of the guest. */
+    private List<JobDriver> submit(BusRoom room, List<Trial> batch) {
+        List<JobDriver> jobs = new ArrayList<>();
+        try (UnibusClient guest = bus.connect("guest", UnibusClientBuilder::stateless)) {
+            room.invite(guest.endpoint());
+            List<JobHandle> handles = room.jobs().submitAll(batch.stream()
+                    .map(trial -> new Interpreter.Script(trial.seed, List.of(guest.endpoint().nkey()), List.of(), trial.handler))
+                    .map(script -> REQUEST.text(script.toJson()))
+                    .toList());
+            JobQueue ofGuest = guest.room(room.id()).jobs();
+            for (JobHandle handle : handles) {
+                JobDriver job = new JobDriver(batch.get(jobs.size()), handle);
+                job.prepare(() -> ofGuest.find(handle.id()).orElseThrow());
+                jobs.add(job);
+            }
+        }
+        room.remove(bus.profile("guest").identity().endpoint());
+        return jobs;
+    }
+
+    /** Advances all jobs side by side. They hang if none of them ends within the limit. */
+    private void finish(List<JobDriver> jobs) {
+        Map<JobDriver, CompletableFuture<?>> open = new HashMap<>();
+        jobs.forEach(job -> open.put(job, CompletableFuture.completedFuture(true)));
+        boolean moves = true;
+        while (moves && !open.isEmpty()) {
+            moves = Polling.everyMillis(20).holdsWithin(HangLimit.DURATION, () -> {
+                open.replaceAll((job, last) -> last.isDone() && job.isDue() ? CompletableFuture.runAsync(job::advance, people) : last);
+                return open.entrySet().removeIf(each -> each.getValue().isDone() && each.getKey().isOver());
+            });
+        }
+        open.keySet().forEach(JobDriver::giveUp);
+    }
+
+    @Override
+    public void close() {
+        people.shutdownNow();
+    }
+}

@@ -1,0 +1,99 @@
+package io.unibus.replay;
+
+import static org.junit.jupiter.api.Assertions.fail;
+
+import io.unibus.client.NpmDirectory;
+import io.unibus.testing.TestBus;
+import io.unibus.testsupport.FullTier;
+import io.unibus.testsupport.HangLimit;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests with generated handlers that a replay is invisible, in each language, in a fake job and in a real queue. {@code -Dunibus.seed=N} runs and
+ * prints one handler, and {@code -Dunibus.seeds=K} runs the K handlers from N on.
+ */
+final class ReplayIT {
+    private static final Path SDK = Path.of("..", "sdk").toAbsolutePath();
+    private static final int DESCRIBED = 5;
+
+    @RegisterExtension
+    final TestBus bus = new TestBus();
+
+    @AutoClose
+    private final ReplayDriver driver = new ReplayDriver(bus);
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path directory;
+
+    @Test
+    void replayIsInvisibleInJava() {
+        check(new JavaInterpreter(bus.connect("worker"), driver));
+    }
+
+    @Test
+    void replayIsInvisibleInPython() throws IOException {
+        check(start("python3", SDK.resolve("python/tests/replay_interpreter.py")));
+    }
+
+    @Test
+    void replayIsInvisibleInTypeScript() throws IOException, InterruptedException {
+        NpmDirectory library = new NpmDirectory(SDK.resolve("typescript"), Optional.empty());
+        library.installOnce();
+        for (var project : Map.of("tsconfig.json", "dist", "tsconfig.test.json", "build").entrySet()) {
+            String target = directory.resolve(project.getValue()).toString();
+            library.run(HangLimit.DURATION, List.of("node_modules/.bin/tsc", "--noCheck", "-p", project.getKey(), "--outDir", target));
+        }
+        Files.copy(library.directory().resolve("package.json"), directory.resolve("package.json"));
+
+        check(start("node", directory.resolve("build/test/replay/interpreter.js")));
+    }
+
+    /** Starts an interpreter. Its arguments are its profile, and a command {@code unibus} that runs the classes of this test. */
+    private Interpreter start(String runtime, Path script) throws IOException {
+        Path unibus = Files.writeString(
+                directory.resolve("unibus"),
+                "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC io.unibus.node.cli.Main \"$@\"\n");
+        Files.setPosixFilePermissions(unibus, PosixFilePermissions.fromString("rwx------"));
+        ProcessBuilder program = new ProcessBuilder(runtime, script.toString(), bus.profile("worker").file().toString(), unibus.toString());
+        program.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        program.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+        program.environment().put("PYTHONPATH", SDK.resolve("python/src").toString());
+        return ProcessInterpreter.start(program, directory.resolve("interpreter.log"), driver);
+    }
+
+    private void check(Interpreter interpreter) {
+        long first = Long.getLong("unibus.seed", 1);
+        int count = Integer.getInteger("unibus.seeds", System.getProperty("unibus.seed") == null ? FullTier.size(100, 2_000) : 1);
+        List<Long> seeds = LongStream.range(first, first + count).boxed().toList();
+        List<Trial> trials = new ArrayList<>();
+        try (interpreter) {
+            trials.addAll(driver.runAsFakes(interpreter, seeds));
+            trials.addAll(driver.runInQueues(interpreter, seeds));
+        }
+        for (String event : List.of("a run begins", "the job is retried", "the job is done", "a follower has missed nothing", "a follower has a gap")) {
+            System.out.println(event + ": " + trials.stream().mapToInt(trial -> trial.countOf(event)).sum() + " times");
+        }
+        List<Trial> failed = trials.stream().filter(Trial::hasFailed).sorted(Comparator.comparing(Trial::eventCount)).toList();
+        if (!failed.isEmpty()) {
+            fail(failed.stream().map(Trial::headline).collect(Collectors.joining("\n", "These handlers break the law:\n", "\n\n"))
+                    + failed.stream().limit(DESCRIBED).map(Trial::describe).collect(Collectors.joining("\n")));
+        } else if (count == 1) {
+            trials.forEach(trial -> System.out.println(trial.describe()));
+        }
+    }
+}

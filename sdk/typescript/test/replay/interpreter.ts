@@ -1,0 +1,153 @@
+// Runs the generated handlers of ReplayIT, and reports what happens. Op.java describes them, and ProcessInterpreter.java the lines.
+import { createInterface } from 'node:readline';
+import { CallError, type ChildJob, connect, type FlowJob, JobSleep, PermanentError, UnibusError } from 'unibus';
+import { FakeJob } from 'unibus/testing';
+
+type Child = { id: number; service: string; stamp: number };
+type Step = { op: 'Step'; id: number; name: string; keepsFailure: boolean; emits: boolean; body: Op[] };
+type Spawn = { op: 'Spawn'; id: number; name: string; naming: string; children: Child[]; later: Child[] };
+type Call =
+  | Step
+  | Spawn
+  | { op: 'Sleep'; id: number; name: string; millis: number }
+  | { op: 'Join'; id: number; spawn: number; millis: number | null; raises: boolean }
+  | { op: 'Wait'; id: number; name: string; millis: number | null; sending: string }
+  | { op: 'Hazard' | 'Misuse'; id: number };
+type Op =
+  | Call
+  | { op: 'If'; call: number; contains: string; body: Op[]; otherwise: Op[] }
+  | { op: 'Try'; body: Op[]; recovery: Op[]; rethrows: boolean }
+  | { op: 'All'; blocks: Op[][] };
+type Script = { seed: number; allow: string[]; signals: string[]; handler: Op[] };
+
+const answers = new Map<string, (words: string[]) => void>();
+const fakes = new Map<number, FakeJob>();
+let ticket = 0;
+
+function say(...words: unknown[]): void {
+  process.stdout.write(`${words.join(' ')}\n`);
+}
+
+function ask(seed: unknown, run: unknown, event: string, id: unknown = 0): Promise<string[]> {
+  say(++ticket, seed, run, event, id, '-');
+  return new Promise((resolve) => answers.set(String(ticket), resolve));
+}
+
+function meet(job: FlowJob, [fate, text = '']: string[]): unknown {
+  if (fate === 'OK') return text;
+  if (fate === 'INVALID') return new Date();
+  if (fate === 'LARGE') return 'x'.repeat(1 << 20);
+  if (fate === 'LOSE') job.giveUp();
+  throw new (fate === 'FAIL' ? PermanentError : CallError)(text, 'as planned');
+}
+
+function outcomeOf(error: unknown): string {
+  return error instanceof JobSleep ? '!asleep' : `!${error instanceof UnibusError ? error.code : error}`;
+}
+
+async function handle(job: FlowJob): Promise<string> {
+  const { seed, allow, handler } = job.json<Script>();
+  const [run, ...changedSpawns] = (await ask(seed, 0, 'run')).map(Number);
+  const outcomes = new Map<number, string>();
+  const children = new Map<number, ChildJob[]>();
+
+  async function block(ops: Op[]): Promise<void> {
+    for (const op of ops) {
+      if (op.op === 'If') {
+        await block(outcomes.get(op.call)?.includes(op.contains) ? op.body : op.otherwise);
+      } else if (op.op === 'Try') {
+        await block(op.body).catch(async (error) => {
+          await block(op.recovery);
+          if (op.rethrows) throw error;
+        });
+      } else if (op.op === 'All') {
+        for (const end of await Promise.allSettled(op.blocks.map(block))) if (end.status === 'rejected') throw end.reason;
+      } else {
+        await observe(op);
+      }
+    }
+  }
+
+  async function observe(op: Call): Promise<void> {
+    say(0, seed, run, 'begin', op.id, '-');
+    try {
+      outcomes.set(op.id, String((await call(op)) ?? '-'));
+      say(0, seed, run, 'end', op.id, outcomes.get(op.id));
+    } catch (error) {
+      say(0, seed, run, 'end', op.id, outcomeOf(error));
+      throw error;
+    }
+  }
+
+  async function call(op: Call): Promise<unknown> {
+    switch (op.op) {
+      case 'Step':
+        return job.step(op.name, () => work(op), { keepFailure: op.keepsFailure });
+      case 'Join': {
+        const joined = children.get(op.spawn) ?? [];
+        if (op.raises) return `[${(await job.join(joined)).map(({ text }) => text)}]`;
+        const ends = await job.joinSettled(joined, { timeoutMs: op.millis ?? undefined });
+        return `[${ends.map(({ result, error }) => result?.text ?? outcomeOf(error))}]`;
+      }
+      case 'Wait': {
+        const options = { timeoutMs: op.millis ?? undefined, allow: op.sending === 'BY_FORMER_MEMBER' ? allow : undefined };
+        return (await job.waitForSignal(op.name, options))?.text ?? 'none';
+      }
+      case 'Spawn':
+        return void children.set(op.id, await spawn(op));
+      case 'Sleep':
+        return job.sleep(op.name, op.millis);
+      case 'Misuse':
+        return job.progress('x'.repeat(300));
+      case 'Hazard':
+        return meet(job, await ask(seed, run, 'work', op.id));
+    }
+  }
+
+  async function work({ id, emits, body }: Step): Promise<unknown> {
+    if (emits) await job.emit(`<${id}`);
+    await block(body);
+    const value = meet(job, await ask(seed, run, 'work', id));
+    if (emits) await job.emit(`${id}>`);
+    return value;
+  }
+
+  function spawn(op: Spawn): Promise<ChildJob[]> {
+    const list = changedSpawns.includes(op.id) ? op.later : op.children;
+    const requests = new Map(list.map(({ id, service, stamp }) => [`k${id}`, { service, body: `${seed} ${id} ${stamp}`, backoffMs: 1 }]));
+    if (op.naming !== 'SINGLE') return job.spawnAll(op.name, op.naming === 'BY_KEY' ? requests : requests.values());
+    return Promise.all([...requests.values()].map(({ service, body, ...options }) => job.spawn(op.name, service, body, options)));
+  }
+
+  await block(handler).finally(() => ask(seed, run, 'over'));
+  return 'done';
+}
+
+async function child(job: FlowJob): Promise<unknown> {
+  const [seed, id] = job.text.split(' ');
+  return meet(job, await ask(seed, 0, 'work', id));
+}
+
+function runFake(content: string): Promise<string> {
+  const { seed, signals }: Script = JSON.parse(content);
+  const fake = fakes.get(seed) ?? new FakeJob(content, { children: { child } });
+  fakes.set(seed, fake);
+  for (const name of signals) fake.sendSignal(name, 'yes');
+  return fake.run(handle).then(({ text }) => text, outcomeOf);
+}
+
+async function workIn(room: string): Promise<string> {
+  const queue = await bus.room(room);
+  for (const service of ['child', 'twin']) await queue.work(service, child);
+  await queue.work('handler', handle, { concurrency: 64 });
+  return '-';
+}
+
+const bus = await connect({ profile: process.argv[2], executable: process.argv[3] });
+for await (const line of createInterface({ input: process.stdin })) {
+  const [first = '', ...rest] = line.split(' ');
+  answers.get(first)?.(rest);
+  if (answers.delete(first)) continue;
+  void (first === 'work' ? workIn : runFake)(rest.slice(1).join(' ')).then((outcome) => say('reply', rest[0], outcome));
+}
+await bus.close();
