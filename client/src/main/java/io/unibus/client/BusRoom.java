@@ -294,9 +294,7 @@ public final class BusRoom {
 
     /** Adds a member with rights of its own; see {@link #allow}. */
     public Member invite(Endpoint endpoint, Optional<MemberName> name, MemberRights may) {
-        if (!may.equals(MemberRights.ALL)) {
-            room.requireNoJobsToLose();
-        }
+        requireNoJobsLostBy(may);
         Member member = rooms.invite(id(), endpoint, name, may);
         room.refresh();
         return member;
@@ -308,26 +306,35 @@ public final class BusRoom {
      * @throws ProblemException {@code room-not-a-queue} if this first limit would end open jobs in the room's history
      */
     public void allow(Endpoint member, MemberRights may) {
-        room.requireNoJobsToLose();
+        requireNoJobsLostBy(may);
         changeRights(() -> rooms.allow(id(), member, may));
     }
 
     /** Replaces the rights of the members who have none of their own; see {@link #allow}. */
     public void allowByDefault(MemberRights may) {
+        requireNoJobsLostBy(may);
+        changeRights(() -> rooms.allowByDefault(id(), may));
+    }
+
+    private void requireNoJobsLostBy(MemberRights may) {
         if (!may.equals(MemberRights.ALL)) {
             room.requireNoJobsToLose();
         }
-        changeRights(() -> rooms.allowByDefault(id(), may));
     }
 
     private void changeRights(Runnable change) {
         room.changeKey(change);
+        try {
+            applyRights();
+        } catch (ClientException e) {
+            ClientLog.warn("the rights are signed, but the queue applies them only from its next write: {0}", e.getMessage());
+        }
+    }
+
+    /** Makes an idle queue apply the rights that this client knows. It is needed only after {@link Rooms#allow}, and in no other room. */
+    public void applyRights() {
         if (hasFlows()) {
-            try {
-                room.jobs().applyRights();
-            } catch (ClientException e) {
-                ClientLog.warn("the rights are signed, but the queue applies them only from its next write: {0}", e.getMessage());
-            }
+            room.jobs().applyRights();
         }
     }
 

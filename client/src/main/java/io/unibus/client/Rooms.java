@@ -66,7 +66,7 @@ public final class Rooms {
     private final SecureRandom random;
     private final RoomChains chains;
     private final SignedChanges changes;
-    private final InvitationStrings strings;
+    private final InvitationDesk strings;
     private final RoomMemory memory;
 
     /**
@@ -118,6 +118,10 @@ public final class Rooms {
     /** Returns the operations on invitation strings. Without a state directory, only this instance can admit by its strings. */
     public InvitationStrings invitationStrings() {
         return strings;
+    }
+
+    InvitationStrings invitationStrings(Consumer<RoomId> jobsGuard) {
+        return strings.guardedBy(jobsGuard);
     }
 
     /**
@@ -236,15 +240,21 @@ public final class Rooms {
     /**
      * Replaces the rights of a member, in a {@link #rekey}. For owners. The first limit in a room cannot be undone: peers of 0.3.0 and
      * earlier can no longer use that room, and it carries no jobs in its history. A queue keeps its jobs, and is {@linkplain #upgrade upgraded}.
-     * A grant of all rights counts as a limit. Prefer {@link BusRoom#allow} in a room with jobs, since this class cannot see them.
+     * A grant of all rights counts as a limit. In a room that would lose its jobs by that, it only rekeys and warns; see {@link #signAllRights}.
+     * Prefer {@link BusRoom#allow} in a room with jobs, since this class cannot see them.
      */
     public void allow(RoomId room, Endpoint member, MemberRights may) {
-        changes.allow(requireSigned(room), Optional.of(member), may);
+        changes.allow(requireSigned(room), member, may, /* signsAlways= */ false);
+    }
+
+    /** Gives a member all rights like {@link #allow}, even if the room then carries no jobs in its history any more. */
+    public void signAllRights(RoomId room, Endpoint member) {
+        changes.allow(requireSigned(room), member, MemberRights.ALL, /* signsAlways= */ true);
     }
 
     /** Replaces the rights of all present and future members who have none of their own, like {@link #allow}. */
     public void allowByDefault(RoomId room, MemberRights may) {
-        changes.allow(requireSigned(room), Optional.empty(), may);
+        changes.allowByDefault(requireSigned(room), may);
     }
 
     /**

@@ -6,7 +6,7 @@ import io.unibus.client.internal.chain.RoomChains;
 import io.unibus.client.internal.chain.RoomRekeyer;
 import io.unibus.client.internal.chain.UnaskedRemovals;
 import io.unibus.client.internal.http.NotFoundAsEmpty;
-import io.unibus.client.internal.job.JobEngine;
+import io.unibus.client.internal.invitation.JobsAtRisk;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.state.LostRemovals;
 import io.unibus.client.internal.state.PinnedChain;
@@ -170,11 +170,17 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
                 .run();
     }
 
+    /** Returns whether a grant that limits nobody would end a room's jobs, and warns that it is left out. */
+    private static boolean leavesOut(ChainState before, MemberRights rights) {
+        boolean isLeftOut = rights.equals(MemberRights.ALL) && JobsAtRisk.canBeIn(before);
+        if (isLeftOut) {
+            ClientLog.warn("{0}", JobsAtRisk.unsignedGrant(before));
+        }
+        return isLeftOut;
+    }
+
     private static void addEntry(ChainState before, LinkDraft draft, Endpoint member, MemberRights rights) {
-        if (rights.equals(MemberRights.ALL) && JobEngine.endsAtFirstLimit(before)) {
-            ClientLog.warn(
-                    "{0} gets the default rights, so that {1} can still carry jobs: allow it all before you lower the default",
-                    member, before.subject());
+        if (leavesOut(before, rights)) {
             return;
         }
         try {
@@ -211,15 +217,17 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
         return rekey(room, leaving, leaving.isEmpty(), KEEP_RIGHTS);
     }
 
-    /** Rekeys, and replaces the rights of a member, or else the default. */
-    void allow(RoomId room, Optional<Endpoint> member, MemberRights rights) {
-        Room unused = rekey(
-                room,
-                Optional.empty(),
-                true,
-                (state, draft) ->
-                        draft.rights(table -> member.map(one -> table.with(requireLimitable(one, state), rights))
-                                .orElseGet(() -> new RightsTable(rights, table.entries()))));
+    /** Rekeys, and replaces the rights of a member. */
+    void allow(RoomId room, Endpoint member, MemberRights rights, boolean signsAlways) {
+        Room unused = rekey(room, Optional.empty(), true, (state, draft) -> {
+            requireLimitable(member, state);
+            return draft.rights(table -> !signsAlways && table.equals(RightsTable.UNLIMITED) && leavesOut(state, rights) ? table : table.with(member, rights));
+        });
+    }
+
+    /** Rekeys, and replaces the default rights. */
+    void allowByDefault(RoomId room, MemberRights rights) {
+        Room unused = rekey(room, Optional.empty(), true, (state, draft) -> draft.rights(table -> new RightsTable(rights, table.entries())));
     }
 
     /** Rekeys a queue with a link of version 2, unless it has one. */
@@ -260,11 +268,10 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
         }
     }
 
-    private static Endpoint requireLimitable(Endpoint member, ChainState state) {
+    private static void requireLimitable(Endpoint member, ChainState state) {
         if (state.member(member).orElseThrow(() -> notAMember(member, state)).isOwner()) {
             throw new MalformedException("rights", member + " is an owner, and so has all rights. To limit it, remove it and invite it as a member");
         }
-        return member;
     }
 
     @Override

@@ -192,9 +192,12 @@ public final class UnibusClient implements AutoCloseable {
         directory.onRoom(room -> handler.accept(new BusRoom(room, rooms, operations)));
     }
 
-    /** Returns the operations on invitation strings. While this client is connected, it admits those who use its strings. */
+    /**
+     * Returns the operations on invitation strings. While this client is connected, it admits those who use its strings. It refuses to
+     * make one whose rights would end open jobs, like {@link BusRoom#allow}.
+     */
     public InvitationStrings invitationStrings() {
-        return rooms.invitationStrings();
+        return rooms.invitationStrings(room -> directory.join(room).requireNoJobsToLose());
     }
 
     /** Leaves a room, or declines an invitation to it; see {@link Rooms#remove}. */

@@ -6,7 +6,7 @@ import io.unibus.cli.terminal.ConfirmationPrompt;
 import io.unibus.client.Rooms;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.VerifiedChain;
-import io.unibus.client.job.JobInfo;
+import io.unibus.client.internal.invitation.JobsAtRisk;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainState;
@@ -26,10 +26,8 @@ public final class FirstLimit {
     /** Asks before somebody is invited with rights of its own. */
     public void confirmInvitation(Peer owner, Rooms rooms, RoomId room, MemberRights rights, PrintWriter terminal) {
         rooms.verify(room).map(VerifiedChain::state).ifPresent(chain -> {
-            if (rights.equals(MemberRights.ALL) && endsJobs(chain)) {
-                new StderrNotices(terminal)
-                        .tell("--may all is not signed, so that " + chain.subject()
-                                + " can still carry jobs. Before you lower the default, run `unibus room allow ROOM MEMBER all`");
+            if (rights.equals(MemberRights.ALL) && JobsAtRisk.canBeIn(chain)) {
+                new StderrNotices(terminal).tell(JobsAtRisk.unsignedGrant(chain));
             } else {
                 confirm(owner, chain, rights, terminal);
             }
@@ -41,7 +39,7 @@ public final class FirstLimit {
         if (chain.rights().isPresent()) {
             return;
         }
-        boolean endsJobs = endsJobs(chain);
+        boolean endsJobs = JobsAtRisk.canBeIn(chain);
         boolean hasOthers = chain.members().size() > 1;
         if (!endsJobs && !hasOthers) {
             return;
@@ -60,18 +58,15 @@ public final class FirstLimit {
         }
     }
 
-    private static boolean endsJobs(ChainState chain) {
-        return chain.rights().isEmpty()
-                && chain.policy().history().isPresent()
-                && !chain.policy().isQueue();
+    /** Returns whether {@code --yes} was given. */
+    boolean hasConsent() {
+        return confirmation.isAnswered();
     }
 
     /** Uses no state directory, from which the client would admit joiners before the limit. */
     private static long countOpenJobs(Peer owner, RoomId room) {
         try (UnibusClient bus = owner.bus().stateless().onlyNamedRooms().connect()) {
-            return bus.room(room).jobs().list().stream()
-                    .filter(job -> job.state() == JobInfo.State.WAITING || job.state() == JobInfo.State.RUNNING)
-                    .count();
+            return JobsAtRisk.countOpen(bus.room(room).jobs());
         }
     }
 

@@ -8,13 +8,13 @@ import io.unibus.client.Identity;
 import io.unibus.client.Rooms;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.VerifiedChain;
+import io.unibus.client.internal.invitation.JobsAtRisk;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.chain.MemberRights;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -85,11 +85,17 @@ final class RoomAllowCommand extends OneRoomCommand {
         Optional<ChainState> before = rooms.verify(room).map(VerifiedChain::state);
         before.ifPresent(chain -> confirm(chain, endpoint, given));
         var unused = rekeying(rooms, room, Set.of(), () -> {
-            endpoint.ifPresentOrElse(one -> rooms.allow(room, one, given), () -> rooms.allowByDefault(room, given));
+            if (endpoint.isEmpty()) {
+                rooms.allowByDefault(room, given);
+            } else if (given.equals(MemberRights.ALL) && firstLimit.hasConsent()) {
+                rooms.signAllRights(room, endpoint.get());
+            } else {
+                rooms.allow(room, endpoint.get(), given);
+            }
             return room;
         });
         if (before.filter(chain -> chain.policy().isQueue()).isPresent()) {
-            writeBatch(room);
+            applyRights(room);
         }
         return endpoint;
     }
@@ -101,18 +107,16 @@ final class RoomAllowCommand extends OneRoomCommand {
                     member + " is an owner of " + chain.subject()
                             + ", and so has all rights. To limit it, remove it and invite it as a member");
         }
-        if (endpoint.isPresent() || !given.equals(MemberRights.ALL)) {
+        boolean signsAll = endpoint.isPresent() && (firstLimit.hasConsent() || !JobsAtRisk.canBeIn(chain));
+        if (signsAll || !given.equals(MemberRights.ALL)) {
             firstLimit.confirm(peer(), chain, given, spec.commandLine().getErr());
         }
     }
 
-    /**
-     * Writes a record without an effect, since a ledger knows new rights only once a batch names their link. It connects only now, so that
-     * no fault of the bus keeps an owner from taking a right away.
-     */
-    private void writeBatch(RoomId queue) {
+    /** Connects only now, so that no fault of the bus keeps an owner from taking a right away. */
+    private void applyRights(RoomId queue) {
         try (UnibusClient bus = bus(peer().identity(), notices()).connect()) {
-            boolean unused = bus.room(queue).jobs().unschedule(UUID.randomUUID().toString());
+            bus.room(queue).applyRights();
         } catch (ClientException e) {
             notices().tell("the rights are signed, but the queue applies them only from its next write: " + e.getMessage());
         }

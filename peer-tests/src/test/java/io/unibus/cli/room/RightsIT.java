@@ -20,6 +20,7 @@ import io.unibus.client.call.CallReply;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.OutgoingCall;
 import io.unibus.client.file.FileUpload;
+import io.unibus.client.invitation.InvitationRequest;
 import io.unibus.gateway.port.TcpExposure;
 import io.unibus.gateway.port.TcpTarget;
 import io.unibus.node.TestNode;
@@ -97,10 +98,17 @@ final class RightsIT {
         assertThat(run(invite + "read").err()).contains("would be lost: 1", "--yes");
         assertThat(run(invite + "all").err()).contains("not signed");
         try (UnibusClient owner = connect(node, alice(), Optional.empty())) {
-            assertThatThrownBy(() -> owner.room("work").allow(bob.endpoint(), MemberRights.ALL))
-                    .hasMessageContaining("open jobs (1)");
+            BusRoom work = owner.room("work");
+            work.allow(bob.endpoint(), MemberRights.ALL);
+            asAlice("room allow work " + bob.endpoint() + " all", node);
+            assertThat(asAlice("job list work", node)).contains("upper");
+            assertThatThrownBy(() -> work.allow(bob.endpoint(), MemberRights.READ)).hasMessageContaining("open jobs (1)");
+            InvitationRequest screen = InvitationRequest.named("screen").toRoom(work.id()).may(MemberRights.READ);
+            assertThatThrownBy(() -> owner.invitationStrings().create(screen)).hasMessageContaining("open jobs (1)");
         }
-        asAlice("room allow work --members-may read --yes", node);
+        asAlice("room allow work " + bob.endpoint() + " all --yes", node);
+        asAlice("room allow work --members-may read", node);
+        assertThat(asAlice("room members work --json", node)).doesNotContain("\"may\":\"read\"");
         asAlice("room delete work --yes", node);
 
         RoomId queue = new Rooms(node.client(alice()), alice())

@@ -20,6 +20,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.UserRole;
 import io.unibus.protocol.chain.ChainHead;
 import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.invitation.InvitationId;
 import io.unibus.protocol.invitation.InvitationStatus;
 import io.unibus.protocol.invitation.InvitationTerms;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /** Makes, lists and revokes the invitation strings of an identity, and passes the rest to the two sides. Thread-safe. */
 public final class InvitationDesk implements InvitationStrings {
@@ -39,17 +41,32 @@ public final class InvitationDesk implements InvitationStrings {
     private final InvitationLedger ledger;
     private final JoinerAdmission admission;
     private final JoinerSide joiner;
+    private final Consumer<RoomId> jobsGuard;
 
     public InvitationDesk(InvitationParts parts) {
         this.parts = parts;
         this.ledger = new InvitationLedger(parts.state().issued(), parts.self());
         this.admission = new JoinerAdmission(parts, ledger);
         this.joiner = new JoinerSide(parts);
+        this.jobsGuard = room -> {};
+    }
+
+    private InvitationDesk(InvitationDesk desk, Consumer<RoomId> jobsGuard) {
+        this.parts = desk.parts;
+        this.ledger = desk.ledger;
+        this.admission = desk.admission;
+        this.joiner = desk.joiner;
+        this.jobsGuard = jobsGuard;
+    }
+
+    /** Returns this desk with a guard, which throws to prevent a string whose rights would end the jobs of a room. */
+    public InvitationStrings guardedBy(Consumer<RoomId> guard) {
+        return new InvitationDesk(this, guard);
     }
 
     @Override
     public NewInvitation create(InvitationRequest request) {
-        request.may().ifPresent(rights -> requireLimitable(request.room()));
+        request.may().ifPresent(rights -> requireLimitable(request.room(), rights));
         BusAddress address = parts.address()
                 .forJoiners(
                         () -> parts.control().nodes().stream()
@@ -80,12 +97,16 @@ public final class InvitationDesk implements InvitationStrings {
                         terms, Optional.of(request.name().value()), InvitationStatus.ACTIVE, List.of(), now()));
     }
 
-    /** Refuses rights with which no joiner could be admitted later. */
-    private void requireLimitable(Optional<RoomId> wanted) {
+    /** Refuses rights with which no joiner could be admitted later, or only at the cost of open jobs. */
+    private void requireLimitable(Optional<RoomId> wanted, MemberRights rights) {
         RoomId room =
                 wanted.orElseThrow(() -> new MalformedException("invitation", "rights apply to a room: name one"));
         if (!parts.entrance().isEncrypted(room)) {
             throw RoomChains.withoutRights();
+        }
+        ChainState chain = chainOf(room);
+        if (!rights.equals(MemberRights.ALL) && chain.isOwner(parts.self()) && JobsAtRisk.canBeIn(chain)) {
+            jobsGuard.accept(room);
         }
     }
 

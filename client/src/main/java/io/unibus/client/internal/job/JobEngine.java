@@ -3,7 +3,6 @@ package io.unibus.client.internal.job;
 import io.unibus.client.ClientException;
 import io.unibus.client.internal.receive.LaneFollower;
 import io.unibus.client.job.JobQueue;
-import io.unibus.protocol.chain.ChainState;
 
 /** The jobs of a room, as the room drives them. Thread-safe; closed by its room. */
 public interface JobEngine extends JobQueue {
@@ -18,13 +17,6 @@ public interface JobEngine extends JobQueue {
 
     /** Waits until the latest rights hold for the records of all members. */
     default void applyRights() {}
-
-    /** Returns whether a room can have jobs in its history, which its first table of rights would end. */
-    static boolean endsAtFirstLimit(ChainState room) {
-        return room.rights().isEmpty()
-                && room.policy().history().isPresent()
-                && !room.policy().isQueue();
-    }
 
     /** Takes no further job. Those that run go on. */
     void leave();

@@ -19,6 +19,7 @@ import io.unibus.client.internal.codec.HeadSightings;
 import io.unibus.client.internal.codec.RoomCodec;
 import io.unibus.client.internal.file.FileContext;
 import io.unibus.client.internal.file.FileEngine;
+import io.unibus.client.internal.invitation.JobsAtRisk;
 import io.unibus.client.internal.job.JobEngine;
 import io.unibus.client.internal.job.history.JobContext;
 import io.unibus.client.internal.job.history.RoomJobs;
@@ -28,7 +29,6 @@ import io.unibus.client.internal.queue.log.QueueHost;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.receive.ReadStart;
 import io.unibus.client.internal.runtime.ClientFailures;
-import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobSalvage;
 import io.unibus.client.reading.ManualSubscription;
 import io.unibus.protocol.BusSubjects;
@@ -176,14 +176,12 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
 
     /** Refuses a first limit that would end open jobs. It reads them apart, since a limit ends a room whose jobs have begun. */
     public void requireNoJobsToLose() {
-        if (epochs.isEmpty() || !JobEngine.endsAtFirstLimit(epochs.get().sealingState())) {
+        if (epochs.isEmpty() || !JobsAtRisk.canBeIn(epochs.get().sealingState())) {
             return;
         }
         JobEngine reader = historyJobs(epochs.get());
         try {
-            long open = reader.list().stream()
-                    .filter(job -> job.state() == JobInfo.State.WAITING || job.state() == JobInfo.State.RUNNING)
-                    .count();
+            long open = JobsAtRisk.countOpen(reader);
             if (open > 0) {
                 throw new ProblemException(
                         409,
