@@ -1,18 +1,17 @@
 package io.unibus.cli.options;
 
 import io.unibus.cli.terminal.InheritedInput;
-import io.unibus.cli.terminal.TerminalProbe;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** Checks each command whose content is an optional TEXT, or else standard input, for signs that the other one was meant. */
+/** Checks each command whose content is the words of TEXT, or else standard input, for signs that the other one was meant. */
 public final class TextOrInput {
     private TextOrInput() {}
 
-    /** Warns of a doubtful source, and refuses a dash that may stand for standard input. */
+    /** Warns of a doubtful source, and refuses a dash beside input that is meant for this command. */
     public static void check(ParseResult parsed) {
         if (parsed.isUsageHelpRequested()) {
             return;
@@ -22,24 +21,38 @@ public final class TextOrInput {
             return;
         }
         parsed.commandSpec().positionalParameters().stream()
-                .filter(text -> text.paramLabel().equals("TEXT") && text.arity().min() == 0)
+                .filter(text -> text.paramLabel().equals("TEXT") && text.isMultiValue() && text.arity().min() == 0)
                 .forEach(text -> check(parsed, text.originalStringValues()));
     }
 
     private static void check(ParseResult parsed, List<String> words) {
         CommandLine command = parsed.commandSpec().commandLine();
-        if (words.equals(List.of("-")) && !parsed.originalArgs().contains("--")) {
-            if (!TerminalProbe.isTerminal(TerminalProbe.INPUT) && !InheritedInput.provesEmpty()) {
-                throw new ParameterException(
-                        command, "TEXT is a dash: leave it out to read standard input, or write `-- -` for a dash");
-            }
-        } else if (words.isEmpty()) {
+        if (words.isEmpty()) {
             if (isSilentReader(parsed) && InheritedInput.hasBytes() && InheritedInput.isPartlyRead()) {
                 warn(command, "without TEXT, this takes the rest of standard input: in a loop, add </dev/null");
             }
-        } else if (!isInHandler() && InheritedInput.hasBytes() && !InheritedInput.isPartlyRead()) {
+        } else if (words.equals(List.of("-")) && !parsed.originalArgs().contains("--")) {
+            checkDash(command);
+        } else if (hasOwnInput()) {
             warn(command, "standard input is ignored, since TEXT is given: leave out TEXT, or add </dev/null");
         }
+    }
+
+    private static void checkDash(CommandLine command) {
+        String advice = "TEXT is a dash: leave it out to read standard input, or write `-- -` for a dash";
+        if (hasOwnInput()) {
+            throw new ParameterException(command, advice);
+        }
+        if (InheritedInput.isOwnPipe() || (InheritedInput.hasBytes() && !InheritedInput.isPartlyRead() && !isInHandler())) {
+            warn(command, advice);
+        }
+    }
+
+    /** Returns whether bytes are ready that belong neither to a loop nor to a handler. */
+    private static boolean hasOwnInput() {
+        return InheritedInput.hasBytes()
+                && !isInHandler()
+                && (InheritedInput.length() > 0 ? !InheritedInput.isPartlyRead() : InheritedInput.isOwnPipe());
     }
 
     /** Returns false if an option names the source, or if the command itself reports what it has read. */

@@ -6,10 +6,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** The standard input that this process has got, whether or not it was meant for it. */
 public final class InheritedInput {
@@ -46,23 +42,14 @@ public final class InheritedInput {
         }
     }
 
-    /** Returns whether it ends within a second, and without a byte. Otherwise a byte may be lost, so the process must end. */
-    public static boolean provesEmpty() {
-        if (hasBytes()) {
-            return false;
-        }
-        FutureTask<Integer> first = new FutureTask<>(() -> open().read());
-        Thread reader = new Thread(first, "unibus-input-probe");
-        reader.setDaemon(true);
-        reader.start();
+    /** Returns whether it is a pipe that the parent does not read too, as the shell of a loop does. Only Linux tells that. */
+    public static boolean isOwnPipe() {
+        long parent = ProcessHandle.current().parent().map(ProcessHandle::pid).orElse(0L);
         try {
-            return first.get(1, TimeUnit.SECONDS) < 0;
-        } catch (ExecutionException e) { // nohup leaves an input that cannot be read
-            return true;
-        } catch (TimeoutException e) {
-            return false;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            Path own = Files.readSymbolicLink(PATH);
+            return own.toString().startsWith("pipe:")
+                    && !own.equals(Files.readSymbolicLink(Path.of("/proc/" + parent + "/fd/0")));
+        } catch (IOException e) {
             return false;
         }
     }

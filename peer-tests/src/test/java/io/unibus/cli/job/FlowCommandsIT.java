@@ -186,6 +186,12 @@ final class FlowCommandsIT {
         assertThat(inShell("{ read l; run -- -; }" + file + "; : | run -", "value put flows in"))
                 .doesNotContain("unibus:");
         assertThat(succeed("value get flows in --json")).contains("\"text\":\"-\"");
+        assertThat(inShell("set -e; { read l; run -; }" + file + "; CALL_SERVICE=s run -" + file, "value put flows in"))
+                .doesNotContain("unibus:");
+        assertThat(inShell("printf '%s\\n' a - b | while read l; do run $l || exit; done", "value put flows in"))
+                .doesNotContain("is ignored");
+        assertThat(inShell("echo new | \"${words[@]}\" -; :", "value put flows in")).contains("is a dash");
+        assertThat(inShell("run alice" + file + "; :", "peers")).doesNotContain("is ignored");
         assertThat(inShell("{ run a --empty; run b; }" + file, signal)).containsSubsequence("'a'", "took 8 bytes");
     }
 
