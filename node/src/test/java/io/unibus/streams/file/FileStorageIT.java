@@ -268,30 +268,33 @@ final class FileStorageIT {
 
     @Test
     void onlyAnOwnStalledUploadGivesWayToANewOne() {
-        bob.reserve(1, 21, WEEK);
-        alice.reserve(2, 50, WEEK);
-        alice.reserve(3, 30, WEEK);
+        bob.reserveWithIndex(1, 20, WEEK);
+        alice.reserve(2, 38, WEEK);
+        alice.reserveWithIndex(3, 20, WEEK);
+        alice.reserveWithIndex(4, 20, WEEK);
         alice.write(3, 0);
         try (UnibusClient client =
                 UnibusClient.builder(node.http()).identity(ALICE).stateless().connect()) {
             RoomFiles files = client.room(alice.room()).files();
 
+            assertThatThrownBy(() -> files.put(FileUpload.of("other", new byte[6 << 20]))).hasMessageContaining("are taken");
             StoredFile again = files.put(FileUpload.of("again", new byte[5 << 20]));
 
             assertThat(files.listAll())
                     .extracting(StoredFile::id)
-                    .containsExactlyInAnyOrder(id(1).hex(), id(2).hex(), again.id());
+                    .hasSize(4)
+                    .contains(id(1).hex(), id(2).hex(), again.id());
         }
     }
 
     @Test
     void uploadThatMovesKeepsItsSpace() {
-        alice.reserve(1, 80, WEEK);
+        alice.reserveWithIndex(1, 76, WEEK);
         try (UnibusClient client =
                 UnibusClient.builder(node.http()).identity(ALICE).stateless().connect()) {
             RoomFiles files = client.room(alice.room()).files();
             CompletableFuture<StoredFile> second =
-                    CompletableFuture.supplyAsync(() -> files.put(FileUpload.of("second", new byte[10 << 20])));
+                    CompletableFuture.supplyAsync(() -> files.put(FileUpload.of("second", new byte[19 << 20])));
             AtomicInteger chunk = new AtomicInteger();
 
             Polling.everyMillis(1_000).await("the refusal", () -> {

@@ -44,7 +44,15 @@ record TestFiles(ControlPlaneClient client, RoomId room) {
     }
 
     FileStatus reserve(int file, int chunks, Optional<Duration> keep) {
-        FileReservation wanted = new FileReservation((long) chunks * FileReservation.CHUNK_BYTES, chunks, keep);
+        return reserve(file, new FileReservation((long) chunks * FileReservation.CHUNK_BYTES, chunks, keep));
+    }
+
+    /** Reserves what a client would for some full chunks: these, and one more with their hashes and a tag. */
+    FileStatus reserveWithIndex(int file, int chunks, Optional<Duration> keep) {
+        return reserve(file, new FileReservation(chunks * (FileReservation.CHUNK_BYTES + 32L) + 16, chunks + 1, keep));
+    }
+
+    private FileStatus reserve(int file, FileReservation wanted) {
         return FileStatus.fromJson(
                 JsonObject.parse(send("PUT", "/" + id(file), JsonWriter.object(wanted::writeFields))));
     }

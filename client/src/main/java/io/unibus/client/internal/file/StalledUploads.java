@@ -8,11 +8,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unfinished uploads of this identity in a room that no longer move, as a killed program leaves them. They give way to one new
- * upload that lacks space. Only time tells them from those of a running process, which may be on another host. Used by one thread.
+ * The unfinished uploads of this identity in a room that no longer move, and that a new upload may be repeating: they have its kind and
+ * its size. A name is stored only at the end. At most one gives way, which frees all the space that the new one needs.
+ * Only time tells them from those of a running process, which may be on another host. Used by one thread.
  */
 final class StalledUploads {
     /** Answered looks are counted instead of time, since no upload can move during an outage. */
@@ -31,7 +33,7 @@ final class StalledUploads {
         this.wanted = wanted;
     }
 
-    /** Deletes the one whose size is nearest to the new file's, and returns false if none is left. The first call waits to find them. */
+    /** Deletes the oldest, and returns whether to ask for space again. The first call waits to find them. */
     boolean deleteNext() {
         List<FileStatus> left = stalled == null ? find() : stalled;
         stalled = left;
@@ -39,7 +41,8 @@ final class StalledUploads {
             return false;
         }
         FileStatus upload = left.remove(0);
-        if (!hasMoved(upload)) {
+        if (statusOf(upload).filter(now -> isUnchanged(upload, now)).isPresent()) {
+            left.clear();
             transfer.tell(storage -> storage.delete(upload.id()));
             ClientLog.warn("deleted your unfinished upload {0}, which had stopped, to make space", upload.id());
         }
@@ -49,18 +52,25 @@ final class StalledUploads {
     private List<FileStatus> find() {
         List<FileStatus> own = new ArrayList<>(transfer.list(/* all= */ true));
         own.removeIf(file -> file.isComplete() || !file.sender().equals(room.signer().endpoint()));
+        own.removeIf(file -> file.reservation().size() != wanted.size() || file.reservation().isHeld() != wanted.isHeld());
         for (int look = 0; look < LOOKS && !own.isEmpty(); look++) {
             boolean unused = room.runtime().await(() -> false, PAUSE);
             own.removeIf(this::hasMoved);
         }
-        own.sort(Comparator.comparingLong(file -> Math.abs(file.reservation().size() - wanted.size())));
+        own.sort(Comparator.comparing(FileStatus::storedAt));
         return own;
     }
 
     /** Returns false also for one that is gone, since another upload may have deleted it, and so made space for this one. */
     private boolean hasMoved(FileStatus seen) {
-        return NotFoundAsEmpty.of(() -> transfer.ask(storage -> storage.status(seen.id())))
-                .filter(now -> now.isComplete() || !now.missing().equals(seen.missing()))
-                .isPresent();
+        return statusOf(seen).filter(now -> !isUnchanged(seen, now)).isPresent();
+    }
+
+    private Optional<FileStatus> statusOf(FileStatus seen) {
+        return NotFoundAsEmpty.of(() -> transfer.ask(storage -> storage.status(seen.id())));
+    }
+
+    private static boolean isUnchanged(FileStatus seen, FileStatus now) {
+        return !now.isComplete() && now.missing().equals(seen.missing());
     }
 }
