@@ -290,7 +290,7 @@ public sealed interface Rejection {
         @Override
         public String detail() {
             return "All guests together may reserve " + limit + " bytes, and with this room they would need " + needed
-                    + ": choose a smaller size, or ask a user who is no guest to create it.";
+                    + ", counting the rooms of revoked users: choose a smaller size, or ask a user who is no guest to create it.";
         }
     }
 

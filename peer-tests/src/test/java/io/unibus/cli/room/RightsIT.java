@@ -140,6 +140,10 @@ final class RightsIT {
         assertThat(run("room create second --queue --history-bytes 1M --profile DIR/guest").err())
                 .contains("All guests together", "user-limit");
         done("room delete small --yes --profile DIR/guest");
+        done("join --profile DIR/former " + done("invite --name former --data-dir DIR/first").strip());
+        done("room create left --queue --history-bytes 1M --profile DIR/former");
+        done("user revoke former --data-dir DIR/first");
+        assertThat(run("room create third --queue --history-bytes 1M --profile DIR/guest").err()).contains("revoked users");
     }
 
     private void takeRightsFromRunningCalls(TestNode node) throws Exception {

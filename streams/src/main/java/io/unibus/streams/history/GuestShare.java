@@ -34,14 +34,22 @@ final class GuestShare {
             return Optional.empty();
         }
         Set<Endpoint> guests = guests();
+        if (!guests.contains(room.owner())) {
+            return Optional.empty();
+        }
         long needed = size
                 + store.roomsWithStreams().stream()
-                        .filter(other -> guests.contains(other.owner()))
+                        .filter(other -> guests.contains(other.owner()) || isRevoked(other.owner()))
                         .mapToLong(other -> budget.size(other.policy()))
                         .sum();
-        return guests.contains(room.owner()) && needed > limit
+        return needed > limit
                 ? Optional.of(new Rejection.GuestLimit(limit, needed))
                 : Optional.empty();
+    }
+
+    /** Returns whether a user may be a former guest, of which nothing else tells once its invitation is dropped. */
+    private boolean isRevoked(Endpoint owner) {
+        return store.findUser(owner).filter(user -> !user.isActive()).isPresent();
     }
 
     private Set<Endpoint> guests() {
