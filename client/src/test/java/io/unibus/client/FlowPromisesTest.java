@@ -316,6 +316,15 @@ final class FlowPromisesTest {
     }
 
     @Test
+    void earlyApprovalFitsInAQueueThatIsMoreThanHalfFull() {
+        world.alice.in(scene.room).upgrade();
+        JobHandle seen = seenBy(world.carol, scene.submit(JOB).id());
+        IntStream.range(0, 10).forEach(i -> seen.signal("n" + i, "x".repeat(60_000)));
+
+        assertThat(seen.signal("approve", "yes")).isTrue();
+    }
+
+    @Test
     void refusalNamesTheJobWhoseSignalsFillTheQueue() {
         world.alice.in(scene.room).upgrade();
         JobHandle job = scene.jobs(world.carol).submit(JOB);

@@ -42,7 +42,7 @@ final class QueueRefusals {
                 409,
                 "queue-full",
                 "Queue " + log.host().epochs().sealingState().subject()
-                        + " is half full, and your signals to the jobs of others take more than a sixteenth of it."
+                        + " is nearly full, and your signals to the jobs of others take more than a sixteenth of it."
                         + " Send this signal when its job waits for it.");
     }
 

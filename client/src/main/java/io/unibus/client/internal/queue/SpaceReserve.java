@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 final class SpaceReserve {
     /** The sixteenths of the limits up to which many signals may wait in the jobs of others. New jobs stop at 12. */
-    private static final int FOR_EARLY_SIGNALS = 8;
+    private static final int FOR_EARLY_SIGNALS = 11;
 
     /** The sixteenths up to which values may grow, as for new ones. */
     private static final int FOR_GROWING_VALUES = 14;
