@@ -5,7 +5,6 @@ import io.unibus.cli.options.EmptyOption;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PrintableText;
-import io.unibus.client.ClientException;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.job.JobContent;
@@ -13,7 +12,6 @@ import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobPhase;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -28,10 +26,6 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"", "Examples:", "  unibus job signal team.jobs 3fa9c1 approve yes"})
 final class JobSignalCommand extends JobRoomCommand {
-    private static final int LOOKS = 100;
-    private static final int LOOKS_FOR_A_WORKER = 20;
-    private static final long PAUSE_MILLIS = 50;
-
     @Parameters(index = "1", paramLabel = "ID", description = ID_HELP)
     private String id = "";
 
@@ -75,31 +69,5 @@ final class JobSignalCommand extends JobRoomCommand {
         before.awaitedSignal()
                 .filter(awaited -> !awaited.equals(name))
                 .ifPresent(awaited -> notices().tell("the job waits for another signal now: " + awaited));
-        if (awaitsIt(before) && waitsAgain(job, before)) {
-            notices().tell("the handler has not heard you, and waits on: ask a member whom it allows to send the signal");
-        }
-    }
-
-    private boolean awaitsIt(JobDetails job) {
-        return job.awaitedSignal().equals(Optional.of(name));
-    }
-
-    /** Gives a worker a moment to run the woken job, since only its handler knows whom it hears. */
-    private boolean waitsAgain(JobHandle job, JobDetails before) {
-        try {
-            for (int look = 0; look < LOOKS; look++) {
-                Thread.sleep(PAUSE_MILLIS);
-                JobDetails now = job.details();
-                boolean mayDecideSoon = (now.phase() == JobPhase.WAITING && look < LOOKS_FOR_A_WORKER) || now.phase() == JobPhase.RUNNING;
-                if (!mayDecideSoon || !now.steps().equals(before.steps())) {
-                    return awaitsIt(now);
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ClientException e) {
-            notices().tell("it is not known whether the handler has heard you: " + e.getMessage());
-        }
-        return false;
     }
 }

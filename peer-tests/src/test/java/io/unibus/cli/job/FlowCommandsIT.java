@@ -97,7 +97,7 @@ final class FlowCommandsIT {
 
         String child = job.details().children().get(0).id();
         assertThat(succeed("job show flows " + job.id()).lines())
-                .contains("WAITS FOR signal approve", "CHILD " + child + " done page", "SIGNAL from Alice: approve (not heard: the handler does not accept this sender)");
+                .contains("WAITS FOR signal approve", "CHILD " + child + " done page", "SIGNAL from Alice: approve (not heard by this wait: its sender is not allowed or was removed, or it came too late)");
         assertThat(succeed("job show flows " + child)).contains("PARENT " + job.id());
         assertThat(succeed("job list flows")).contains("2/2 1 signal approve");
         assertThat(succeed("job list flows --json")).contains(child, "\"waits_for\":\"signal\"");
