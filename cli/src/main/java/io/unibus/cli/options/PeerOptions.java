@@ -3,12 +3,11 @@ package io.unibus.cli.options;
 import io.unibus.client.Identity;
 import io.unibus.client.Profile;
 import io.unibus.client.StateDirectory;
+import io.unibus.client.internal.text.EmptyVariable;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -92,7 +91,7 @@ public final class PeerOptions {
                     command.commandLine(),
                     "an identity is missing: run `unibus join` with an invitation, or give --profile NAME or"
                             + " --identity FILE"
-                            + emptyVariables());
+                            + EmptyVariable.describe(System.getenv()).map(clause -> "; " + clause).orElse(""));
         }
         Profile loaded = profile.load();
         // Beside UNIBUS_IDENTITY, UNIBUS_STATE is the state of that identity.
@@ -103,13 +102,6 @@ public final class PeerOptions {
                 choice.addressFor(loaded, profile).forPeer(),
                 () -> state.orElseGet(loaded::stateDirectory),
                 transport::applyTo);
-    }
-
-    private static String emptyVariables() {
-        return Stream.of(Profile.SECRET_VARIABLE, "UNIBUS_PROFILE", "UNIBUS_IDENTITY")
-                .filter(name -> "".equals(System.getenv(name)))
-                .map(name -> "; " + name + " is set but empty")
-                .collect(Collectors.joining());
     }
 
     private static Optional<Path> nonEmpty(@Nullable Path path) {

@@ -4,6 +4,7 @@ import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.state.DurableFiles;
+import io.unibus.client.internal.text.EmptyVariable;
 import io.unibus.client.internal.text.SavedText;
 import io.unibus.client.internal.text.TypedPath;
 import io.unibus.client.internal.text.UnclearTextException;
@@ -13,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -46,10 +46,7 @@ public record ProfilePlaces(Map<String, String> environment) {
 
     /** Returns a clause about a variable for the identity that is empty, as a missing secret leaves it, unless another is set. */
     public Optional<String> emptyChoice() {
-        List<String> names = List.of(SECRET_VARIABLE, "UNIBUS_PROFILE", "UNIBUS_IDENTITY");
-        return names.stream().anyMatch(name -> variable(name).isPresent())
-                ? Optional.empty()
-                : names.stream().filter(environment::containsKey).findFirst().map(name -> name + " is set but empty");
+        return EmptyVariable.describe(environment);
     }
 
     /** Returns whether the environment holds or names a profile, or the default one exists. */
