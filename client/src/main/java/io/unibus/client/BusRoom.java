@@ -327,7 +327,8 @@ public final class BusRoom {
         try {
             applyRights();
         } catch (ClientException e) {
-            ClientLog.warn("the rights are signed, but the queue applies them only from its next write: {0}", e.getMessage());
+            ClientLog.warn(
+                    "the rights are signed, but the queue applies them only from its next write: {0}", e.getMessage());
         }
     }
 

@@ -92,12 +92,16 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
     Room createUpgraded(
             Optional<Subject> subject, RoomPolicy policy, Optional<MemberName> ownName, MemberRights membersMay) {
         RightsTable first = new RightsTable(membersMay, Map.of());
-        return upgrading(() -> create(subject, policy, ownName, draft -> draft.upgrade().rights(table -> first)));
+        return upgrading(
+                () -> create(subject, policy, ownName, draft -> draft.upgrade().rights(table -> first)));
     }
 
     /** @param rights gives the first link its table */
     private Room create(
-            Optional<Subject> subject, RoomPolicy policy, Optional<MemberName> ownName, UnaryOperator<LinkDraft> rights) {
+            Optional<Subject> subject,
+            RoomPolicy policy,
+            Optional<MemberName> ownName,
+            UnaryOperator<LinkDraft> rights) {
         CreationNonce nonce = CreationNonce.random(random);
         RoomId room = ChainRoomId.derive(self, nonce);
         Subject chosen = subject.orElseGet(() -> Subject.defaultFor(room));
@@ -221,13 +225,19 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
     void allow(RoomId room, Endpoint member, MemberRights rights, boolean signsAlways) {
         Room unused = rekey(room, Optional.empty(), true, (state, draft) -> {
             requireLimitable(member, state);
-            return draft.rights(table -> !signsAlways && table.equals(RightsTable.UNLIMITED) && leavesOut(state, rights) ? table : table.with(member, rights));
+            return draft.rights(table -> !signsAlways && table.equals(RightsTable.UNLIMITED) && leavesOut(state, rights)
+                    ? table
+                    : table.with(member, rights));
         });
     }
 
     /** Rekeys, and replaces the default rights. */
     void allowByDefault(RoomId room, MemberRights rights) {
-        Room unused = rekey(room, Optional.empty(), true, (state, draft) -> draft.rights(table -> new RightsTable(rights, table.entries())));
+        Room unused = rekey(
+                room,
+                Optional.empty(),
+                true,
+                (state, draft) -> draft.rights(table -> new RightsTable(rights, table.entries())));
     }
 
     /** Rekeys a queue with a link of version 2, unless it has one. */
@@ -270,7 +280,9 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
 
     private static void requireLimitable(Endpoint member, ChainState state) {
         if (state.member(member).orElseThrow(() -> notAMember(member, state)).isOwner()) {
-            throw new MalformedException("rights", member + " is an owner, and so has all rights. To limit it, remove it and invite it as a member");
+            throw new MalformedException(
+                    "rights",
+                    member + " is an owner, and so has all rights. To limit it, remove it and invite it as a member");
         }
     }
 

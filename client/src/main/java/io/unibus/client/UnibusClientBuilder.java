@@ -99,7 +99,8 @@ public final class UnibusClientBuilder {
             return ProfileText.ofNode(URI.create(url));
         } catch (IllegalArgumentException e) {
             throw new IdentityException(
-                    "UNIBUS_IDENTITY needs the URL of a node in UNIBUS_URL, like http://127.0.0.1:8420" + TypedUrl.advice(url));
+                    "UNIBUS_IDENTITY needs the URL of a node in UNIBUS_URL, like http://127.0.0.1:8420"
+                            + TypedUrl.advice(url));
         }
     }
 

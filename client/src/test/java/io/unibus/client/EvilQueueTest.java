@@ -311,15 +311,22 @@ final class EvilQueueTest {
     @Threat("backdate a signal to before a time-out")
     void backdatedSignalCountsUntilTheTimeOutIsStored() {
         alice.in(room).upgrade();
-        SignalWait wait = SignalWait.named("approve").allow(List.of(carol.endpoint())).timeout(Duration.ofSeconds(20));
+        SignalWait wait =
+                SignalWait.named("approve").allow(List.of(carol.endpoint())).timeout(Duration.ofSeconds(20));
         JobHandler handler = job -> job.reply(job.waitForSignal(wait).isPresent() ? "heard" : "late");
         JobHandle job = scene.submit(JOB);
         scene.work(bob, handler);
         bob.stop();
         ChainState upgraded = room.control().chain().orElseThrow();
-byte[] early = replay.keyOf(upgraded.epoch()).newSealer(carol.endpoint(), carol.identity::sign, random).seal(
-                List.of(batchOf(carol, new QueueRecord.Signal(BinaryId.parse(job.id()), "approve", FORGED.content()))),
-                world.time.instant(), upgraded).array(); world.time.pass(Duration.ofSeconds(40));
+        byte[] early = replay.keyOf(upgraded.epoch())
+                .newSealer(carol.endpoint(), carol.identity::sign, random)
+                .seal(
+                        List.of(batchOf(
+                                carol, new QueueRecord.Signal(BinaryId.parse(job.id()), "approve", FORGED.content()))),
+                        world.time.instant(),
+                        upgraded)
+                .array();
+        world.time.pass(Duration.ofSeconds(40));
 
         append(early);
         scene.work(alice, handler);

@@ -92,11 +92,18 @@ final class FinalOutcomesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"card, 0, step, down", "card, 0, child, down", "card, 0, open child, down", "bank, 0, step, down", "card, 20, step, deadline"})
+    @CsvSource({
+        "card, 0, step, down",
+        "card, 0, child, down",
+        "card, 0, open child, down",
+        "bank, 0, step, down",
+        "card, 20, step, deadline"
+    })
     void retryKeepsAFailureThatWasActedOn(String way, int delay, String action, String code) {
         JobHandle order = failed(job -> {
             ChildJob card = job.spawn("pay", CHILD.text(way).delay(Duration.ofSeconds(delay)));
-            ChildOutcome outcome = job.joinOutcomes(List.of(card), Optional.of(MOMENT)).get(0);
+            ChildOutcome outcome =
+                    job.joinOutcomes(List.of(card), Optional.of(MOMENT)).get(0);
             act(job, action);
             requireUp();
             job.sleep("ship", Duration.ofMinutes(1));
@@ -164,7 +171,9 @@ final class FinalOutcomesTest {
 
         for (int round = 1; round <= 3; round++) {
             assertFails("down", job);
-            assertThat(job.details().steps()).filteredOn(name -> name.startsWith("deadline")).hasSize(round);
+            assertThat(job.details().steps())
+                    .filteredOn(name -> name.startsWith("deadline"))
+                    .hasSize(round);
             job.retry();
         }
     }
@@ -174,7 +183,8 @@ final class FinalOutcomesTest {
     void signalCountsByItsDateAndItsSenderWheneverAWorkerLooks(int seconds, boolean isRemoved, String heard) {
         SimulatedPeer dave = scene.started(world.invite(scene.room, "dave"));
         SignalWait wait = APPROVAL.timeout(Duration.ofMinutes(1)).allow(List.of(dave.endpoint()));
-        JobHandler handler = job -> job.reply(job.waitForSignal(wait).map(JobSignal::text).orElse("none"));
+        JobHandler handler =
+                job -> job.reply(job.waitForSignal(wait).map(JobSignal::text).orElse("none"));
         JobHandle job = scene.submit(JOB);
         scene.work(world.bob, handler);
         world.bob.stop();
@@ -194,8 +204,11 @@ final class FinalOutcomesTest {
     private JobHandle withChangedList(String before, String after, String service) {
         JobHandle order = failed(job -> {
             List<JobRequest> requests = Stream.of((isDown ? before : after).split(" ", -1))
-                    .map(text -> JobRequest.to(isDown ? "child" : service).text(text)).toList();
-            job.reply(job.join(job.spawnAll("text", requests)).stream().map(JobResult::text).collect(Collectors.joining(" ")));
+                    .map(text -> JobRequest.to(isDown ? "child" : service).text(text))
+                    .toList();
+            job.reply(job.join(job.spawnAll("text", requests)).stream()
+                    .map(JobResult::text)
+                    .collect(Collectors.joining(" ")));
             requireUp();
         });
         order.retry();
@@ -210,47 +223,62 @@ final class FinalOutcomesTest {
     }
 
     @Test
-void requestsThatDifferInAHeaderCannotSwap() {
- JobHandle order = failed(job -> {
-   try { job.join(job.spawnAll("text", (isDown ? Stream.of("de", "da") : Stream.of("da", "de")).map(language -> CHILD.header("lang", language)).toList())); } catch (JobFailureException e) { act(job, "step"); }
-   requireUp();
- });
+    void requestsThatDifferInAHeaderCannotSwap() {
+        JobHandle order = failed(job -> {
+            try {
+                job.join(job.spawnAll(
+                        "text",
+                        (isDown ? Stream.of("de", "da") : Stream.of("da", "de"))
+                                .map(language -> CHILD.header("lang", language))
+                                .toList()));
+            } catch (JobFailureException e) {
+                act(job, "step");
+            }
+            requireUp();
+        });
 
- order.retry();
+        order.retry();
 
- assertFails("child-changed", order); assertThat(effects).doesNotContain("invoice");
-}
+        assertFails("child-changed", order);
+        assertThat(effects).doesNotContain("invoice");
+    }
 
-@Test
-void finalTimeOutHoldsInAnotherOrderOfTheChildren() {
- scene.work(world.bob, job -> {
-   ChildJob slow = job.spawn("slow", CHILD.delay(MOMENT.multipliedBy(2)));
-   ChildJob quick = job.spawn("quick", CHILD);
-   List<ChildOutcome> outcomes = job.joinOutcomes(effects.contains("invoice") ? List.of(quick, slow) : List.of(slow, quick), Optional.of(MOMENT));
-   act(job, "step");
-   job.sleep("ship", Duration.ofMinutes(1));
-   outcomes.stream().filter(outcome -> outcome.error().isPresent()).forEach(late -> job.reply(late.child().name()));
- });
+    @Test
+    void finalTimeOutHoldsInAnotherOrderOfTheChildren() {
+        scene.work(world.bob, job -> {
+            ChildJob slow = job.spawn("slow", CHILD.delay(MOMENT.multipliedBy(2)));
+            ChildJob quick = job.spawn("quick", CHILD);
+            List<ChildOutcome> outcomes = job.joinOutcomes(
+                    effects.contains("invoice") ? List.of(quick, slow) : List.of(slow, quick), Optional.of(MOMENT));
+            act(job, "step");
+            job.sleep("ship", Duration.ofMinutes(1));
+            outcomes.stream()
+                    .filter(outcome -> outcome.error().isPresent())
+                    .forEach(late -> job.reply(late.child().name()));
+        });
 
- assertThat(scene.submit(JOB).await(LONG).text()).isEqualTo("slow");
-}
+        assertThat(scene.submit(JOB).await(LONG).text()).isEqualTo("slow");
+    }
 
-@Test
-void retryVoidsAllTimeOutsInARow() {
- JobHandle order = failed(job -> {
-   job.waitForSignal(APPROVAL).ifPresent(heard -> job.sleep("replay", MOMENT));
-   job.reply(job.waitForSignal(SignalWait.named("second").timeout(MOMENT)).map(JobSignal::text).orElse("none"));
-   requireUp();
- });
- order.signal("go", "");
- order.signal("second", "yes");
+    @Test
+    void retryVoidsAllTimeOutsInARow() {
+        JobHandle order = failed(job -> {
+            job.waitForSignal(APPROVAL).ifPresent(heard -> job.sleep("replay", MOMENT));
+            job.reply(job.waitForSignal(SignalWait.named("second").timeout(MOMENT))
+                    .map(JobSignal::text)
+                    .orElse("none"));
+            requireUp();
+        });
+        order.signal("go", "");
+        order.signal("second", "yes");
 
- assertThat(retry(order)).isEqualTo("yes");
-}
+        assertThat(retry(order)).isEqualTo("yes");
+    }
 
-@Test
+    @Test
     void newTimeStampKeepsTheFirstResult() {
-        assertThat(withChangedList("de 9:00", "de 9:05 de", "child").await(LONG).text()).isEqualTo("de 9:00 de");
+        assertThat(withChangedList("de 9:00", "de 9:05 de", "child").await(LONG).text())
+                .isEqualTo("de 9:00 de");
     }
 
     @Test

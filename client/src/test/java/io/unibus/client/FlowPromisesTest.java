@@ -304,11 +304,14 @@ final class FlowPromisesTest {
         JobHandle job = scene.submit(JOB);
         JobHandle seen = seenBy(world.carol, job.id());
 
-        assertRefused("queue-full", () -> IntStream.range(0, 20).forEach(i -> seen.signal("n" + i, "x".repeat(60_000))));
+        assertRefused(
+                "queue-full", () -> IntStream.range(0, 20).forEach(i -> seen.signal("n" + i, "x".repeat(60_000))));
         world.time.pass(MOMENT);
 
         assertThat(seen.signal("n0", "x".repeat(60_000))).as("a repetition").isFalse();
-        assertThat(seen.signal("go", "x".repeat(60_000))).as("what it waits for").isTrue();
+        assertThat(seen.signal("go", "x".repeat(60_000)))
+                .as("what it waits for")
+                .isTrue();
         assertThat(seenBy(world.bob, job.id()).signal("early", "")).isTrue();
         scene.submit(JOB);
         job.signal("go", "yes");

@@ -34,7 +34,8 @@ final class StepErrorsTest {
     @Test
     void handlerDoesWithoutARefusedValueInEachRun() {
         scene.work(scene.world.bob, job -> {
-            job.reply(assertThrows(CallException.class, () -> job.step("large", this::tooLargeAtFirst)).code());
+            job.reply(assertThrows(CallException.class, () -> job.step("large", this::tooLargeAtFirst))
+                    .code());
             job.sleep("nap", MOMENT);
         });
 

@@ -21,9 +21,14 @@ final class AccountRequests {
         Connection connection = logIn(cluster, node, account);
         try {
             return request.send(connection);
-        } catch (IOException | JetStreamApiException | IllegalStateException e) { // jnats throws the last while it reconnects
+        } catch (IOException
+                | JetStreamApiException
+                | IllegalStateException e) { // jnats throws the last while it reconnects
             throw new SetbackException("a request in the account " + account + " of " + node, e);
-        } catch (InterruptedException e) { Thread.currentThread().interrupt(); throw new AssertionError(e); } finally {
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError(e);
+        } finally {
             close(connection);
         }
     }

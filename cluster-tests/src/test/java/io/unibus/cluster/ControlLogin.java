@@ -46,8 +46,6 @@ final class ControlLogin implements AuthHandler {
         return to(address, clusterKey, "HISTORY");
     }
 
-    
-
     static Connection overTls(String address, Path clusterKey, SSLContext trust, String account) {
         return to(
                 Options.builder().server("tls://" + address).sslContext(trust).connectionTimeout(TLS_LOGIN_LIMIT),

@@ -34,7 +34,11 @@ record HarmTarget(DiskHarm harm, ClusterNode victim, Path directory, long sequen
             }
             boolean isOfBucket = harm.part() == Part.BUCKET || (harm.part().isOfRaft() && random.nextBoolean());
             String account = isOfBucket ? "CONTROL" : "HISTORY";
-            return AccountRequests.send(cluster, cluster.node(1), account, connection -> inAccount(cluster, harm, account, connection.jetStreamManagement(), random));
+            return AccountRequests.send(
+                    cluster,
+                    cluster.node(1),
+                    account,
+                    connection -> inAccount(cluster, harm, account, connection.jetStreamManagement(), random));
         });
     }
 

@@ -156,13 +156,19 @@ final class LiveDeliveryProbe {
         String stream = BusSubjects.historyStream(ownStream);
         byte[] preference =
                 ("{\"placement\":{\"preferred\":\"" + node.name() + "\"}}").getBytes(StandardCharsets.UTF_8);
-        Retries.value(node + " to lead " + stream, () -> AccountRequests.send(cluster, node, "HISTORY", history -> {
- String leader = String.valueOf(history.jetStreamManagement().getStreamInfo(stream).getClusterInfo().getLeader());
- if (!leader.equals(node.name())) {
-   var unused = history.request("$JS.API.STREAM.LEADER.STEPDOWN." + stream, preference, Duration.ofSeconds(2));
-   throw new SetbackException("its leader is " + leader);
- }
- return leader;
-}));
-}
+        Retries.value(
+                node + " to lead " + stream,
+                () -> AccountRequests.send(cluster, node, "HISTORY", history -> {
+                    String leader = String.valueOf(history.jetStreamManagement()
+                            .getStreamInfo(stream)
+                            .getClusterInfo()
+                            .getLeader());
+                    if (!leader.equals(node.name())) {
+                        var unused = history.request(
+                                "$JS.API.STREAM.LEADER.STEPDOWN." + stream, preference, Duration.ofSeconds(2));
+                        throw new SetbackException("its leader is " + leader);
+                    }
+                    return leader;
+                }));
+    }
 }

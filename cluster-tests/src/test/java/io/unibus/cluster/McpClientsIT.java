@@ -101,10 +101,12 @@ final class McpClientsIT {
             String script = Unibus.root()
                     .resolve("mcp/src/test/interop/clients/client.py")
                     .toString();
-            // They start in turn. A login that meets the reload for another's rooms is refused, and goes to the next node.
-Program typescript = start("typescript", programs.command("clients/client.mjs"), unibus("model", victim));
-typescript.awaitLine("ready");
-List<Program> clients = List.of(typescript, start("python", List.of(python, script), unibus("model", victim)));
+            // They start in turn. A login that meets the reload for another's rooms is refused, and goes to the next
+            // node.
+            Program typescript = start("typescript", programs.command("clients/client.mjs"), unibus("model", victim));
+            typescript.awaitLine("ready");
+            List<Program> clients =
+                    List.of(typescript, start("python", List.of(python, script), unibus("model", victim)));
 
             killDuringLongCalls(victim, clients);
 

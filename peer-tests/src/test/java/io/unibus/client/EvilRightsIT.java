@@ -205,7 +205,9 @@ final class EvilRightsIT {
         String file = theirs.files().listAll().get(0).id();
 
         room.allow(guest.endpoint(), MemberRights.READ);
-        POLL.await("the loss of the right", () -> !theirs.rights().of(guest.endpoint()).mayServeAny());
+        POLL.await(
+                "the loss of the right",
+                () -> !theirs.rights().of(guest.endpoint()).mayServeAny());
 
         assertThatThrownBy(() -> theirs.files().delete(file)).hasMessageContaining("right serve:large");
         ChangedClient.assume(theirs, guest.endpoint(), MemberRights.ALL);

@@ -165,7 +165,8 @@ public final class AttemptSocket implements Closeable {
             }
             case STEP -> valueOf(steps.step(request.name(), MessageType.BYTES, () -> outputFrom(connection)));
             case KEEPING_STEP ->
-                valueOf(steps.step(request.name(), StepOption.KEEP_FAILURE, MessageType.BYTES, () -> outcomeFrom(connection)));
+                valueOf(steps.step(
+                        request.name(), StepOption.KEEP_FAILURE, MessageType.BYTES, () -> outcomeFrom(connection)));
             case FAIL -> throw JobFailureException.permanent(request.name(), request.text());
             case RETRY_AFTER -> throw JobFailureException.retryAfter(request.time(), request.name(), request.text());
             case EMIT -> {

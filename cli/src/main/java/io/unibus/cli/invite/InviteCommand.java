@@ -129,7 +129,11 @@ public final class InviteCommand extends InviterCommand {
             Optional<RoomId> id = Optional.ofNullable(named).map(rooms::find);
             request.may()
                     .ifPresent(rights -> firstLimit.confirmInvitation(
-                            peer, rooms, id.orElseThrow(), rights, spec.commandLine().getErr()));
+                            peer,
+                            rooms,
+                            id.orElseThrow(),
+                            rights,
+                            spec.commandLine().getErr()));
             NewInvitation made = strings.create(id.map(trusting::toRoom).orElse(trusting));
             print(made);
             if (named != null && noWait) {

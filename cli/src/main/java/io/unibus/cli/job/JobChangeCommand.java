@@ -41,7 +41,10 @@ abstract class JobChangeCommand extends JobRoomCommand implements IExitCodeGener
         } catch (FatalException e) {
             report(e.getMessage());
         } catch (ProblemException e) {
-            if (!e.hasCode("job-not-yours") && !e.hasCode("job-ambiguous") && !e.hasCode("job-is-child") && !e.hasCode("right-missing")) {
+            if (!e.hasCode("job-not-yours")
+                    && !e.hasCode("job-ambiguous")
+                    && !e.hasCode("job-is-child")
+                    && !e.hasCode("right-missing")) {
                 throw e;
             }
             report("job " + id + ": " + e.detail() + " (" + e.code() + ")");

@@ -78,7 +78,8 @@ final class JobMoveCommand extends JobRoomCommand {
                 throw new FatalException(
                         ExitCode.TRY_AGAIN,
                         "nothing was moved, since open jobs could change the values after their copy: wait until "
-                                + commandText("list") + " shows none, or give --allow-open-jobs if they write no values");
+                                + commandText("list")
+                                + " shows none, or give --allow-open-jobs if they write no values");
             }
             confirm(schedules, values);
             report(move.run(schedules), room.jobs());

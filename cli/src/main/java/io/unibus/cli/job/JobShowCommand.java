@@ -102,7 +102,9 @@ final class JobShowCommand extends JobRoomCommand {
                 .forEach(signal -> table.row(
                         "SIGNAL",
                         "from " + JobCells.member(signal.sender(), signal.senderName()) + ": " + signal.name()
-                                + (isUnheard(signal, job) ? " (not heard by this wait: its sender is not allowed or was removed, or it came too late)" : "")));
+                                + (isUnheard(signal, job)
+                                        ? " (not heard by this wait: its sender is not allowed or was removed, or it came too late)"
+                                        : "")));
         for (var error : job.errors()) {
             String first =
                     error.text().lines().findFirst().map(line -> ": " + line).orElse("");

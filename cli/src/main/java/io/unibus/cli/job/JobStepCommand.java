@@ -49,7 +49,8 @@ final class JobStepCommand extends AttemptCommand implements IExitCodeGenerator 
 
     @Option(
             names = "--keep-failure",
-            description = "If COMMAND fails, store its exit code. Later runs of the script get it without running COMMAND.")
+            description =
+                    "If COMMAND fails, store its exit code. Later runs of the script get it without running COMMAND.")
     private boolean keepsFailure;
 
     private int exitCode;
@@ -57,8 +58,9 @@ final class JobStepCommand extends AttemptCommand implements IExitCodeGenerator 
     @Override
     public void run() {
         try {
-            ReplyPrinter.printWhole(ask(new AttemptMessage(keepsFailure ? Kind.KEEPING_STEP : Kind.STEP, name, ""), this::runCommand)
-                    .value());
+            ReplyPrinter.printWhole(
+                    ask(new AttemptMessage(keepsFailure ? Kind.KEEPING_STEP : Kind.STEP, name, ""), this::runCommand)
+                            .value());
         } catch (CallException e) {
             if (e.code().matches(EXIT + "[0-9]{1,3}")) {
                 exitCode = Integer.parseInt(e.code().substring(EXIT.length()));
@@ -86,7 +88,8 @@ final class JobStepCommand extends AttemptCommand implements IExitCodeGenerator 
                                 + " bytes: print a place to fetch it from");
             }
             exitCode = process.waitFor();
-            return new AttemptMessage(exitCode == 0 ? Kind.STORE_STEP : Kind.NO_VALUE, EXIT + exitCode, Duration.ZERO, output);
+            return new AttemptMessage(
+                    exitCode == 0 ? Kind.STORE_STEP : Kind.NO_VALUE, EXIT + exitCode, Duration.ZERO, output);
         } catch (IOException e) {
             throw new FatalException(
                     ExitCode.UNEXPECTED, PrintableText.of("step " + name + " has failed: " + e.getMessage()), e);

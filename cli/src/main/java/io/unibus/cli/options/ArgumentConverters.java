@@ -159,7 +159,8 @@ public final class ArgumentConverters {
             } catch (URISyntaxException e) {
                 // refused below, like a URI of another kind
             }
-            throw new TypeConversionException("a node's URL is like http://127.0.0.1:8420, not '" + text + "'" + TypedUrl.advice(text));
+            throw new TypeConversionException(
+                    "a node's URL is like http://127.0.0.1:8420, not '" + text + "'" + TypedUrl.advice(text));
         }
     }
 

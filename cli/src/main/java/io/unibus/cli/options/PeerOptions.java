@@ -91,7 +91,9 @@ public final class PeerOptions {
                     command.commandLine(),
                     "an identity is missing: run `unibus join` with an invitation, or give --profile NAME or"
                             + " --identity FILE"
-                            + EmptyVariable.describe(System.getenv()).map(clause -> "; " + clause).orElse(""));
+                            + EmptyVariable.describe(System.getenv())
+                                    .map(clause -> "; " + clause)
+                                    .orElse(""));
         }
         Profile loaded = profile.load();
         // Beside UNIBUS_IDENTITY, UNIBUS_STATE is the state of that identity.

@@ -21,7 +21,9 @@ public final class TextOrInput {
             return;
         }
         parsed.commandSpec().positionalParameters().stream()
-                .filter(text -> text.paramLabel().equals("TEXT") && text.isMultiValue() && text.arity().min() == 0)
+                .filter(text -> text.paramLabel().equals("TEXT")
+                        && text.isMultiValue()
+                        && text.arity().min() == 0)
                 .forEach(text -> check(parsed, text.originalStringValues()));
     }
 
@@ -43,7 +45,8 @@ public final class TextOrInput {
         if (hasOwnInput()) {
             throw new ParameterException(command, advice);
         }
-        if (InheritedInput.isOwnPipe() || (InheritedInput.hasBytes() && !InheritedInput.isPartlyRead() && !isInHandler())) {
+        if (InheritedInput.isOwnPipe()
+                || (InheritedInput.hasBytes() && !InheritedInput.isPartlyRead() && !isInHandler())) {
             warn(command, advice);
         }
     }

@@ -118,7 +118,9 @@ final class RoomAllowCommand extends OneRoomCommand {
         try (UnibusClient bus = bus(peer().identity(), notices()).connect()) {
             bus.room(queue).applyRights();
         } catch (ClientException e) {
-            notices().tell("the rights are signed, but the queue applies them only from its next write: " + e.getMessage());
+            notices()
+                    .tell("the rights are signed, but the queue applies them only from its next write: "
+                            + e.getMessage());
         }
     }
 }

@@ -143,7 +143,10 @@ public final class RoomCommand extends BaseCommand {
                     client,
                     rooms -> flows
                             ? rooms.createUpgradedQueue(
-                                    Optional.ofNullable(subject), policy().history().orElseThrow(), memberName, membersMay)
+                                    Optional.ofNullable(subject),
+                                    policy().history().orElseThrow(),
+                                    memberName,
+                                    membersMay)
                             : rooms.create(Optional.ofNullable(subject), policy(), memberName, membersMay));
             RoomUsage usage = RoomUsage.none(created.policy());
             if (flows) {

@@ -157,7 +157,8 @@ final class RoomInviteCommand extends ManyRoomsCommand {
         if (rights.isEmpty()) {
             return rooms.invite(room, endpoint, role, memberName);
         }
-        firstLimit.confirmInvitation(peer(), rooms, room, rights.get(), spec.commandLine().getErr());
+        firstLimit.confirmInvitation(
+                peer(), rooms, room, rights.get(), spec.commandLine().getErr());
         return rooms.invite(room, endpoint, memberName, rights.get());
     }
 

@@ -85,15 +85,15 @@ final class StepFailures {
                 }
                 StepLog.notStored(job.id(), next.name(), e);
             }
- unstored.remove(next); // not sooner, or another thread would go on before it is stored
-
+            unstored.remove(next); // not sooner, or another thread would go on before it is stored
         }
     }
 
     /** Stores the outcome of a step after the counts of its inner steps, so that no replay finds it without them. */
     CallPart store(String name, CallPart outcome, String innerCounts) {
         if (!innerCounts.isEmpty()) {
-            job.storeStep(StepNames.ofInnerCounts(name), MessageType.TEXT, innerCounts.getBytes(StandardCharsets.UTF_8));
+            job.storeStep(
+                    StepNames.ofInnerCounts(name), MessageType.TEXT, innerCounts.getBytes(StandardCharsets.UTF_8));
         }
         return job.storeStep(name, outcome.type(), outcome.bytes());
     }

@@ -50,11 +50,20 @@ final class StepLog {
     }
 
     static void notStored(String job, String name, CallException refusal) {
-        log.log(Level.WARNING, "job {0} has done the work of \"{1}\", but cannot store it: {2}", job, name, refusal.getMessage());
+        log.log(
+                Level.WARNING,
+                "job {0} has done the work of \"{1}\", but cannot store it: {2}",
+                job,
+                name,
+                refusal.getMessage());
     }
 
     static void unfinished(String job, long seconds) {
-        log.log(Level.WARNING, "steps of job {0} have not finished within {1} s, so their values may be lost", job, seconds);
+        log.log(
+                Level.WARNING,
+                "steps of job {0} have not finished within {1} s, so their values may be lost",
+                job,
+                seconds);
     }
 
     private static void warnOnce(String key, String format, Object... parameters) {

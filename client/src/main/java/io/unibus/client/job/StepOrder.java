@@ -21,9 +21,9 @@ final class StepOrder {
     private static final Duration FINISH_TIME = Duration.ofSeconds(60);
 
     /** The time that a wait gives the steps beside it, whose work a replay would repeat. */
-private static final Duration WORK_TIME = Duration.ofHours(1);
+    private static final Duration WORK_TIME = Duration.ofHours(1);
 
-/** The time that other threads get to begin a step before a wait is sent. */
+    /** The time that other threads get to begin a step before a wait is sent. */
     private static final Duration SIBLING_TIME = Duration.ofMillis(250);
 
     private final IncomingJob job;
@@ -79,9 +79,11 @@ private static final Duration WORK_TIME = Duration.ofHours(1);
             if (open.values().stream().anyMatch(other -> other.isClosed && other.kind.isWait())) {
                 StepLog.late(job.id(), name); // the other may be sent already, and then this error ends nothing
             }
-            throw fail(JobFailureException.permanent(
-                    "step-overlap",
-                    "'" + name + "' overlaps another wait, but a job waits for one thing at a time: use a time-out, or wait in turn"));
+            throw fail(
+                    JobFailureException.permanent(
+                            "step-overlap",
+                            "'" + name
+                                    + "' overlaps another wait, but a job waits for one thing at a time: use a time-out, or wait in turn"));
         }
         if (overlaps(name, outer)) {
             throw JobFailureException.permanent(
@@ -152,20 +154,25 @@ private static final Duration WORK_TIME = Duration.ofHours(1);
     /** Holds back new steps until a sleep, spawn or wait has ended, and waits for those that have begun. */
     synchronized void close(StepUse pause) {
         pause.isClosed = true;
-if (pause.kind.isWait() && !job.isCancelled()) { boolean unused = await(() -> !hasWorkBeside(pause), WORK_TIME); }
+        if (pause.kind.isWait() && !job.isCancelled()) {
+            boolean unused = await(() -> !hasWorkBeside(pause), WORK_TIME);
+        }
         awaitEnd(pause.kind.isWait() ? this::isQuiet : this::haveStepsEnded);
         requireRunning();
         if (pause.kind.isWait() && !repeatable.isEmpty() && sleepers.isEmpty()) {
-            StepLog.waitAfterFailure(job.service(), repeatable.keySet().iterator().next());
+            StepLog.waitAfterFailure(
+                    job.service(), repeatable.keySet().iterator().next());
         }
     }
 
     /** Returns whether a step works that cannot be waiting for the caller. An earlier one may have handed the wait to another thread. */
-private synchronized boolean hasWorkBeside(StepUse wait) {
- return open.values().stream().anyMatch(use -> isWorking(use) && (use.number > wait.number || Thread.currentThread().equals(handler)));
-}
+    private synchronized boolean hasWorkBeside(StepUse wait) {
+        return open.values().stream()
+                .anyMatch(use -> isWorking(use)
+                        && (use.number > wait.number || Thread.currentThread().equals(handler)));
+    }
 
-synchronized void fellAsleep() {
+    synchronized void fellAsleep() {
         sleepers.add(Thread.currentThread());
     }
 
@@ -222,7 +229,9 @@ synchronized void fellAsleep() {
     /** Returns an open step and those around it; none if no step of that name runs. */
     synchronized List<StepUse> lineOf(String name) {
         StepUse step = open.get(name);
-        return step == null ? List.of() : Stream.concat(Stream.of(step), step.outer.stream()).toList();
+        return step == null
+                ? List.of()
+                : Stream.concat(Stream.of(step), step.outer.stream()).toList();
     }
 
     synchronized void enclose(List<StepUse> steps) {
@@ -259,7 +268,9 @@ synchronized void fellAsleep() {
     }
 
     private void awaitEnd(BooleanSupplier hasEnded) {
-        if (!job.isCancelled() && !await(hasEnded, FINISH_TIME) && !Thread.currentThread().isInterrupted()) {
+        if (!job.isCancelled()
+                && !await(hasEnded, FINISH_TIME)
+                && !Thread.currentThread().isInterrupted()) {
             StepLog.unfinished(job.id(), FINISH_TIME.toSeconds());
         }
     }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class StepRun {
     private static final int DELAYED_JOINS = 4;
 
-private final AtomicInteger joins = new AtomicInteger();
-private final IncomingJob job;
+    private final AtomicInteger joins = new AtomicInteger();
+    private final IncomingJob job;
     private final StepOrder order;
     private final StepFailures failures;
 
@@ -64,7 +64,8 @@ private final IncomingJob job;
 
     /** Implements {@link IncomingJob#step(String, StepOption, Callable)}. */
     public String step(String name, StepOption option, Callable<String> work) throws Exception {
-        return step(name, option, MessageType.TEXT, () -> bytesOf(name, work.call())).text();
+        return step(name, option, MessageType.TEXT, () -> bytesOf(name, work.call()))
+                .text();
     }
 
     /** Runs a step whose value is bytes. */
@@ -123,7 +124,8 @@ private final IncomingJob job;
         if (found.isPresent() && repeated.isPresent()) {
             throw JobFailureException.permanent(
                     "step-overlap",
-                    "the step '" + use.name + "' runs on another thread during the repeated step '" + repeated.get().name
+                    "the step '" + use.name + "' runs on another thread during the repeated step '"
+                            + repeated.get().name
                             + "', so its stored value may be that of an earlier use: give each use of both its own name");
         }
         if (found.isPresent()) {
@@ -247,16 +249,18 @@ private final IncomingJob job;
             }
             throw e;
         } catch (JobFailureException e) {
- throw e.code().equals("child-changed") ? order.fail(e) : e; // a fallback would run beside the children
- } finally {
+            throw e.code().equals("child-changed") ? order.fail(e) : e; // a fallback would run beside the children
+        } finally {
             order.end(use);
         }
     }
 
     /** Returns false if an earlier run has got past a wait. A join stores nothing that shows this, so only the first few count as new. */
-private boolean mayBeNew(StepUse wait) {
- return wait.kind == Kind.WAIT && wait.name.startsWith("join ") ? joins.incrementAndGet() <= DELAYED_JOINS : job.findStep(wait.stored).isEmpty();
-}
+    private boolean mayBeNew(StepUse wait) {
+        return (wait.kind == Kind.WAIT && wait.name.startsWith("join "))
+                ? joins.incrementAndGet() <= DELAYED_JOINS
+                : job.findStep(wait.stored).isEmpty();
+    }
 
     /** Refuses further steps, and waits up to 60 s for those that have begun. An interrupt ends the wait. A cancelled job does not wait. */
     public void finish() {

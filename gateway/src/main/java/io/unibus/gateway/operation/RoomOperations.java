@@ -48,7 +48,8 @@ final class RoomOperations {
         MemberRights membersMay = Params.rights(params, "members_may").orElse(MemberRights.ALL);
         return view(
                 flows
-                        ? request.client().createUpgradedQueue(subject, policy.history().orElseThrow(), name, membersMay)
+                        ? request.client()
+                                .createUpgradedQueue(subject, policy.history().orElseThrow(), name, membersMay)
                         : request.client().createRoom(subject, policy, name, membersMay));
     }
 

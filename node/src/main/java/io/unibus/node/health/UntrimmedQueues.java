@@ -29,11 +29,15 @@ final class UntrimmedQueues {
         String named = rooms.size() <= MAX_NAMED
                 ? Sentences.listed(rooms)
                 : rooms.get(0) + " and " + (rooms.size() - 1) + " others";
-        return Optional.of(Finding.warning(
-                Finding.Kind.HISTORIES,
-                Sentences.byNumber(rooms.size(), "The log of queue " + named + " is", "The logs of queues " + named + " are")
-                        + " nearly full and not being trimmed, so writes will stall.",
-                "A trim needs a checkpoint, which only owners and workers upload. Let one of them run: unibus job stats ROOM"));
+        return Optional.of(
+                Finding.warning(
+                        Finding.Kind.HISTORIES,
+                        Sentences.byNumber(
+                                        rooms.size(),
+                                        "The log of queue " + named + " is",
+                                        "The logs of queues " + named + " are")
+                                + " nearly full and not being trimmed, so writes will stall.",
+                        "A trim needs a checkpoint, which only owners and workers upload. Let one of them run: unibus job stats ROOM"));
     }
 
     /** Returns whether a log has not shrunk from seven eighths of its size or more. A trim is due at six. */

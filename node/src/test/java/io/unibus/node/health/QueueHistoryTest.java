@@ -32,7 +32,8 @@ final class QueueHistoryTest {
     void onlyAQueueWhoseLogStaysFullIsReported() {
         Map<String, HistoryState> history = Map.of("ROOM_work", stream(800, 800));
 
-        assertThat(UntrimmedQueues.find(queue(700), queue(700)).orElseThrow().text()).contains("queue work");
+        assertThat(UntrimmedQueues.find(queue(700), queue(700)).orElseThrow().text())
+                .contains("queue work");
         assertThat(UntrimmedQueues.find(queue(600), queue(790))).isEmpty();
         assertThat(UntrimmedQueues.find(queue(790), queue(710))).isEmpty();
         assertThat(UntrimmedQueues.find(history, history)).isEmpty();

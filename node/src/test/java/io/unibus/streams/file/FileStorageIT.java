@@ -277,7 +277,8 @@ final class FileStorageIT {
                 UnibusClient.builder(node.http()).identity(ALICE).stateless().connect()) {
             RoomFiles files = client.room(alice.room()).files();
 
-            assertThatThrownBy(() -> files.put(FileUpload.of("other", new byte[6 << 20]))).hasMessageContaining("are taken");
+            assertThatThrownBy(() -> files.put(FileUpload.of("other", new byte[6 << 20])))
+                    .hasMessageContaining("are taken");
             StoredFile again = files.put(FileUpload.of("again", new byte[5 << 20]));
 
             assertThat(files.listAll())
@@ -302,7 +303,10 @@ final class FileStorageIT {
                 return second.isDone();
             });
 
-            assertThatThrownBy(second::join).cause().isInstanceOf(ProblemException.class).hasMessageContaining("are taken");
+            assertThatThrownBy(second::join)
+                    .cause()
+                    .isInstanceOf(ProblemException.class)
+                    .hasMessageContaining("are taken");
             assertThat(alice.status(1).missing()).hasSize(1);
         }
     }

@@ -97,7 +97,10 @@ final class FlowCommandsIT {
 
         String child = job.details().children().get(0).id();
         assertThat(succeed("job show flows " + job.id()).lines())
-                .contains("WAITS FOR signal approve", "CHILD " + child + " done page", "SIGNAL from Alice: approve (not heard by this wait: its sender is not allowed or was removed, or it came too late)");
+                .contains(
+                        "WAITS FOR signal approve",
+                        "CHILD " + child + " done page",
+                        "SIGNAL from Alice: approve (not heard by this wait: its sender is not allowed or was removed, or it came too late)");
         assertThat(succeed("job show flows " + child)).contains("PARENT " + job.id());
         assertThat(succeed("job list flows")).contains("2/2 1 signal approve");
         assertThat(succeed("job list flows --json")).contains(child, "\"waits_for\":\"signal\"");
@@ -178,7 +181,9 @@ final class FlowCommandsIT {
         String file = " <'" + Files.writeString(directory.resolve("input"), "one\ntwo\n") + "'";
         String signal = "job signal flows " + jobs.submit("absent", "").id();
 
-        assertThat(inShell("run -" + file + "; echo $?", "value put flows in")).contains("is a dash").endsWith("2\n");
+        assertThat(inShell("run -" + file + "; echo $?", "value put flows in"))
+                .contains("is a dash")
+                .endsWith("2\n");
         assertFails("alice", "value get flows in", 1, "no value");
         assertThat(inShell("run </dev/null", "value put flows in")).contains("the value is empty");
         assertThat(inShell("run text" + file, "value put flows in")).contains("is ignored");
@@ -190,7 +195,8 @@ final class FlowCommandsIT {
                 .doesNotContain("unibus:");
         assertThat(inShell("printf '%s\\n' a - b | while read l; do run $l || exit; done", "value put flows in"))
                 .doesNotContain("is ignored");
-        assertThat(inShell("echo new | \"${words[@]}\" -; :", "value put flows in")).contains("is a dash");
+        assertThat(inShell("echo new | \"${words[@]}\" -; :", "value put flows in"))
+                .contains("is a dash");
         assertThat(inShell("run alice" + file + "; :", "peers")).doesNotContain("is ignored");
         assertThat(inShell("{ run a --empty; run b; }" + file, signal)).containsSubsequence("'a'", "took 8 bytes");
     }

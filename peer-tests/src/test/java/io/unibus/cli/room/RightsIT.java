@@ -69,7 +69,8 @@ final class RightsIT {
             asAlice("room invite prod --name bob " + bob.endpoint(), node);
             assertThat(run("room allow prod bob read --profile DIR/alice").err())
                     .contains("first limit", "--yes");
-            assertThat(run("room allow prod " + alice().endpoint() + " read --profile DIR/alice").err())
+            assertThat(run("room allow prod " + alice().endpoint() + " read --profile DIR/alice")
+                            .err())
                     .contains("is an owner of prod")
                     .doesNotContain("malformed");
             limitRoomsWithJobs(node);
@@ -102,8 +103,10 @@ final class RightsIT {
             work.allow(bob.endpoint(), MemberRights.ALL);
             asAlice("room allow work " + bob.endpoint() + " all", node);
             assertThat(asAlice("job list work", node)).contains("upper");
-            assertThatThrownBy(() -> work.allow(bob.endpoint(), MemberRights.READ)).hasMessageContaining("open jobs (1)");
-            InvitationRequest screen = InvitationRequest.named("screen").toRoom(work.id()).may(MemberRights.READ);
+            assertThatThrownBy(() -> work.allow(bob.endpoint(), MemberRights.READ))
+                    .hasMessageContaining("open jobs (1)");
+            InvitationRequest screen =
+                    InvitationRequest.named("screen").toRoom(work.id()).may(MemberRights.READ);
             assertThatThrownBy(() -> owner.invitationStrings().create(screen)).hasMessageContaining("open jobs (1)");
         }
         asAlice("room allow work " + bob.endpoint() + " all --yes", node);
@@ -113,7 +116,10 @@ final class RightsIT {
 
         RoomId queue = new Rooms(node.client(alice()), alice())
                 .createUpgradedQueue(
-                        Optional.empty(), new HistoryPolicy(Duration.ofHours(1), 1 << 20), Optional.empty(), MemberRights.ALL)
+                        Optional.empty(),
+                        new HistoryPolicy(Duration.ofHours(1), 1 << 20),
+                        Optional.empty(),
+                        MemberRights.ALL)
                 .roomId();
         asAlice("room allow " + queue + " --members-may read", node);
         try (UnibusClient owner = connect(node, alice(), Optional.empty());
@@ -137,13 +143,17 @@ final class RightsIT {
         assertThat(run("call prod deploy now --wait --profile DIR/guest").err()).contains("lack the right call:deploy");
         assertThat(run("job submit prod search x --profile DIR/guest").err()).contains("carries no jobs");
         done("room create small --queue --history-bytes 1M --profile DIR/guest");
-        assertThat(run("room create second --queue --history-bytes 1M --profile DIR/guest").err())
+        assertThat(run("room create second --queue --history-bytes 1M --profile DIR/guest")
+                        .err())
                 .contains("All guests together", "user-limit");
         done("room delete small --yes --profile DIR/guest");
-        done("join --profile DIR/former " + done("invite --name former --data-dir DIR/first").strip());
+        done("join --profile DIR/former "
+                + done("invite --name former --data-dir DIR/first").strip());
         done("room create left --queue --history-bytes 1M --profile DIR/former");
         done("user revoke former --data-dir DIR/first");
-        assertThat(run("room create third --queue --history-bytes 1M --profile DIR/guest").err()).contains("revoked users");
+        assertThat(run("room create third --queue --history-bytes 1M --profile DIR/guest")
+                        .err())
+                .contains("revoked users");
     }
 
     private void takeRightsFromRunningCalls(TestNode node) throws Exception {
@@ -206,7 +216,9 @@ final class RightsIT {
     }
 
     private TestNode start(String data, String store) {
-        return TestNode.start(directory.resolve(data), Map.of(NodeOption.BUS_AUTH, "enforce", NodeOption.STORE, store, NodeOption.HISTORY_MAX_BYTES, "512M"));
+        return TestNode.start(
+                directory.resolve(data),
+                Map.of(NodeOption.BUS_AUTH, "enforce", NodeOption.STORE, store, NodeOption.HISTORY_MAX_BYTES, "512M"));
     }
 
     private Identity alice() {

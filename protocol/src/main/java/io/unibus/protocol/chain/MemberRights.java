@@ -52,7 +52,8 @@ public final class MemberRights {
                 if (!WORD.matcher(word).matches()) {
                     throw new MalformedException(
                             "rights",
-                            shown(word) + " is no right: give read, all, or a list of send, call, call:NAME, serve and serve:NAME, such as send,call:deploy,serve:tcp/*");
+                            shown(word)
+                                    + " is no right: give read, all, or a list of send, call, call:NAME, serve and serve:NAME, such as send,call:deploy,serve:tcp/*");
                 }
                 yield Stream.of(word);
             }

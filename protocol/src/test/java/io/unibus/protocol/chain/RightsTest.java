@@ -59,7 +59,10 @@ final class RightsTest {
 
     @Test
     void grantOfAllIsSignedBeforeTheFirstLimit() {
-        assertThat(TestChain.create(alice, "all").invite(alice, bob, "all").state().rights())
+        assertThat(TestChain.create(alice, "all")
+                        .invite(alice, bob, "all")
+                        .state()
+                        .rights())
                 .contains(RightsTable.UNLIMITED.with(bob.endpoint, MemberRights.ALL));
     }
 
@@ -111,7 +114,8 @@ final class RightsTest {
                 LinkDraft.follow(state, alice.endpoint)
                         .rekey(TestPeer.roomKey(state.room(), state.epoch().next()))
                         .rights(change)
-                        .keys(TestPeer.sealedKeys(state.epoch().next(), state.members().keySet())));
+                        .keys(TestPeer.sealedKeys(
+                                state.epoch().next(), state.members().keySet())));
     }
 
     @Test

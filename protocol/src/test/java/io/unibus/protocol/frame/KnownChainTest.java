@@ -76,13 +76,16 @@ final class KnownChainTest {
         KnownChain chain = room.known(4, room.length());
         assertThat(chain.epochStart(Epoch.FIRST)).isEmpty();
         assertThat(chain.epochStart(new Epoch(2))).isEmpty();
-        assertThat(chain.epochStart(new Epoch(3))).contains(room.state(7).link().content().time());
+        assertThat(chain.epochStart(new Epoch(3)))
+                .contains(room.state(7).link().content().time());
         chain.prepend(room.state(3).link());
-        assertThat(chain.epochStart(new Epoch(2))).contains(room.state(4).link().content().time());
+        assertThat(chain.epochStart(new Epoch(2)))
+                .contains(room.state(4).link().content().time());
         chain.prepend(room.state(2).link());
         assertThat(chain.epochStart(Epoch.FIRST)).isEmpty();
         chain.prepend(room.state(1).link());
-        assertThat(chain.epochStart(Epoch.FIRST)).contains(room.state(1).link().content().time());
+        assertThat(chain.epochStart(Epoch.FIRST))
+                .contains(room.state(1).link().content().time());
         assertThat(chain.epochStart(new Epoch(4))).isEmpty();
     }
 

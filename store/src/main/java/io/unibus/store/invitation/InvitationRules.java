@@ -24,7 +24,8 @@ public final class InvitationRules {
             return Outcome.refused(InvitationRejections.revoked());
         }
         if (invitation.status() == InvitationStatus.VOID) {
-            return Outcome.refused(InvitationRejections.voided("a member was removed or lost a right after it was made"));
+            return Outcome.refused(
+                    InvitationRejections.voided("a member was removed or lost a right after it was made"));
         }
         if (invitation.terms().isForGuests() && invitation.isExpired(use.redeemedAt())) {
             return Outcome.refused(

@@ -42,9 +42,7 @@ final class GuestShare {
                         .filter(other -> guests.contains(other.owner()) || isRevoked(other.owner()))
                         .mapToLong(other -> budget.size(other.policy()))
                         .sum();
-        return needed > limit
-                ? Optional.of(new Rejection.GuestLimit(limit, needed))
-                : Optional.empty();
+        return needed > limit ? Optional.of(new Rejection.GuestLimit(limit, needed)) : Optional.empty();
     }
 
     /** Returns whether a user may be a former guest, of which nothing else tells once its invitation is dropped. */

@@ -114,7 +114,8 @@ final class HistoryPlacement implements AutoCloseable {
                 && policy.history()
                         .filter(history -> history.maxBytes() <= LARGEST_SHARED)
                         .isPresent()
-                && !(budget.hasSpareStream(policy, settings.limits().ownStreams()) && users.hasSpareStream(room)
+                && !(budget.hasSpareStream(policy, settings.limits().ownStreams())
+                        && users.hasSpareStream(room)
                         && guests.findExcess(room).isEmpty())
                 // After the first shared room, a node that is absent or behind is no reason to wait.
                 && (settings.gate().get().mayWrite(RecordKind.SHARED_HISTORIES) || store.hasSharedHistories());

@@ -2,6 +2,7 @@ package io.unibus.client.internal.bus;
 
 import io.unibus.client.ClientException;
 import io.unibus.client.ClientListener;
+import io.unibus.client.ProblemException;
 import io.unibus.client.RevokedException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.runtime.ClientFailures;
@@ -10,7 +11,6 @@ import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.RequestRetries;
 import io.unibus.client.internal.runtime.RetryBackoff;
 import io.unibus.client.internal.runtime.SerialTask;
-import io.unibus.client.ProblemException;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.RoomId;
 import java.io.IOException;
@@ -36,7 +36,7 @@ public final class BusSession implements AutoCloseable {
 
     private static final Duration LOGIN_LIMIT = Duration.ofSeconds(15);
 
- private static final Duration LATE_QUORUM = Duration.ofSeconds(3);
+    private static final Duration LATE_QUORUM = Duration.ofSeconds(3);
     private static final Duration LONGEST_GRANT_DELAY = Duration.ofSeconds(5);
 
     /**
@@ -113,11 +113,16 @@ public final class BusSession implements AutoCloseable {
 
     /** Finds the nodes, and begins to log in. Fails like {@link #awaitStart}. */
     public void begin() {
-try { nodes.fetch(); } catch (ProblemException e) {
- if (!e.hasCode("quorum-unconfirmed")) { throw e; }
- // On slow links a confirmation is late now and then. Later requests go on to the next node, but this one knows no other yet.
- boolean unused = new RequestRetries(runtime, LATE_QUORUM).ask(nodes::fetch);
-}
+        try {
+            nodes.fetch();
+        } catch (ProblemException e) {
+            if (!e.hasCode("quorum-unconfirmed")) {
+                throw e;
+            }
+            // On slow links a confirmation is late now and then. Later requests go on to the next node, but this one
+            // knows no other yet.
+            boolean unused = new RequestRetries(runtime, LATE_QUORUM).ask(nodes::fetch);
+        }
         maintenance.request();
     }
 

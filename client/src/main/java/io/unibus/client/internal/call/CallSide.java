@@ -244,7 +244,8 @@ abstract class CallSide {
     /** Adds what is due to a frame, and wakes the channel again if more is. */
     void drainTo(FrameDraft frame, CallId call, long now) {
         if (owesAck) {
-            frame.add(in.acknowledge(call, offerGrowth(Objects.requireNonNull(route).budget(), now)));
+            frame.add(in.acknowledge(
+                    call, offerGrowth(Objects.requireNonNull(route).budget(), now)));
             owesAck = false;
             ackAt = now + LONGEST_PAUSE;
             clock.wakeAt(ackAt);

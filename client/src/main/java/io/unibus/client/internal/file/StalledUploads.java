@@ -51,8 +51,10 @@ final class StalledUploads {
 
     private List<FileStatus> find() {
         List<FileStatus> own = new ArrayList<>(transfer.list(/* all= */ true));
-        own.removeIf(file -> file.isComplete() || !file.sender().equals(room.signer().endpoint()));
-        own.removeIf(file -> file.reservation().size() != wanted.size() || file.reservation().isHeld() != wanted.isHeld());
+        own.removeIf(
+                file -> file.isComplete() || !file.sender().equals(room.signer().endpoint()));
+        own.removeIf(file ->
+                file.reservation().size() != wanted.size() || file.reservation().isHeld() != wanted.isHeld());
         for (int look = 0; look < LOOKS && !own.isEmpty(); look++) {
             boolean unused = room.runtime().await(() -> false, PAUSE);
             own.removeIf(this::hasMoved);

@@ -296,7 +296,8 @@ public final class NodeHttp {
                 || url.getRawUserInfo() != null
                 || url.getRawQuery() != null
                 || url.getRawFragment() != null) {
-            throw new MalformedException("url", "a node's URL is like http://127.0.0.1:8420" + TypedUrl.advice(url.toString()));
+            throw new MalformedException(
+                    "url", "a node's URL is like http://127.0.0.1:8420" + TypedUrl.advice(url.toString()));
         }
         String text = url.toString();
         return URI.create(text.endsWith("/") ? text.substring(0, text.length() - 1) : text);

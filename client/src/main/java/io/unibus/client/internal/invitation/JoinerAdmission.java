@@ -185,7 +185,8 @@ final class JoinerAdmission {
             RightsTable after = links.get(i).content().rights().orElse(RightsTable.UNLIMITED);
             MemberRights offered = record.may().orElse(after.byDefault());
             if (joiners.stream()
-                    .anyMatch(joiner -> !after.of(joiner).includes(before.of(joiner).commonWith(offered)))) {
+                    .anyMatch(joiner ->
+                            !after.of(joiner).includes(before.of(joiner).commonWith(offered)))) {
                 return true;
             }
             links.get(i).content().actions().stream()
@@ -197,7 +198,8 @@ final class JoinerAdmission {
     }
 
     private static ProblemException voided() {
-        return new ProblemException(410, VOID, "A member was removed or has lost a right since the invitation was made.");
+        return new ProblemException(
+                410, VOID, "A member was removed or has lost a right since the invitation was made.");
     }
 
     /** Tells the node that a record has ended, so that it refuses joiners at once. */

@@ -80,7 +80,12 @@ public final class HandlerRun {
             return Optional.empty();
         } catch (ExecutionException | CompletionException e) { // as from a step on another thread
             Throwable cause = e.getCause();
-            return Optional.of(cause instanceof JobFailureException || cause instanceof ClientException || cause instanceof MalformedException ? cause : e);
+            return Optional.of(
+                    cause instanceof JobFailureException
+                                    || cause instanceof ClientException
+                                    || cause instanceof MalformedException
+                            ? cause
+                            : e);
         } catch (Throwable e) {
             return Optional.of(e);
         }

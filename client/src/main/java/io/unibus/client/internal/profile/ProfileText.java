@@ -112,7 +112,8 @@ public record ProfileText(String seed, List<URI> urls, List<X509Certificate> aut
     }
 
     private static IllegalArgumentException malformedUrl(String url) {
-        return new IllegalArgumentException("one of its URLs is not like https://bus.example.com:8420" + TypedUrl.advice(url));
+        return new IllegalArgumentException(
+                "one of its URLs is not like https://bus.example.com:8420" + TypedUrl.advice(url));
     }
 
     private static X509Certificate certificate(List<String> base64, int number) {

@@ -205,7 +205,8 @@ final class QueueHandle implements JobHandle {
             if (latest().source().submitter().equals(own.self())) {
                 live.state()
                         .parentOf(job)
-                        .filter(parent -> parent.origin().isPresent() || !parent.source().submitter().equals(own.self()))
+                        .filter(parent -> parent.origin().isPresent()
+                                || !parent.source().submitter().equals(own.self()))
                         .ifPresent(parent -> own.requireServe(parent.terms().service()));
             }
         }

@@ -51,7 +51,8 @@ final class QueueRefusals {
         long much = log.host().policy().maxBytes() / 8;
         synchronized (log.live()) {
             LedgerState state = log.live().state();
-            long values = state.space().chargeOfAll(state.valuesWith("").stream().map(LedgerValue::record));
+            long values =
+                    state.space().chargeOfAll(state.valuesWith("").stream().map(LedgerValue::record));
             String text = values > much ? " Values take " + values + " bytes, which `unibus value delete` frees." : "";
             List<LedgerJob> signalled = state.jobs().stream()
                     .filter(job -> !job.flow().signals().isEmpty())

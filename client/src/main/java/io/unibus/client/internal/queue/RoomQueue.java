@@ -124,7 +124,8 @@ public final class RoomQueue implements JobEngine {
 
     /** Returns whether this client waits for a job or an ancestor of it, or would run one of those. */
     private boolean isWaitedFor(LedgerJob job) {
-        return log.live().state().lineOf(job).stream().anyMatch(one -> results.isAwaited(one) || workers.worksOn(one.source()));
+        return log.live().state().lineOf(job).stream()
+                .anyMatch(one -> results.isAwaited(one) || workers.worksOn(one.source()));
     }
 
     private boolean mayEvict(LedgerJob job) {

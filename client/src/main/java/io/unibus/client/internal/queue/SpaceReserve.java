@@ -48,9 +48,12 @@ final class SpaceReserve {
     /** Writes a signal, unless it adds to a pile that only the end of others' jobs would free. */
     RecordVerdict write(QueueRecord.Signal signal) {
         int size = signal.content().bytes().length + OVERHEAD;
-        return writeIf(signal, size, (state, added) -> !isEarly(state, signal)
-                        || state.space().staysWithin(FOR_EARLY_SIGNALS, 0, added)
-                        || isLittle(state, sentToOthers(state), added - size))
+        return writeIf(
+                        signal,
+                        size,
+                        (state, added) -> !isEarly(state, signal)
+                                || state.space().staysWithin(FOR_EARLY_SIGNALS, 0, added)
+                                || isLittle(state, sentToOthers(state), added - size))
                 .orElseThrow(() -> QueueRefusals.noSpaceForEarlySignal(log));
     }
 
@@ -84,9 +87,17 @@ final class SpaceReserve {
     /** Writes a value, unless it grows into the space that steps and other replacements need. */
     RecordVerdict write(QueueRecord.Value value) {
         int size = value.content().map(content -> content.bytes().length).orElse(0);
-        return writeIf(value, size, (state, added) -> size <= SMALL_VALUE
-                        || state.space().staysWithin(FOR_GROWING_VALUES, 0, added)
-                        || isLittle(state, state.valuesWith("").stream().map(LedgerValue::record).toList(), added))
+        return writeIf(
+                        value,
+                        size,
+                        (state, added) -> size <= SMALL_VALUE
+                                || state.space().staysWithin(FOR_GROWING_VALUES, 0, added)
+                                || isLittle(
+                                        state,
+                                        state.valuesWith("").stream()
+                                                .map(LedgerValue::record)
+                                                .toList(),
+                                        added))
                 .orElseGet(() -> {
                     if (grows(value, size)) {
                         throw QueueRefusals.noSpaceFor(log, "a larger value");

@@ -12,7 +12,8 @@ public final class EmptyVariable {
 
     /** Returns a clause that names it, unless another of these variables has a value. */
     public static Optional<String> describe(Map<String, String> environment) {
-        return NAMES.stream().allMatch(name -> environment.getOrDefault(name, "").isEmpty())
+        return NAMES.stream()
+                        .allMatch(name -> environment.getOrDefault(name, "").isEmpty())
                 ? NAMES.stream().filter(environment::containsKey).findFirst().map(name -> name + " is set but empty")
                 : Optional.empty();
     }

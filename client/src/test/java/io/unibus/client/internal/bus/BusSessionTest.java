@@ -101,18 +101,20 @@ final class BusSessionTest {
     }
 
     @Test
-void aStartOutlastsALateQuorumButNotALostOne() {
- nodes.onNodes = () -> {
-   if (runtime.elapsed().toSeconds() < 6) { throw new ProblemException(503, "quorum-unconfirmed", "Late."); }
- };
+    void aStartOutlastsALateQuorumButNotALostOne() {
+        nodes.onNodes = () -> {
+            if (runtime.elapsed().toSeconds() < 6) {
+                throw new ProblemException(503, "quorum-unconfirmed", "Late.");
+            }
+        };
 
- assertThatExceptionOfType(ProblemException.class).isThrownBy(this::open);
- open();
+        assertThatExceptionOfType(ProblemException.class).isThrownBy(this::open);
+        open();
 
- assertUses(nodes.link());
-}
+        assertUses(nodes.link());
+    }
 
-@Test
+    @Test
     void aLoginThatIsRefusedOnceIsNoRevocation() {
         nodes.loginFailures.add(refused);
         open();

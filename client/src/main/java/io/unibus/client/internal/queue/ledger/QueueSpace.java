@@ -98,7 +98,10 @@ public final class QueueSpace {
 
     /** Returns the charge of the frames that some records pin. */
     public long chargeOfAll(Stream<RecordRef> records) {
-        return records.mapToLong(RecordRef::position).distinct().map(this::chargeOf).sum();
+        return records.mapToLong(RecordRef::position)
+                .distinct()
+                .map(this::chargeOf)
+                .sum();
     }
 
     /** Returns the used share of the space for jobs. */

@@ -37,10 +37,16 @@ public final class FrameCache implements LedgerObserver {
     private static final int LOOKAHEAD = 1_024;
 
     /** A record, the member that has signed it, and its rights at that time, which a false checkpoint cannot widen. The time is that of its frame. */
-    public record SignedRecord(QueueRecord record, Endpoint sender, MemberRights rights, long time, Optional<RecordNote> note) {
+    public record SignedRecord(
+            QueueRecord record, Endpoint sender, MemberRights rights, long time, Optional<RecordNote> note) {
         public static SignedRecord of(QueueBatch batch, int index, QueueMembers members) {
             Endpoint sender = batch.writer().sender();
-            return new SignedRecord(batch.records().get(index), sender, members.rightsOf(sender, batch.link()), batch.time(), RecordNote.after(batch.records(), index));
+            return new SignedRecord(
+                    batch.records().get(index),
+                    sender,
+                    members.rightsOf(sender, batch.link()),
+                    batch.time(),
+                    RecordNote.after(batch.records(), index));
         }
     }
 

@@ -45,7 +45,8 @@ final class OutputService {
             Optional<BinaryId> digest = step.isEmpty()
                     ? Optional.empty()
                     : Optional.of(BinaryId.digestOf(step.getBytes(StandardCharsets.UTF_8)));
-            EmittedPart part = new EmittedPart(type, QueueLimits.copyOfSmall("a part of live output", bytes), digest, stepTry);
+            EmittedPart part =
+                    new EmittedPart(type, QueueLimits.copyOfSmall("a part of live output", bytes), digest, stepTry);
             if (!end.isDone()) {
                 offer();
                 store.add(buffer, part);

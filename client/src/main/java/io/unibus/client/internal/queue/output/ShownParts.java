@@ -39,7 +39,8 @@ final class ShownParts {
         boolean repeatsStep = beginsAnotherTry(next);
         boolean restarts = repeatsStep || next.followsBreak();
         if (restarts) {
-            drop(part -> part.step.isEmpty() ? next.followsBreak() : (repeatsStep && part.step.equals(next.part().step)));
+            drop(part ->
+                    part.step.isEmpty() ? next.followsBreak() : (repeatsStep && part.step.equals(next.part().step)));
         }
         shown.add(next);
         weight += next.part().weight();

@@ -35,20 +35,29 @@ import org.jspecify.annotations.Nullable;
  * worker repeats it with the result. A child without that note is compared by its service alone. Thread-safe.
  */
 final class ChildRequests {
-private static final Set<String> TRACE_HEADERS = Set.of("traceparent", "tracestate", "baggage");
+    private static final Set<String> TRACE_HEADERS = Set.of("traceparent", "tracestate", "baggage");
 
-/** The digests of a request without and with its headers, which a hook may change in each run. Neither covers its options. */
-record Digests(BinaryId content, BinaryId whole) {
- static Digests of(RecordNote note) { BinaryInput in = note.read(); return new Digests(in.id(), in.id()); }
+    /** The digests of a request without and with its headers, which a hook may change in each run. Neither covers its options. */
+    record Digests(BinaryId content, BinaryId whole) {
+        static Digests of(RecordNote note) {
+            BinaryInput in = note.read();
+            return new Digests(in.id(), in.id());
+        }
 
- RecordNote toNote() { return new RecordNote(new BinaryOutput().id(content).id(whole)); }
+        RecordNote toNote() {
+            return new RecordNote(new BinaryOutput().id(content).id(whole));
+        }
 
- /** Returns the digest that shows how another request differs. */
- BinaryId against(Digests other) { return content.equals(other.content) ? whole : content; }
+        /** Returns the digest that shows how another request differs. */
+        BinaryId against(Digests other) {
+            return content.equals(other.content) ? whole : content;
+        }
 
- void putInto(Map<BinaryId, String> names, String name) { names.put(content, name); names.put(whole, name); }
-}
-
+        void putInto(Map<BinaryId, String> names, String name) {
+            names.put(content, name);
+            names.put(whole, name);
+        }
+    }
 
     private final QueueLog log;
     private final AttemptWaits waits;
@@ -72,11 +81,15 @@ record Digests(BinaryId content, BinaryId whole) {
     Map<String, Digests> check(Map<String, JobRequest> requests) {
         Map<String, Digests> asked = new LinkedHashMap<>();
         requests.forEach((name, request) -> asked.put(name, digestOf(request)));
-        List<LedgerChild> known = waits.look(job -> asked.keySet().stream().flatMap(name -> job.flow().child(name).stream()).toList());
+        List<LedgerChild> known = waits.look(job -> asked.keySet().stream()
+                .flatMap(name -> job.flow().child(name).stream())
+                .toList());
         for (LedgerChild child : known) {
             String service = Objects.requireNonNull(requests.get(child.name())).service();
             if (!service.equals(child.service())) {
-                throw changed(child.name(), "was spawned for the service " + child.service() + ", and now asks for " + service);
+                throw changed(
+                        child.name(),
+                        "was spawned for the service " + child.service() + ", and now asks for " + service);
             }
         }
         Map<String, Digests> differing = storedDigestsOf(known);
@@ -87,18 +100,23 @@ record Digests(BinaryId content, BinaryId whole) {
         Map<String, Digests> fresh = new HashMap<>(asked);
         known.forEach(child -> fresh.remove(child.name()));
         fresh.forEach((name, digest) -> digest.putInto(added, name));
-        differing.forEach((name, digest) -> replaced.put(digest.against(Objects.requireNonNull(asked.get(name))), name));
+        differing.forEach(
+                (name, digest) -> replaced.put(digest.against(Objects.requireNonNull(asked.get(name))), name));
         replaced.forEach((digest, sibling) -> refuseIfPresent(added.get(digest), sibling));
-        differing.keySet().stream().findFirst().ifPresent(name -> warnings.warn(
-                "job {0} asks for other content or headers under the name of its child \"{1}\", and keeps the first child: make the request in a step",
-                waits.look(LedgerJob::id), name));
+        differing.keySet().stream()
+                .findFirst()
+                .ifPresent(name -> warnings.warn(
+                        "job {0} asks for other content or headers under the name of its child \"{1}\", and keeps the first child: make the request in a step",
+                        waits.look(LedgerJob::id), name));
         return asked;
     }
 
     private void requireNoSwap(Map<String, Digests> differing, Map<String, Digests> asked) {
         Map<BinaryId, String> siblings = new HashMap<>();
-        storedDigestsOf(waits.look(job -> List.copyOf(job.flow().children()))).forEach((name, digest) -> digest.putInto(siblings, name));
-        differing.forEach((name, old) -> refuseIfPresent(name, siblings.get(Objects.requireNonNull(asked.get(name)).against(old))));
+        storedDigestsOf(waits.look(job -> List.copyOf(job.flow().children())))
+                .forEach((name, digest) -> digest.putInto(siblings, name));
+        differing.forEach((name, old) -> refuseIfPresent(
+                name, siblings.get(Objects.requireNonNull(asked.get(name)).against(old))));
     }
 
     private static void refuseIfPresent(@Nullable String name, @Nullable String sibling) {
@@ -108,19 +126,27 @@ record Digests(BinaryId content, BinaryId whole) {
     }
 
     private static JobFailureException changed(String name, String how) {
-        return JobFailureException.permanent("child-changed", JoinedChild.describe(name) + " " + how
-                + ", so a result would go to the wrong request: make the list in a step, or name the children by a key");
+        return JobFailureException.permanent(
+                "child-changed",
+                JoinedChild.describe(name) + " " + how
+                        + ", so a result would go to the wrong request: make the list in a step, or name the children by a key");
     }
 
     private Map<String, Digests> storedDigestsOf(List<LedgerChild> children) {
         Map<String, RecordRef> records = waits.look(job -> {
             Map<String, RecordRef> pinned = new LinkedHashMap<>();
-            children.forEach(child -> job.flow().child(child.name()).flatMap(LedgerChild::result)
-                    .or(() -> log.live().state().jobOf(child).map(open -> open.source().record()))
+            children.forEach(child -> job.flow()
+                    .child(child.name())
+                    .flatMap(LedgerChild::result)
+                    .or(() -> log.live()
+                            .state()
+                            .jobOf(child)
+                            .map(open -> open.source().record()))
                     .ifPresent(record -> pinned.put(child.name(), record)));
             return pinned;
         });
-        Iterator<Optional<NoteCache.Noted>> read = notes.readAll(waits, List.copyOf(records.values())).iterator();
+        Iterator<Optional<NoteCache.Noted>> read =
+                notes.readAll(waits, List.copyOf(records.values())).iterator();
         Map<String, Digests> digests = new LinkedHashMap<>();
         for (String name : records.keySet()) {
             read.next().flatMap(NoteCache.Noted::note).ifPresent(note -> digests.put(name, Digests.of(note)));
@@ -129,10 +155,13 @@ record Digests(BinaryId content, BinaryId whole) {
     }
 
     /** Reads a request. A stored file counts by its id. */
-private static Digests digestOf(JobRequest request) {
+    private static Digests digestOf(JobRequest request) {
         JobContent content = request.content();
         MessageDigest digest = Sha256Digest.create();
-        digest.update(new BinaryOutput().text(request.service()).text(content.fileId().orElse("")).toBytes());
+        digest.update(new BinaryOutput()
+                .text(request.service())
+                .text(content.fileId().orElse(""))
+                .toBytes());
         if (content.fileId().isEmpty()) {
             try (InputStream in = content.stream()) {
                 in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
@@ -141,10 +170,11 @@ private static Digests digestOf(JobRequest request) {
             }
         }
         BinaryId ofContent = BinaryId.beginningOf(digest.digest());
-BinaryOutput whole = new BinaryOutput().id(ofContent).text(content.type().value());
-Map<String, String> headers = new TreeMap<>(request.headers());
-headers.keySet().removeAll(TRACE_HEADERS);
-headers.forEach((name, value) -> whole.text(name).text(value));
-return new Digests(ofContent, BinaryId.digestOf(whole.toBytes()));
+        BinaryOutput whole =
+                new BinaryOutput().id(ofContent).text(content.type().value());
+        Map<String, String> headers = new TreeMap<>(request.headers());
+        headers.keySet().removeAll(TRACE_HEADERS);
+        headers.forEach((name, value) -> whole.text(name).text(value));
+        return new Digests(ofContent, BinaryId.digestOf(whole.toBytes()));
     }
 }

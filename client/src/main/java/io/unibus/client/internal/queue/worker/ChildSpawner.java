@@ -36,8 +36,8 @@ final class ChildSpawner {
     private final QueueAttempt attempt;
     private final AttemptWaits waits;
     private final ChildSpace space;
- private final JobDecisions decisions;
- private final Map<String, ChildRequests.Digests> digests = new HashMap<>();
+    private final JobDecisions decisions;
+    private final Map<String, ChildRequests.Digests> digests = new HashMap<>();
 
     /** The children that are not known to be stored, in their order. */
     private final Map<String, JobRequest> missing = new LinkedHashMap<>();
@@ -52,17 +52,19 @@ final class ChildSpawner {
         this.log = log;
         this.attempt = attempt;
         this.waits = waits;
-        this.space = space; this.decisions = decisions;
+        this.space = space;
+        this.decisions = decisions;
     }
 
     List<ChildJob> spawn(Map<String, JobRequest> children, ChildRequests requests) {
         waits.requireFlows("child jobs");
         digests.putAll(requests.check(children));
-JoinFailures decided = decisions.finalFailures();
-missing.putAll(children);
-missing.keySet().removeIf(name -> decided.ofChild(name).isPresent());
+        JoinFailures decided = decisions.finalFailures();
+        missing.putAll(children);
+        missing.keySet().removeIf(name -> decided.ofChild(name).isPresent());
         try {
-            while (waits.look(this::lacksAny)) { decisions.beforeChild();
+            while (waits.look(this::lacksAny)) {
+                decisions.beforeChild();
                 if (!write(draft())) {
                     makeSpace();
                 }
@@ -73,7 +75,8 @@ missing.keySet().removeIf(name -> decided.ofChild(name).isPresent());
         return waits.look(job -> children.keySet().stream()
                 .map(name -> new ChildJob(
                         name,
-                        JoinedChild.find(job, name, decided).orElseThrow(() -> AttemptWaits.missing("the child " + name))
+                        JoinedChild.find(job, name, decided)
+                                .orElseThrow(() -> AttemptWaits.missing("the child " + name))
                                 .id()
                                 .toString()))
                 .toList());
@@ -192,7 +195,7 @@ missing.keySet().removeIf(name -> decided.ofChild(name).isPresent());
                 break;
             }
             write.noting(Optional.ofNullable(digests.get(record.name())).map(ChildRequests.Digests::toNote));
-claim = more;
+            claim = more;
         }
         if (write.size() == 0) {
             return Optional.empty();

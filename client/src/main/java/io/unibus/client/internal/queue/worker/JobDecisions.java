@@ -48,9 +48,13 @@ final class JobDecisions {
 
     /** Returns the final failures, at least those in which the ledger may differ. */
     JoinFailures finalFailures() {
-        return waits.look(JobDecisions::mayBeRetried) ? allFinalFailures() : stored; }
+        return waits.look(JobDecisions::mayBeRetried) ? allFinalFailures() : stored;
+    }
 
-JoinFailures allFinalFailures() { load(); return stored; }
+    JoinFailures allFinalFailures() {
+        load();
+        return stored;
+    }
 
     private static boolean mayBeRetried(LedgerJob job) {
         return job.maxAttempts() > job.terms().attempts();
@@ -65,10 +69,12 @@ JoinFailures allFinalFailures() { load(); return stored; }
     }
 
     private JoinFailures read(LedgerJob parent) {
-        List<RecordRef> records = waits.look(job -> parent.steps().stream().map(LedgerJob.Step::value).toList());
+        List<RecordRef> records = waits.look(
+                job -> parent.steps().stream().map(LedgerJob.Step::value).toList());
         JoinFailures failures = new JoinFailures();
         for (Optional<NoteCache.Noted> step : notes.readAll(waits, records)) {
-            step.filter(signed -> signed.job().equals(parent.id()) && signed.rights().mayServe(parent.terms().service()))
+            step.filter(signed -> signed.job().equals(parent.id())
+                            && signed.rights().mayServe(parent.terms().service()))
                     .orElseThrow(() -> waits.notShown("a step in the family"))
                     .note()
                     .map(JoinFailures::of)
@@ -78,19 +84,23 @@ JoinFailures allFinalFailures() { load(); return stored; }
     }
 
     /** Takes the outcome of a join, which the handler is about to get. */
-    void joined( List<JoinedChild> children, BitSet late) {
+    void joined(List<JoinedChild> children, BitSet late) {
         for (int i = 0; i < children.size(); i++) {
             JoinedChild child = children.get(i);
             if (late.get(i) || child.result().isEmpty()) {
                 load();
-                shown.addChild(child.name(), late.get(i)
-                        ? new JoinFailures.Failure(child.id(), 0, "")
-                        : new JoinFailures.Failure(child.id(), child.attempt(), child.code()));
+                shown.addChild(
+                        child.name(),
+                        late.get(i)
+                                ? new JoinFailures.Failure(child.id(), 0, "")
+                                : new JoinFailures.Failure(child.id(), child.attempt(), child.code()));
             }
         }
-        }
+    }
 
-void joinTimedOut(BinaryId join, BitSet late) { shown.addTimeOut(join, late); }
+    void joinTimedOut(BinaryId join, BitSet late) {
+        shown.addTimeOut(join, late);
+    }
 
     void signalTimedOut() {
         hasOpenTimeOut = true;
@@ -102,7 +112,9 @@ void joinTimedOut(BinaryId join, BitSet late) { shown.addTimeOut(join, late); }
             return writer.test(Optional.empty());
         }
         Optional<RecordNote> note = isLoaded ? shown.noteBeyond(stored) : Optional.empty();
-        if (note.isPresent() && note.get().size() > StepSpace.FREE_NOTE_BYTES && !fits(step.value().bytes().length + note.get().size())) {
+        if (note.isPresent()
+                && note.get().size() > StepSpace.FREE_NOTE_BYTES
+                && !fits(step.value().bytes().length + note.get().size())) {
             warnOfSpace();
             note = Optional.empty();
         }
@@ -122,7 +134,9 @@ void joinTimedOut(BinaryId join, BitSet late) { shown.addTimeOut(join, late); }
         }
         List<LedgerJob.Step> all = waits.look(LedgerJob::steps);
         long own = all.stream().filter(step -> step.name().startsWith(OWN_STEP)).count();
-        if (own < MAX_OWN_STEPS && all.size() < QueueLimits.MAX_STEPS / 2 && fits(note.map(RecordNote::size).orElse(0))) {
+        if (own < MAX_OWN_STEPS
+                && all.size() < QueueLimits.MAX_STEPS / 2
+                && fits(note.map(RecordNote::size).orElse(0))) {
             var unused = steps.storeStep(OWN_STEP + (own + 1), RecordNote.TYPE, new byte[0]);
         } else {
             warnOfSpace();
@@ -132,22 +146,27 @@ void joinTimedOut(BinaryId join, BitSet late) { shown.addTimeOut(join, late); }
     private boolean fits(int bytes) {
         int charge = bytes + StepSpace.OVERHEAD;
         return charge <= QueueBatch.MAX_RECORD_BYTES
-                && waits.look(job -> log.live().state().space().staysWithin(StepPrecedence.FIRST_STEP, StepSpace.OVERHEAD, charge));
+                && waits.look(job ->
+                        log.live().state().space().staysWithin(StepPrecedence.FIRST_STEP, StepSpace.OVERHEAD, charge));
     }
 
     private void warnOfSpace() {
-        warnings.warn("job {0} has no space to note a failure that its handler has acted on, so a retry by hand may run that child or wait"
-                + " again: use fewer steps, or a larger queue", steps.id());
+        warnings.warn(
+                "job {0} has no space to note a failure that its handler has acted on, so a retry by hand may run that child or wait"
+                        + " again: use fewer steps, or a larger queue",
+                steps.id());
     }
 
     /** Fails this job as before, if a retry has reopened it although its failure, or that of an ancestor, is final. */
     void requireNotDecided() {
-        List<LedgerJob> line = waits.look(job -> mayBeRetried(job) ? log.live().state().lineOf(job) : List.of());
+        List<LedgerJob> line =
+                waits.look(job -> mayBeRetried(job) ? log.live().state().lineOf(job) : List.of());
         for (int i = 1; i < line.size(); i++) {
             if (isFinal(line.get(i - 1), line.get(i))) {
                 throw waits.look(JobDecisions::lastFailureOf)
                         .map(old -> JobFailureException.permanent(old.code(), old.text()))
-                        .orElseGet(() -> JobFailureException.permanent(CallException.FAILED, "its parent has gone on without it"));
+                        .orElseGet(() -> JobFailureException.permanent(
+                                CallException.FAILED, "its parent has gone on without it"));
             }
         }
         if (!line.isEmpty() && waits.look(LedgerJob::isCancelling)) { // the ancestor that knew may have left
@@ -157,17 +176,24 @@ void joinTimedOut(BinaryId join, BitSet late) { shown.addTimeOut(join, late); }
 
     private boolean isFinal(LedgerJob child, LedgerJob parent) {
         String name = child.origin().orElseThrow().name();
-        if (waits.look(job -> parent.flow().child(name).filter(entry -> entry.retries() > 0).isEmpty())) {
+        if (waits.look(job ->
+                parent.flow().child(name).filter(entry -> entry.retries() > 0).isEmpty())) {
             return false;
         }
-        return read(parent).ofChild(name).filter(failure -> !failure.code().isEmpty() || !hasFailedBy(child, parent)).isPresent();
+        return read(parent)
+                .ofChild(name)
+                .filter(failure -> !failure.code().isEmpty() || !hasFailedBy(child, parent))
+                .isPresent();
     }
 
     /** Returns whether a parent has failed as its child has. It has then joined a late child again, and has not given it up. */
     private boolean hasFailedBy(LedgerJob child, LedgerJob parent) {
         return waits.look(job -> child.failures().stream()
-                .anyMatch(cause -> parent.failures().stream().anyMatch(failure -> failure.code().equals(cause.code())
-                        && failure.text().contains(JoinedChild.describe(child.origin().orElseThrow().name())))));
+                .anyMatch(cause -> parent.failures().stream()
+                        .anyMatch(failure -> failure.code().equals(cause.code())
+                                && failure.text()
+                                        .contains(JoinedChild.describe(
+                                                child.origin().orElseThrow().name())))));
     }
 
     private static Optional<LedgerJob.Failure> lastFailureOf(LedgerJob job) {

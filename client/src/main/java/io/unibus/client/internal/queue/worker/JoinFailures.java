@@ -36,7 +36,8 @@ final class JoinFailures {
         stored.children.forEach(failures::remove);
         joins.keySet().removeAll(stored.timeOuts.keySet());
         BinaryOutput out = new BinaryOutput().number(failures.size());
-        failures.forEach((name, failure) -> out.id(name).id(failure.child()).number(failure.attempt()).text(failure.code()));
+        failures.forEach((name, failure) ->
+                out.id(name).id(failure.child()).number(failure.attempt()).text(failure.code()));
         out.number(joins.size());
         joins.forEach((join, late) -> out.id(join).bytes(late.toByteArray()));
         return failures.isEmpty() && joins.isEmpty() ? Optional.empty() : Optional.of(new RecordNote(out));

@@ -35,9 +35,12 @@ final class NoteCache {
 
     /** Returns the records in their order; empty for one that the node does not show. */
     List<Optional<Noted>> readAll(AttemptWaits waits, List<RecordRef> records) {
-        List<CompletableFuture<Optional<Noted>>> reads = records.stream().map(record -> read(waits, record)).toList();
+        List<CompletableFuture<Optional<Noted>>> reads =
+                records.stream().map(record -> read(waits, record)).toList();
         try {
-            return reads.stream().map(read -> read.isDone() ? BoundedWaits.valueOf(read) : waits.await(read)).toList();
+            return reads.stream()
+                    .map(read -> read.isDone() ? BoundedWaits.valueOf(read) : waits.await(read))
+                    .toList();
         } finally {
             reads.forEach(read -> read.cancel(false));
         }
@@ -51,7 +54,8 @@ final class NoteCache {
             }
         }
         CompletableFuture<Optional<FrameCache.SignedRecord>> whole = waits.read(record);
-        CompletableFuture<Optional<Noted>> noted = whole.thenApply(found -> found.map(signed -> keep(record.id(), signed)));
+        CompletableFuture<Optional<Noted>> noted =
+                whole.thenApply(found -> found.map(signed -> keep(record.id(), signed)));
         var unused = noted.whenComplete((found, failure) -> whole.cancel(false));
         return noted;
     }

@@ -205,7 +205,8 @@ final class QueueAttempt {
             progressAt = clock.now() + PROGRESS_INTERVAL;
         }
         if (isEnding && isOver(written) && correctBackoff() && isDueAfterRefusal()) {
-            PendingWrite write = PendingWrite.of(outcome.orElseThrow()).noting(outcome.orElseThrow() instanceof QueueRecord.Done ? requestNote : Optional.empty());
+            PendingWrite write = PendingWrite.of(outcome.orElseThrow())
+                    .noting(outcome.orElseThrow() instanceof QueueRecord.Done ? requestNote : Optional.empty());
             written = Optional.of(log.writer().write(job.origin().isPresent() ? write.pinning() : write));
             writtenAt = clock.now();
         }
@@ -358,7 +359,9 @@ final class QueueAttempt {
             return chosen.delay();
         }
         boolean isWrongArgument = threw.thrown() instanceof MalformedException;
-        return isWrongArgument || threw.code().equals(CallException.TOO_LARGE) ? Optional.empty() : Optional.of(nextBackoff());
+        return isWrongArgument || threw.code().equals(CallException.TOO_LARGE)
+                ? Optional.empty()
+                : Optional.of(nextBackoff());
     }
 
     @GuardedBy("live")

@@ -60,7 +60,8 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
             this.offer = offer;
             this.handler = handler;
             this.withdrawal = withdrawal;
-            this.stores = new QueuedJob.Stores(steps, children, new ResultSpace(log, offer, children), output, notes, new OnceWarnings());
+            this.stores = new QueuedJob.Stores(
+                    steps, children, new ResultSpace(log, offer, children), output, notes, new OnceWarnings());
         }
 
         /** {@inheritDoc} Their outcomes are stored by then. */

@@ -48,7 +48,13 @@ final class QueuedJob implements IncomingJob {
     /** The time for a thread that the handler has just started to begin the step that asks for a signal. */
     private static final Duration THREAD_START = Duration.ofMillis(25);
 
-    record Stores(StepSpace steps, ChildSpace children, ResultSpace results, QueueOutput output, NoteCache notes, OnceWarnings warnings) {}
+    record Stores(
+            StepSpace steps,
+            ChildSpace children,
+            ResultSpace results,
+            QueueOutput output,
+            NoteCache notes,
+            OnceWarnings warnings) {}
 
     private final QueueLog log;
     private final Stores stores;
@@ -360,8 +366,9 @@ final class QueuedJob implements IncomingJob {
     }
 
     private boolean isUnanswered(String signal) {
-        return waits.look(now -> now.flow().signals().stream().noneMatch(one -> one.name().equals(signal))
-                && now.steps().stream().noneMatch(step -> step.name().equals("signal " + signal)));
+        return waits.look(now ->
+                now.flow().signals().stream().noneMatch(one -> one.name().equals(signal))
+                        && now.steps().stream().noneMatch(step -> step.name().equals("signal " + signal)));
     }
 
     @Override

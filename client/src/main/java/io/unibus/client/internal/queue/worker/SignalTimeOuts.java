@@ -21,9 +21,9 @@ final class SignalTimeOuts {
     private volatile int finalSteps = -1;
 
     /** The steps that lie between a void time-out and the wait that has replaced it. */
-private final Set<String> voided = ConcurrentHashMap.newKeySet();
+    private final Set<String> voided = ConcurrentHashMap.newKeySet();
 
-SignalTimeOuts(AttemptWaits waits) {
+    SignalTimeOuts(AttemptWaits waits) {
         this.waits = waits;
     }
 
@@ -45,18 +45,27 @@ SignalTimeOuts(AttemptWaits waits) {
     }
 
     /** Notes that a retry has voided a time-out. It has voided the later ones too, although the new wait may now follow those. */
-void replaced(String name, String next) {
- waits.look(LedgerJob::steps).stream().map(LedgerJob.Step::name).dropWhile(step -> !step.equals(name)).takeWhile(step -> !step.endsWith(next)).forEach(voided::add);
-}
+    void replaced(String name, String next) {
+        waits.look(LedgerJob::steps).stream()
+                .map(LedgerJob.Step::name)
+                .dropWhile(step -> !step.equals(name))
+                .takeWhile(step -> !step.endsWith(next))
+                .forEach(voided::add);
+    }
 
-/** Returns whether the job was retried since an attempt has stored a time-out, which neither a step nor a child follows. */
+    /** Returns whether the job was retried since an attempt has stored a time-out, which neither a step nor a child follows. */
     boolean isVoid(String name, int attempt) {
-        if (waits.look(LedgerJob::steps).size() + STEPS_OF_WAIT > QueueLimits.MAX_STEPS) { return false; }
-if (voided.contains(name)) { return true; }
-if (!waits.look(job -> isRetriedSince(job, attempt)) || isFollowed(name)) {
+        if (waits.look(LedgerJob::steps).size() + STEPS_OF_WAIT > QueueLimits.MAX_STEPS) {
             return false;
         }
-        long decided = read(waits.look(job -> job.step(name)).orElseThrow(() -> waits.notShown("a step"))).token();
+        if (voided.contains(name)) {
+            return true;
+        }
+        if (!waits.look(job -> isRetriedSince(job, attempt)) || isFollowed(name)) {
+            return false;
+        }
+        long decided = read(waits.look(job -> job.step(name)).orElseThrow(() -> waits.notShown("a step")))
+                .token();
         return waits.look(job -> job.flow().children().stream()
                 .mapToLong(child -> child.origin().token())
                 .noneMatch(token -> token >= decided && token < job.token()));
@@ -66,13 +75,15 @@ if (!waits.look(job -> isRetriedSince(job, attempt)) || isFollowed(name)) {
     private static boolean isRetriedSince(LedgerJob job, int attempt) {
         int used = job.terms().attempts() - (job.maxAttempts() - job.attempts()) - 1;
         long failed = job.failures().stream()
-                .filter(failure -> failure.attempt() >= attempt && !failure.code().equals(CallException.ABANDONED))
+                .filter(failure ->
+                        failure.attempt() >= attempt && !failure.code().equals(CallException.ABANDONED))
                 .count();
         return failed > Math.max(0, used);
     }
 
     private QueueRecord.Step read(RecordRef record) {
-        if (waits.await(waits.read(record)).map(FrameCache.SignedRecord::record).orElse(null) instanceof QueueRecord.Step step) {
+        if (waits.await(waits.read(record)).map(FrameCache.SignedRecord::record).orElse(null)
+                instanceof QueueRecord.Step step) {
             return step;
         }
         throw waits.notShown("a step");

@@ -48,7 +48,9 @@ final class SignalWaits {
     Optional<JobSignal> signal(String name, SignalWait wait) {
         waits.requireFlows("signals");
         Seen seen = waits.look(job -> new Seen(
-                job.flow().signals().stream().filter(signal -> signal.name().equals(wait.name())).toList(),
+                job.flow().signals().stream()
+                        .filter(signal -> signal.name().equals(wait.name()))
+                        .toList(),
                 job.flow().arrivals()));
         return heardSender(name, wait, seen).map(sender -> {
             LedgerSignal signal = seen.entries().stream()
@@ -62,9 +64,13 @@ final class SignalWaits {
                                 + wait.name() + "-2'");
             }
             QueueContent content = ((QueueRecord.Signal) fetch(signal).record()).content();
- return new JobSignal(signal.name(), sender, log.members().nameOf(sender), log.files().contentOf(content, BoundedWaits.FOR_EVER));
- });
- }
+            return new JobSignal(
+                    signal.name(),
+                    sender,
+                    log.members().nameOf(sender),
+                    log.files().contentOf(content, BoundedWaits.FOR_EVER));
+        });
+    }
 
     /** Returns the decision that counts. A step cannot change, so each retry that voids a time-out decides under a new name. */
     private Optional<Endpoint> heardSender(String name, SignalWait wait, Seen seen) {
@@ -82,31 +88,45 @@ final class SignalWaits {
                 }
                 return Optional.empty();
             }
- timeOuts.replaced(step, next);
+            timeOuts.replaced(step, next);
         }
     }
 
     private static String stepOf(String name, int retries) {
-        return retries == 0 ? name : "retry " + retries + " of wait " + BinaryId.digestOf(new BinaryOutput().text(name).toBytes());
+        return retries == 0
+                ? name
+                : "retry " + retries + " of wait "
+                        + BinaryId.digestOf(new BinaryOutput().text(name).toBytes());
     }
 
     private byte[] decide(String step, SignalWait wait, Seen seen) {
         long deadline = wait.timeout().flatMap(limit -> steps.deadlineOf(step)).orElse(QueueRecord.Wait.ENDLESS);
         for (LedgerSignal signal : seen.entries()) {
             if (hears(wait, signal.sender()) && fetch(signal).time() <= deadline) {
-                return steps.store(step, new BinaryOutput().flag(true).endpoint(signal.sender()).toBytes());
+                return steps.store(
+                        step,
+                        new BinaryOutput().flag(true).endpoint(signal.sender()).toBytes());
             }
         }
-        steps.leaveUnlessLate(step, wait.timeout(), "the signal '" + wait.name() + "'", seen.arrivals() + 1, QueueRecord.Wait.SIGNAL_PREFIX + wait.name());
-        return steps.store(step, new BinaryOutput().flag(false).number(incoming.attempt()).toBytes());
+        steps.leaveUnlessLate(
+                step,
+                wait.timeout(),
+                "the signal '" + wait.name() + "'",
+                seen.arrivals() + 1,
+                QueueRecord.Wait.SIGNAL_PREFIX + wait.name());
+        return steps.store(
+                step, new BinaryOutput().flag(false).number(incoming.attempt()).toBytes());
     }
 
     private boolean hears(SignalWait wait, Endpoint sender) {
-        Optional<MemberRole> role = log.members().roleOf(sender, waits.look(job -> log.live().state().link()));
+        Optional<MemberRole> role = log.members()
+                .roleOf(sender, waits.look(job -> log.live().state().link()));
         if (role.isEmpty()) {
             return false;
         }
-        return wait.allowed().isEmpty() ? role.get() == MemberRole.OWNER || isTopSubmitter(sender) : wait.allowed().contains(sender);
+        return wait.allowed().isEmpty()
+                ? role.get() == MemberRole.OWNER || isTopSubmitter(sender)
+                : wait.allowed().contains(sender);
     }
 
     /** Returns whether a member has signed the topmost job, whatever a checkpoint says. The ids of its descendants derive from it. */
@@ -124,9 +144,12 @@ final class SignalWaits {
 
     /** Returns a signal only as its sender has signed it for this job. */
     private FrameCache.SignedRecord fetch(LedgerSignal signal) {
- return waits.await(waits.read(signal.record()))
-   .filter(signed -> signed.sender().equals(signal.sender()) && signed.rights().mayCall(incoming.service())
-      && signed.record() instanceof QueueRecord.Signal record && record.job().toString().equals(incoming.id()) && record.name().equals(signal.name()))
-   .orElseThrow(() -> waits.notShown("a signal"));
+        return waits.await(waits.read(signal.record()))
+                .filter(signed -> signed.sender().equals(signal.sender())
+                        && signed.rights().mayCall(incoming.service())
+                        && signed.record() instanceof QueueRecord.Signal record
+                        && record.job().toString().equals(incoming.id())
+                        && record.name().equals(signal.name()))
+                .orElseThrow(() -> waits.notShown("a signal"));
     }
 }

@@ -63,7 +63,7 @@ final class StepSpace {
         final QueueAttempt attempt;
         final QueueRecord.Step step;
         final Optional<RecordNote> note;
-final int charge;
+        final int charge;
         final long since;
         final CompletableFuture<Boolean> isStored = new CompletableFuture<>();
         boolean isSent;
@@ -74,9 +74,12 @@ final int charge;
 
         Pending(QueueAttempt attempt, QueueRecord.Step step, Optional<RecordNote> note, long since) {
             this.attempt = attempt;
-            this.step = step; this.note = note;
+            this.step = step;
+            this.note = note;
             this.charge = step.value().bytes().length
-                    + (step.name() + step.value().type().value()).getBytes(StandardCharsets.UTF_8).length + Math.max(0, note.map(RecordNote::size).orElse(0) - FREE_NOTE_BYTES) + OVERHEAD;
+                    + (step.name() + step.value().type().value()).getBytes(StandardCharsets.UTF_8).length
+                    + Math.max(0, note.map(RecordNote::size).orElse(0) - FREE_NOTE_BYTES)
+                    + OVERHEAD;
             this.since = since;
         }
     }
@@ -114,7 +117,8 @@ final int charge;
     }
 
     /** Returns whether the step is known to be stored. It fails as {@code queue-full} if the end of no other job would make space. */
-    CompletableFuture<Boolean> store(QueueAttempt attempt, QueueRecord.Step step, Optional<RecordNote> note) { Pending added = new Pending(attempt, step, note, live.clock().now());
+    CompletableFuture<Boolean> store(QueueAttempt attempt, QueueRecord.Step step, Optional<RecordNote> note) {
+        Pending added = new Pending(attempt, step, note, live.clock().now());
         synchronized (live) {
             pending.add(added);
             attempt.space.forgetRefusal();

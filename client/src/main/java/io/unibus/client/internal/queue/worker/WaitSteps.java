@@ -30,7 +30,9 @@ final class WaitSteps {
     /** Returns whether a step makes the waits before it final. All do, except deadlines and time-outs. */
     static boolean isAction(QueueRecord.Step step) {
         return !step.value().type().equals(TYPE)
-                || (!step.name().startsWith(DEADLINE) && !step.name().startsWith(JOIN) && read(step.value().bytes()).flag());
+                || (!step.name().startsWith(DEADLINE)
+                        && !step.name().startsWith(JOIN)
+                        && read(step.value().bytes()).flag());
     }
 
     static BinaryInput read(byte[] value) {
@@ -43,7 +45,9 @@ final class WaitSteps {
         long deadline = QueueRecord.Wait.ENDLESS;
         if (timeout.isPresent()) {
             long planned = now + QueueLimits.requireDelay(timeout.get()).toMillis();
-            deadline = read(store(DEADLINE + step, new BinaryOutput().number(planned).toBytes())).time();
+            deadline = read(store(
+                            DEADLINE + step, new BinaryOutput().number(planned).toBytes()))
+                    .time();
         }
         if (deadline > now) {
             throw waits.leave(awaited, deadline, threshold, label);
