@@ -8,9 +8,11 @@ import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.job.ChildJob;
 import io.unibus.client.job.ChildOutcome;
 import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobAnswer;
 import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandler;
+import io.unibus.client.job.JobQuestion;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
 import io.unibus.client.job.JobSignal;
@@ -86,6 +88,9 @@ public final class FakeJob implements IncomingJob {
 
     @GuardedBy("this")
     private final FakeSignals signals = new FakeSignals();
+
+    @GuardedBy("this")
+    private final FakeQuestions questions = new FakeQuestions();
 
     @GuardedBy("this")
     private final List<CallPart> emitted = new ArrayList<>();
@@ -198,6 +203,22 @@ public final class FakeJob implements IncomingJob {
                 FakeLimits.copyOfSmall("a signal", signal.content().bytes()));
         signals.add(new JobSignal(signal.name(), signal.sender(), signal.senderName(), copy));
         return this;
+    }
+
+    /** Answers the open or the next question of this name, as the first member that it allows, or else as the submitter. Each answer serves once. */
+    public FakeJob answer(String name, String text) {
+        return answer(name, text, "");
+    }
+
+    /** Answers with a choice and a comment, like {@link #answer(String, String)}. */
+    public synchronized FakeJob answer(String name, String text, String comment) {
+        questions.prepare(name, text, comment);
+        return this;
+    }
+
+    /** Returns the questions that a person would have seen, in their order. */
+    public synchronized List<JobQuestion> asked() {
+        return questions.asked();
     }
 
     /**
@@ -461,6 +482,26 @@ public final class FakeJob implements IncomingJob {
             throw waitForEver(awaited + ": call signal() with a sender that it hears");
         } else if (isNew) {
             throw fallAsleep(awaited);
+        }
+        return answer;
+    }
+
+    @Override
+    public Optional<JobAnswer> ask(JobQuestion question) {
+        return stepRun.ask(question);
+    }
+
+    @Override
+    public synchronized Optional<JobAnswer> storeQuestion(String name, JobQuestion question) {
+        String awaited = "the answer to '" + question.name() + "'";
+        countAsStep(name);
+        if (questions.store(name, question)) {
+            countAsStep(name + " ↻question " + questions.asked().size());
+            throw fallAsleep(awaited);
+        }
+        Optional<JobAnswer> answer = questions.outcome(name, question, submitter, submitterName);
+        if (answer.isEmpty() && question.timeout().isEmpty()) {
+            throw waitForEver(awaited + ": call answer()");
         }
         return answer;
     }

@@ -43,6 +43,7 @@ public record AttemptMessage(Kind kind, String name, Duration time, byte[] value
         SPAWN,
         JOIN,
         WAIT,
+        ASK,
         /** Carries a piece of a body, or of what the command prints. The first message of another kind ends the pieces. */
         PIECE,
         OK,

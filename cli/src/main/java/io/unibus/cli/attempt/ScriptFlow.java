@@ -8,12 +8,15 @@ import io.unibus.client.CallException;
 import io.unibus.client.file.ContentSpool;
 import io.unibus.client.job.ChildJob;
 import io.unibus.client.job.ChildOutcome;
+import io.unibus.client.job.JobAnswer;
+import io.unibus.client.job.JobQuestion;
 import io.unibus.client.job.JobResult;
 import io.unibus.client.job.JobSignal;
 import io.unibus.client.job.SignalWait;
 import io.unibus.client.job.StepRun;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.view.FlowViews;
 import io.unibus.gateway.view.JsonViews;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
@@ -52,7 +55,7 @@ public final class ScriptFlow {
         this.members = members;
     }
 
-    /** Returns the request for a join of these children, or for a signal of these members. */
+    /** Returns the request for a join of these children, or for a signal or an answer of these members. */
     public static AttemptMessage request(
             Kind kind, String signal, List<String> names, @Nullable Duration timeout, boolean asJson) {
         JsonMap terms = Json.object()
@@ -60,6 +63,11 @@ public final class ScriptFlow {
                 .with("json", asJson)
                 .withOptional("timeout", Optional.ofNullable(timeout).map(Duration::toString));
         return new AttemptMessage(kind, signal, terms.toString());
+    }
+
+    public static AttemptMessage withQuestion(AttemptMessage request, String text, List<String> choices) {
+        JsonMap terms = termsOf(request).with("text", text).with("choices", JsonViews.list(choices, Json::of));
+        return new AttemptMessage(request.kind(), request.name(), terms.toString());
     }
 
     public AttemptMessage spawn(AttemptMessage request, SocketChannel connection) throws IOException {
@@ -116,6 +124,26 @@ public final class ScriptFlow {
         JobSignal signal = answer.get();
         AttemptMessage.writePieces(wantsJson(terms) ? lineOf(viewOf(signal)) : signal.content().stream(), connection);
         return new AttemptMessage(Kind.OK, "", signal.sender().nkey());
+    }
+
+    /** Responds with the answer's sender, which is empty after the time-out. */
+    public AttemptMessage ask(AttemptMessage request, SocketChannel connection) throws IOException {
+        JsonMap terms = termsOf(request);
+        JobQuestion question =
+                JobQuestion.of(request.name(), terms.requiredText("text")).choices(terms.texts("choices"));
+        question = terms.texts("names").isEmpty() ? question : question.allow(terms.texts("names"));
+        Optional<JobAnswer> found =
+                steps.ask(timeoutOf(terms).map(question::timeout).orElse(question));
+        if (found.isEmpty()) {
+            return AttemptMessage.OK;
+        }
+        JobAnswer answer = found.get();
+        AttemptMessage.writePieces(
+                wantsJson(terms)
+                        ? lineOf(FlowViews.answer(answer))
+                        : new ByteArrayInputStream(answer.text().getBytes(StandardCharsets.UTF_8)),
+                connection);
+        return new AttemptMessage(Kind.OK, "", answer.sender().nkey());
     }
 
     private static JsonMap termsOf(AttemptMessage request) {

@@ -176,6 +176,7 @@ public final class AttemptSocket implements Closeable {
             case SPAWN -> flow.spawn(request, connection);
             case JOIN -> flow.join(request, connection);
             case WAIT -> flow.awaitSignal(request, connection);
+            case ASK -> flow.ask(request, connection);
             case INSIDE, PIECE, STORE_STEP, OK, NO_VALUE, MALFORMED, ERROR ->
                 throw new IllegalArgumentException(request.kind() + " is no request");
         };

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** The commands with which the script of a job starts children, and waits for them or for a signal. */
+/** The commands with which the script of a job starts children, and waits for them, for a signal or for an answer. */
 final class FlowCommands {
     private static final String REPLAY =
             "Until then, your script is stopped as by `unibus job sleep`, and later runs again from its beginning.";
@@ -150,6 +150,64 @@ final class FlowCommands {
             if (sender.isEmpty()) {
                 throw new FatalException(
                         ExitCode.TRY_AGAIN, "--timeout has passed without the signal '" + PrintableText.of(name) + "'");
+            }
+        }
+    }
+
+    @Command(
+            name = "ask",
+            description = {
+                "Inside a job: ask a person, and print the answer when it has come.",
+                "",
+                REPLAY
+                        + " A question that has changed by then is asked again. --json also tells the comment and the sender. The queue must be upgraded."
+            },
+            footer = {"", "Examples:", "  unibus job ask refund 'Refund 480 EUR?' --choice Refund --choice Decline"})
+    static final class Ask extends AttemptCommand {
+        @Parameters(
+                index = "0",
+                paramLabel = "NAME",
+                description = "The name of the question. Each further use is a new question.")
+        private String name = "";
+
+        @Parameters(
+                index = "1..*",
+                arity = "1..*",
+                paramLabel = "TEXT",
+                description = "The question; words are joined by a space.")
+        private List<String> words = List.of();
+
+        @Option(
+                names = "--choice",
+                paramLabel = "TEXT",
+                description = "A possible answer. Can be repeated. Default: free text.")
+        private List<String> choices = List.of();
+
+        @Option(
+                names = "--allow",
+                paramLabel = "MEMBER",
+                description = "Hear only this member, by endpoint or signed name. Can be repeated. Default: the owners.")
+        private List<String> allowed = List.of();
+
+        @Option(
+                names = "--timeout",
+                paramLabel = "TIME",
+                converter = TimeConverters.ToDuration.class,
+                description = "Give up after this long, with exit code 75. Default: never.")
+        private @Nullable Duration timeout;
+
+        @Mixin
+        private final JsonOption json = new JsonOption();
+
+        @Override
+        public void run() {
+            AttemptMessage wait = ScriptFlow.request(Kind.ASK, name, allowed, timeout, json.isSet());
+            String sender = ask(ScriptFlow.withQuestion(wait, String.join(" ", words), choices))
+                    .text();
+            if (sender.isEmpty()) {
+                throw new FatalException(
+                        ExitCode.TRY_AGAIN,
+                        "--timeout has passed without an answer to '" + PrintableText.of(name) + "'");
             }
         }
     }

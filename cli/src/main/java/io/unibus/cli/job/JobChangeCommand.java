@@ -1,5 +1,6 @@
 package io.unibus.cli.job;
 
+import io.unibus.cli.job.table.JobCells;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.client.ControlPlaneClient;

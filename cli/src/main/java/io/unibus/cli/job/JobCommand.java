@@ -19,6 +19,8 @@ import picocli.CommandLine.Command;
             JobResultCommand.class,
             JobOutputCommand.class,
             JobSignalCommand.class,
+            QuestionCommands.ListOpen.class,
+            QuestionCommands.Answer.class,
             JobChangeCommand.Cancel.class,
             JobChangeCommand.Retry.class,
             JobChangeCommand.Forget.class,
@@ -33,6 +35,7 @@ import picocli.CommandLine.Command;
             FlowCommands.Spawn.class,
             FlowCommands.Join.class,
             FlowCommands.Wait.class,
+            FlowCommands.Ask.class,
             AttemptCommand.Emit.class,
             AttemptCommand.Progress.class,
             AttemptCommand.Fail.class

@@ -1,5 +1,6 @@
 package io.unibus.cli.job;
 
+import io.unibus.cli.job.table.JobCells;
 import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.JsonOption;
 import io.unibus.cli.terminal.PrintableText;

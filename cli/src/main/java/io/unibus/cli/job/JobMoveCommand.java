@@ -2,6 +2,7 @@ package io.unibus.cli.job;
 
 import io.unibus.cli.job.move.QueueMove;
 import io.unibus.cli.job.move.QueueMove.Fate;
+import io.unibus.cli.job.table.JobCells;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.ConfirmationPrompt;

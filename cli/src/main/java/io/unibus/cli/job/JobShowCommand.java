@@ -1,21 +1,31 @@
 package io.unibus.cli.job;
 
 import io.unibus.cli.call.ReplyPrinter;
+import io.unibus.cli.job.table.JobCells;
+import io.unibus.cli.job.table.QuestionRows;
+import io.unibus.cli.options.ContentJson;
 import io.unibus.cli.options.JsonOption;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.PrintableText;
 import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.CallException;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
+import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.view.FlowViews;
 import io.unibus.gateway.view.JobViews;
 import io.unibus.gateway.view.JsonViews;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -26,7 +36,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "show",
         description =
-                "Show a job with its progress, its steps, children and signals, what it waits for, and the error of each attempt.",
+                "Show a job with its progress, its steps and their values, its children and signals, what it waits for or asks, and the error of each attempt.",
         footer = {
             "",
             "Examples:",
@@ -44,6 +54,9 @@ final class JobShowCommand extends JobRoomCommand {
     @Option(names = "--body", description = "Print only the body that was submitted.")
     private boolean body;
 
+    @Option(names = "--step", paramLabel = "NAME", description = "Print only the whole value of this step.")
+    private @Nullable String step;
+
     @Mixin
     private final JsonOption json = new JsonOption();
 
@@ -52,18 +65,43 @@ final class JobShowCommand extends JobRoomCommand {
         if (body && json.isSet()) {
             throw new ParameterException(spec.commandLine(), "--body and --json are two formats: give one of them");
         }
+        if (body && step != null) {
+            throw new ParameterException(spec.commandLine(), "--body and --step each print one thing: give one of them");
+        }
         withJobs(identity, jobs -> {
             JobHandle job = find(jobs, id);
             if (body) {
                 printBody(job);
+            } else if (step != null) {
+                printStep(job, step);
             } else if (json.isSet()) {
-                printJson(jobs.isQueue() ? JobViews.job(job.details()) : JsonViews.job(job.info()));
+                printJson(jobs.isQueue() ? viewOf(job) : JsonViews.job(job.info()));
             } else if (jobs.isQueue()) {
-                details(job.details(), jobs).print(out());
+                details(job, jobs).print(out());
             } else {
                 summary(job.info(), JobCells.state(job.info())).print(out());
             }
         });
+    }
+
+    private static JsonMap viewOf(JobHandle job) {
+        JsonMap view = JobViews.job(job.details());
+        return job.question()
+                .map(question -> view.with("question", FlowViews.question(question)))
+                .orElse(view);
+    }
+
+    private void printStep(JobHandle job, String name) {
+        JobContent value = job.stepValue(name)
+                .orElseThrow(() -> new FatalException(
+                        ExitCode.UNEXPECTED,
+                        "job " + job.id() + " has no step '" + PrintableText.of(name)
+                                + "', or is done or cancelled: see " + commandText("show", job.id())));
+        if (json.isSet()) {
+            printJson(ContentJson.of(value));
+        } else {
+            ReplyPrinter.printWhole(value.stream());
+        }
     }
 
     private static void printBody(JobHandle job) {
@@ -85,7 +123,8 @@ final class JobShowCommand extends JobRoomCommand {
         return table;
     }
 
-    private static TextTable details(JobDetails job, JobQueue jobs) {
+    private static TextTable details(JobHandle handle, JobQueue jobs) {
+        JobDetails job = handle.details();
         TextTable table = summary(job.info(), JobCells.state(job));
         table.row("PRIORITY", job.priority());
         job.group().ifPresent(group -> table.row("GROUP", group));
@@ -96,7 +135,8 @@ final class JobShowCommand extends JobRoomCommand {
         job.due().ifPresent(due -> table.row("DUE", JobCells.time(due)));
         job.ended().ifPresent(ended -> table.row("ENDED", JobCells.time(ended)));
         job.progress().ifPresent(progress -> table.row("PROGRESS", progress));
-        job.steps().forEach(step -> table.row("STEP", step));
+        job.steps().forEach(name -> QuestionRows.addStep(table, handle, name));
+        handle.question().ifPresent(question -> QuestionRows.addQuestion(table, question));
         job.children().forEach(child -> table.row("CHILD", JobCells.child(child)));
         job.signals()
                 .forEach(signal -> table.row(

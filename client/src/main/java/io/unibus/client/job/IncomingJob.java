@@ -259,4 +259,22 @@ public interface IncomingJob {
     default Optional<JobSignal> storeSignalWait(String name, SignalWait wait) {
         throw QueueLimits.needsQueue("signals");
     }
+
+    /**
+     * Asks a person, and returns the signed answer, or empty after the time-out. Until then, it frees the worker as {@link #sleep} does.
+     * Each later run of the handler gets the same answer, unless the question has changed: then it is asked again. Questions of several
+     * threads take turns.
+     *
+     * @throws JobSleepException to end the handler
+     * @throws JobFailureException {@code question-changed} at the third change in a row; {@code invalid-question} if an allowed name
+     *     is not that of exactly one member; {@code step-overlap} beside another kind of wait, or a question of the same name
+     */
+    default Optional<JobAnswer> ask(JobQuestion question) {
+        return storeQuestion("ask " + question.name(), question);
+    }
+
+    /** Asks a question under exactly this name, as {@link #storeStep} stores a step. */
+    default Optional<JobAnswer> storeQuestion(String name, JobQuestion question) {
+        throw QueueLimits.needsQueue("questions");
+    }
 }

@@ -91,4 +91,37 @@ public interface JobHandle {
     default LiveOutput output() {
         throw QueueLimits.needsQueue("live output");
     }
+
+    /** Returns the question for which the job waits. */
+    default Optional<OpenQuestion> question() {
+        throw QueueLimits.needsQueue("questions");
+    }
+
+    /** Answers whichever question is open, like {@link #answer(String, Optional, Optional)}. */
+    default boolean answer(String text) {
+        return answer(text, Optional.empty(), Optional.empty());
+    }
+
+    /**
+     * Signs an answer to the job's open question. Returns false if this member has answered the named question before: the first answer
+     * counts.
+     *
+     * @param text a choice in any letter case, or free text if the question has no choices
+     * @param comment only with a choice
+     * @param question the id of the question that the person has seen, so that no later one gets this answer
+     * @throws ProblemException {@code question-closed}; {@code invalid-answer}; {@code question-not-yours}; or as {@link #signal}
+     */
+    default boolean answer(String text, Optional<String> comment, Optional<String> question) {
+        throw QueueLimits.needsQueue("questions");
+    }
+
+    /**
+     * Fetches the value of one of {@link JobDetails#steps}; empty without that step, or if the job is done or cancelled. The steps of a
+     * question give its text and its answer. A type that begins with {@code unibus/} marks a worker's own bookkeeping.
+     *
+     * @throws CallException {@code content-missing} if the node does not show the signed step
+     */
+    default Optional<JobContent> stepValue(String name) {
+        throw QueueLimits.needsQueue("steps");
+    }
 }

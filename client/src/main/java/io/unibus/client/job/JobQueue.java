@@ -90,6 +90,11 @@ public interface JobQueue {
         throw QueueLimits.needsQueue("lists by state");
     }
 
+    /** Returns the questions for which jobs wait, oldest first. Needs a queue. */
+    default List<OpenQuestion> questions() {
+        throw QueueLimits.needsQueue("questions");
+    }
+
     /** Counts the jobs. Needs a queue. */
     default QueueStats stats() {
         throw QueueLimits.needsQueue("statistics");

@@ -50,6 +50,13 @@ final class StepOrder {
     @GuardedBy("this")
     private final Set<Thread> sleepers = new HashSet<>();
 
+    /** The threads that have asked a question. */
+    @GuardedBy("this")
+    private final Set<Thread> askers = new HashSet<>();
+
+    @GuardedBy("this")
+    private boolean awaitsAnswer;
+
     /** The error that fails the whole run, whoever catches it. */
     @GuardedBy("this")
     private Optional<JobFailureException> fatal = Optional.empty();
@@ -71,7 +78,12 @@ final class StepOrder {
         List<StepUse> outer = enclosingSteps();
         usesThreads |= !Thread.currentThread().equals(handler);
         boolean unused = await(() -> overlaps(name, outer) || !isHeldBack(kind, outer), FINISH_TIME.multipliedBy(2));
-        if (!sleepers.isEmpty() && sleepers.add(Thread.currentThread()) && kind != Kind.SLEEP) {
+        if (kind == Kind.QUESTION) {
+            askers.add(Thread.currentThread());
+            requireNoOpenQuestion();
+        }
+        boolean takesTurns = awaitsAnswer && askers.size() > 1; // what follows one answer may have to wait for the next
+        if (!sleepers.isEmpty() && sleepers.add(Thread.currentThread()) && kind != Kind.SLEEP && !takesTurns) {
             StepLog.late(job.id(), name);
         }
         requireRunning();
@@ -128,6 +140,27 @@ final class StepOrder {
                 || open.values().stream().anyMatch(use -> use.inner.containsKey(name) && !outer.contains(use));
     }
 
+    /** Waits until the earlier questions have their answers, or one of them has ended the run. */
+    synchronized void awaitTurn(StepUse question) {
+        boolean hasTurn = await(() -> isFirstQuestion(question), WORK_TIME.multipliedBy(2));
+        requireNoOpenQuestion();
+        if (!hasTurn) {
+            throw job.cancellation()
+                    .orElseGet(() -> new CallException(
+                            CallException.CANCELLED, "'" + question.name + "' has stopped waiting for its turn"));
+        }
+    }
+
+    private synchronized boolean isFirstQuestion(StepUse question) {
+        return open.values().stream().noneMatch(use -> use.kind == Kind.QUESTION && use.number < question.number);
+    }
+
+    private synchronized void requireNoOpenQuestion() {
+        if (awaitsAnswer) {
+            throw new JobSleepException("the answer to an earlier question");
+        }
+    }
+
     synchronized boolean usesThreads() {
         return usesThreads;
     }
@@ -172,7 +205,8 @@ final class StepOrder {
                         && (use.number > wait.number || Thread.currentThread().equals(handler)));
     }
 
-    synchronized void fellAsleep() {
+    synchronized void fellAsleep(Kind kind) {
+        awaitsAnswer |= kind == Kind.QUESTION;
         sleepers.add(Thread.currentThread());
     }
 

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StepRun {
     private static final int DELAYED_JOINS = 4;
+
+    /** The errors that no handler may catch, since a replay may not repeat them. Both the fallback and the work would then run. */
+    private static final Set<String> FATAL = Set.of("child-changed", "question-changed", "invalid-question");
 
     private final AtomicInteger joins = new AtomicInteger();
     private final IncomingJob job;
@@ -37,7 +41,7 @@ public final class StepRun {
         this.failures = new StepFailures(job);
     }
 
-    /** Runs a handler, and then calls {@link #finish}. Raced waits, a changed child and an invalid value are thrown even if the handler has caught them. */
+    /** Runs a handler, and then calls {@link #finish}. Raced waits, a changed child or question and an invalid value are thrown even if the handler has caught them. */
     public void run(JobHandler handler) throws Exception {
         hasHandler = true;
         try {
@@ -231,10 +235,18 @@ public final class StepRun {
         return pause("signal " + wait.name(), Kind.WAIT, stored -> job.storeSignalWait(stored, wait));
     }
 
+    /** Implements {@link IncomingJob#ask}. */
+    public Optional<JobAnswer> ask(JobQuestion question) {
+        return pause("ask " + question.name(), Kind.QUESTION, stored -> job.storeQuestion(stored, question));
+    }
+
     /** Runs something that may end the handler, after the steps that have begun. It gets the name to store. */
     private <T> T pause(String name, Kind kind, Function<String, T> action) {
         StepUse use = order.begin(name, kind);
         try {
+            if (kind == Kind.QUESTION) {
+                order.awaitTurn(use);
+            }
             if (kind.isWait() && order.usesThreads() && mayBeNew(use)) {
                 order.awaitSiblings();
             }
@@ -245,11 +257,11 @@ public final class StepRun {
             return value;
         } catch (JobSleepException e) {
             if (kind.isWait()) {
-                order.fellAsleep();
+                order.fellAsleep(kind);
             }
             throw e;
         } catch (JobFailureException e) {
-            throw e.code().equals("child-changed") ? order.fail(e) : e; // a fallback would run beside the children
+            throw FATAL.contains(e.code()) ? order.fail(e) : e;
         } finally {
             order.end(use);
         }

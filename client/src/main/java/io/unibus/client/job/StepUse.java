@@ -10,15 +10,16 @@ final class StepUse {
         STEP,
         SLEEP,
         SPAWN,
-        WAIT;
+        WAIT,
+        QUESTION;
 
         boolean isWait() {
-            return this == SLEEP || this == WAIT;
+            return this == SLEEP || this == WAIT || this == QUESTION;
         }
 
         /** Returns whether the two would race. A job can wait for only one of them, and would miss the other. */
         boolean racesWith(Kind other) {
-            return (this == WAIT && (other == WAIT || other == SLEEP)) || (this == SLEEP && other == WAIT);
+            return isWait() && other.isWait() && (this != other || this == WAIT);
         }
     }
 

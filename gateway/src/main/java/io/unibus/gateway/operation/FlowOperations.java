@@ -70,7 +70,7 @@ final class FlowOperations {
         return Params.duration(params, "timeout_ms").map(wait::timeout).orElse(wait);
     }
 
-    private static JsonMap unlessAsleep(JobStream stream, Function<IncomingJob, JsonMap> action) {
+    static JsonMap unlessAsleep(JobStream stream, Function<IncomingJob, JsonMap> action) {
         try {
             return Json.object().with("asleep", false).withAll(stream.use(action));
         } catch (JobSleepException e) {

@@ -2,9 +2,11 @@ package io.unibus.gateway.view;
 
 import io.unibus.client.job.ChildJob;
 import io.unibus.client.job.ChildOutcome;
+import io.unibus.client.job.JobAnswer;
 import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobSignal;
+import io.unibus.client.job.OpenQuestion;
 import io.unibus.client.job.OutputPart;
 import io.unibus.client.job.RoomValues;
 import io.unibus.client.job.SharedValue;
@@ -12,9 +14,10 @@ import io.unibus.client.job.ValueWatch;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.protocol.chain.MemberName;
+import java.time.Instant;
 import java.util.Optional;
 
-/** Children, signals, live output and shared values, as the protocol shows them. */
+/** Children, signals, questions, live output and shared values, as the protocol shows them. */
 public final class FlowViews {
     private FlowViews() {}
 
@@ -34,6 +37,28 @@ public final class FlowViews {
     public static JsonMap signal(JobSignal signal) {
         return JobViews.signal(new JobDetails.SignalInfo(signal.name(), signal.sender(), signal.senderName()))
                 .withAll(content(signal.content()));
+    }
+
+    public static JsonMap question(OpenQuestion question) {
+        return Json.object()
+                .with("id", question.id())
+                .with("job", question.job())
+                .with("service", question.service())
+                .with("name", question.name())
+                .with("text", question.text())
+                .with("choices", JsonViews.list(question.choices(), Json::of))
+                .with("allow", JsonViews.list(question.allowed(), Json::of))
+                .with("asked_at", question.asked().toString())
+                .withOptional("due_at", question.deadline().map(Instant::toString))
+                .with("may_answer", question.mayAnswer());
+    }
+
+    public static JsonMap answer(JobAnswer answer) {
+        return Json.object()
+                .with("text", answer.text())
+                .withOptional("comment", answer.comment())
+                .with("sender", answer.sender().nkey())
+                .withOptional("sender_name", answer.senderName().map(MemberName::value));
     }
 
     public static Item part(OutputPart part) {

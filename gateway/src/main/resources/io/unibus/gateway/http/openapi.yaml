@@ -697,6 +697,57 @@ paths:
           description: Done.
           content: {application/json: {schema: {$ref: "#/components/schemas/Change"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/jobs/{id}/steps/{name}:
+    get:
+      operationId: jobs.step
+      summary: Get the value of a step of an open or failed job
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/id"
+        - $ref: "#/components/parameters/name"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/FoundStep"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /streams/{stream}/questions/{name}:
+    post:
+      operationId: questions.ask
+      summary: Ask a person; after the time-out, the response has no answer
+      parameters:
+        - $ref: "#/components/parameters/stream"
+        - $ref: "#/components/parameters/name"
+      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/QuestionRequest"}}}}
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/QuestionWait"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/questions:
+    get:
+      operationId: questions.list
+      summary: List the open questions, oldest first
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/asking_job"
+        - $ref: "#/components/parameters/after_question"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Questions"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/answers:
+    post:
+      operationId: questions.answer
+      summary: Answer the open question of a job
+      parameters:
+        - $ref: "#/components/parameters/room"
+      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/AnswerRequest"}}}}
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Change"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /rooms/{room}/jobs/{id}/output:
     get:
       operationId: jobs.output
@@ -987,6 +1038,8 @@ components:
     if_version: {name: if_version, in: query, schema: {type: integer, format: int64}, description: "Fails as `value-changed` unless the name has this version. 0 means that it has no value."}
     prefix: {name: prefix, in: query, schema: {type: string}, description: "Only the names that begin with it."}
     after_name: {name: after, in: query, schema: {type: string}, description: "The last name of a list that had `more`."}
+    asking_job: {name: job, in: query, schema: {type: string}, description: "Only the question of this job."}
+    after_question: {name: after, in: query, schema: {type: string}, description: "The `next` of the previous response."}
   schemas:
     Empty:
       type: object
@@ -1512,6 +1565,56 @@ components:
       properties:
         asleep: {type: boolean}
         signal: {$ref: "#/components/schemas/Signal"}
+    Question:
+      type: object
+      required: [id, job, service, name, text, choices, allow, asked_at, may_answer]
+      properties:
+        id: {type: string}
+        job: {type: string}
+        service: {type: string}
+        name: {type: string}
+        text: {type: string}
+        choices: {type: array, items: {type: string}}
+        allow: {type: array, items: {type: string}}
+        asked_at: {type: string}
+        due_at: {type: string}
+        may_answer: {type: boolean}
+    Questions:
+      type: object
+      required: [questions]
+      properties:
+        questions: {type: array, items: {$ref: "#/components/schemas/Question"}}
+        next: {type: string}
+    QuestionRequest:
+      type: object
+      required: [text]
+      properties:
+        text: {type: string}
+        choices: {type: array, items: {type: string}}
+        allow: {type: array, items: {type: string}}
+        timeout_ms: {type: integer, format: int64}
+    QuestionWait:
+      type: object
+      required: [asleep]
+      properties:
+        asleep: {type: boolean}
+        answer: {$ref: "#/components/schemas/Answer"}
+    Answer:
+      type: object
+      required: [text, sender]
+      properties:
+        text: {type: string}
+        comment: {type: string}
+        sender: {type: string}
+        sender_name: {type: string}
+    AnswerRequest:
+      type: object
+      required: [job, text]
+      properties:
+        job: {type: string}
+        question: {type: string}
+        text: {type: string}
+        comment: {type: string}
     OutputPart:
       type: object
       required: [type, attempt, restarted, gap, seq]

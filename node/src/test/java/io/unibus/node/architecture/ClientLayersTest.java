@@ -45,6 +45,7 @@ final class ClientLayersTest {
             "call",
             "job",
             "queue.log",
+            "queue.question",
             "queue.output",
             "queue.worker",
             "queue",

@@ -16,17 +16,21 @@ import io.unibus.client.internal.queue.log.JobRequests;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.output.QueueOutput;
+import io.unibus.client.internal.queue.question.OpenQuestions;
+import io.unibus.client.internal.queue.question.StepValues;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
 import io.unibus.client.job.LiveOutput;
+import io.unibus.client.job.OpenQuestion;
 import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
 import java.util.Optional;
@@ -190,6 +194,24 @@ final class QueueHandle implements JobHandle {
             case FULL -> throw QueueRefusals.noSpaceFor(log, "the signal");
             default -> QueueRefusals.isApplied(log, verdict);
         };
+    }
+
+    @Override
+    public Optional<OpenQuestion> question() {
+        idling.noteUse();
+        return new OpenQuestions(log).of(id);
+    }
+
+    @Override
+    public boolean answer(String text, Optional<String> comment, Optional<String> question) {
+        idling.noteUse();
+        return new OpenQuestions(log).answer(this, text, comment, question);
+    }
+
+    @Override
+    public Optional<JobContent> stepValue(String name) {
+        idling.noteUse();
+        return StepValues.fetch(log, id, name);
     }
 
     @Override

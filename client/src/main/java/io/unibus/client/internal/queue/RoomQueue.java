@@ -30,6 +30,7 @@ import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.log.QueueReader;
 import io.unibus.client.internal.queue.log.QueueWriter;
 import io.unibus.client.internal.queue.output.QueueOutput;
+import io.unibus.client.internal.queue.question.OpenQuestions;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueLimits;
@@ -47,6 +48,7 @@ import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSchedule;
+import io.unibus.client.job.OpenQuestion;
 import io.unibus.client.job.QueueStats;
 import io.unibus.client.job.RoomValues;
 import io.unibus.protocol.MalformedException;
@@ -79,6 +81,7 @@ public final class RoomQueue implements JobEngine {
     private final ValueWatches watches;
     private final SpaceReserve reserve;
     private final QueueOutput output;
+    private final OpenQuestions questions;
 
     public RoomQueue(QueueHost host) {
         this.frames = new QueueFrameOpener(host.epochs());
@@ -102,6 +105,7 @@ public final class RoomQueue implements JobEngine {
         this.views = new QueueViews(log);
         this.watches = new ValueWatches(log);
         this.reserve = new SpaceReserve(log);
+        this.questions = new OpenQuestions(log);
         this.idling = new QueueIdling(log, () -> isInUse() || !workers.isIdle() || output.isFollowing());
         writer.takeFrom(workers);
         // The caches come first, since the others read them. The writer comes last, and so sends what the others have
@@ -360,6 +364,12 @@ public final class RoomQueue implements JobEngine {
                     .forEach(job -> found.add(views.detailsOf(job)));
         }
         return found;
+    }
+
+    @Override
+    public List<OpenQuestion> questions() {
+        idling.noteUse();
+        return questions.list();
     }
 
     @Override

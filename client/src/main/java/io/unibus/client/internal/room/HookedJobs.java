@@ -12,6 +12,7 @@ import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSchedule;
+import io.unibus.client.job.OpenQuestion;
 import io.unibus.client.job.QueueStats;
 import io.unibus.client.job.RoomValues;
 import io.unibus.protocol.Subject;
@@ -93,6 +94,11 @@ final class HookedJobs implements JobQueue {
     @Override
     public boolean isQueue() {
         return jobs.isQueue();
+    }
+
+    @Override
+    public List<OpenQuestion> questions() {
+        return jobs.questions();
     }
 
     @Override

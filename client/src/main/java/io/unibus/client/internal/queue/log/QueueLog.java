@@ -2,6 +2,7 @@ package io.unibus.client.internal.queue.log;
 
 import io.unibus.client.internal.queue.ledger.ChildOrigin;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.LedgerSignal;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.ledger.LedgerValue;
 import io.unibus.client.internal.queue.record.QueueContent;
@@ -49,6 +50,25 @@ public record QueueLog(
                         && signed.rights().maySend()
                 ? put.content()
                 : Optional.empty();
+    }
+
+    /** Returns the value of a step, if a worker of the job's service has signed it for this job and name. */
+    public static Optional<QueueContent> valueOf(LedgerJob job, String step, FrameCache.SignedRecord signed) {
+        return signed.record() instanceof QueueRecord.Step stored
+                        && stored.job().equals(job.id())
+                        && stored.name().equals(step)
+                        && signed.rights().mayServe(job.terms().service())
+                ? Optional.of(stored.value())
+                : Optional.empty();
+    }
+
+    /** Returns whether a record is the signal that the ledger describes, as its sender has signed it for this job. */
+    public static boolean isSignal(LedgerJob job, LedgerSignal signal, FrameCache.SignedRecord signed) {
+        return signed.record() instanceof QueueRecord.Signal sent
+                && sent.job().equals(job.id())
+                && sent.name().equals(signal.name())
+                && signed.sender().equals(signal.sender())
+                && signed.rights().mayCall(job.terms().service());
     }
 
     /** Reads the ledger once it has all that the log has now. */

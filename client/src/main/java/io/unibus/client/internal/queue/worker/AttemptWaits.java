@@ -4,6 +4,7 @@ import io.unibus.client.CallException;
 import io.unibus.client.ClientClosedException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.LedgerSignal;
 import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.LiveLedger;
@@ -60,6 +61,13 @@ final class AttemptWaits {
     /** Starts reading a record that the job pins. */
     CompletableFuture<Optional<FrameCache.SignedRecord>> read(RecordRef record) {
         return catchUpIfMissing(log, log.records().read(record));
+    }
+
+    /** Returns a signal only as its sender has signed it for this job. */
+    FrameCache.SignedRecord fetch(LedgerSignal signal) {
+        return await(read(signal.record()))
+                .filter(signed -> QueueLog.isSignal(attempt.job, signal, signed))
+                .orElseThrow(() -> notShown("a signal"));
     }
 
     /** Returns the error for a record that is not shown. It throws another if the job was lost, whose records may then be gone. */

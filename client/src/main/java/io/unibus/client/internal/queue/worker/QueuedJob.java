@@ -20,8 +20,10 @@ import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.ChildJob;
 import io.unibus.client.job.ChildOutcome;
 import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobAnswer;
 import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobHandler;
+import io.unibus.client.job.JobQuestion;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSignal;
 import io.unibus.client.job.JobSleepException;
@@ -68,6 +70,7 @@ final class QueuedJob implements IncomingJob {
     private final ChildRequests childRequests;
     private final ChildJoins joins;
     private final SignalWaits signals;
+    private final QuestionWaits questions;
 
     private QueuedJob(QueueLog log, QueueAttempt attempt, QueueRecord.Submit record, Stores stores) {
         this.stores = stores;
@@ -79,7 +82,9 @@ final class QueuedJob implements IncomingJob {
         this.decisions = new JobDecisions(log, waits, this, stores.notes(), stores.warnings());
         this.childRequests = new ChildRequests(log, waits, stores.notes(), stores.warnings());
         this.joins = new ChildJoins(log, waits, this, decisions);
-        this.signals = new SignalWaits(log, waits, this, decisions);
+        SignalTimeOuts timeOuts = new SignalTimeOuts(waits);
+        this.signals = new SignalWaits(log, waits, this, decisions, timeOuts);
+        this.questions = new QuestionWaits(log, waits, this, decisions, timeOuts);
         this.emitter = stores.output().emitterOf(job.id(), attempt.token, attempt.decided());
     }
 
@@ -238,19 +243,10 @@ final class QueuedJob implements IncomingJob {
         return waits.look(LedgerJob::steps).stream()
                 .filter(step -> step.name().equals(name))
                 .findFirst()
-                .map(step -> {
-                    QueueRecord found = waits.await(waits.read(step.value()))
-                            .filter(signed ->
-                                    signed.rights().mayServe(job.terms().service()))
-                            .map(FrameCache.SignedRecord::record)
-                            .orElse(null);
-                    if (found instanceof QueueRecord.Step stored
-                            && stored.job().equals(job.id())
-                            && stored.name().equals(name)) {
-                        return partOf(stored.value());
-                    }
-                    throw waits.notShown("a step");
-                });
+                .map(step -> waits.await(waits.read(step.value()))
+                        .flatMap(signed -> QueueLog.valueOf(job, name, signed))
+                        .map(this::partOf)
+                        .orElseThrow(() -> waits.notShown("a step")));
     }
 
     private CallPart partOf(QueueContent value) {
@@ -374,6 +370,25 @@ final class QueuedJob implements IncomingJob {
     @Override
     public Optional<JobSignal> storeSignalWait(String name, SignalWait wait) {
         return signals.signal(name, wait);
+    }
+
+    @Override
+    public Optional<JobAnswer> ask(JobQuestion question) {
+        try {
+            if (waits.look(now -> now.step("ask " + question.name()).isEmpty())) {
+                waits.pause(THREAD_START);
+            }
+        } catch (CallException e) {
+            if (!isCancelled()) { // otherwise the run tells whether another question has had its turn
+                throw e;
+            }
+        }
+        return steps.ask(question);
+    }
+
+    @Override
+    public Optional<JobAnswer> storeQuestion(String name, JobQuestion question) {
+        return questions.ask(name, question);
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSignal;
-import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
@@ -36,12 +35,12 @@ final class SignalWaits {
     /** The names of the waits that have got a signal. */
     private final Map<LedgerSignal, String> receivers = new ConcurrentHashMap<>();
 
-    SignalWaits(QueueLog log, AttemptWaits waits, IncomingJob incoming, JobDecisions decisions) {
+    SignalWaits(QueueLog log, AttemptWaits waits, IncomingJob incoming, JobDecisions decisions, SignalTimeOuts timeOuts) {
         this.log = log;
         this.waits = waits;
         this.incoming = incoming;
         this.steps = new WaitSteps(waits, incoming);
-        this.timeOuts = new SignalTimeOuts(waits);
+        this.timeOuts = timeOuts;
         this.decisions = decisions;
     }
 
@@ -63,7 +62,7 @@ final class SignalWaits {
                         "an earlier wait has got the signal '" + wait.name() + "': number the names, such as '"
                                 + wait.name() + "-2'");
             }
-            QueueContent content = ((QueueRecord.Signal) fetch(signal).record()).content();
+            QueueContent content = ((QueueRecord.Signal) waits.fetch(signal).record()).content();
             return new JobSignal(
                     signal.name(),
                     sender,
@@ -102,7 +101,7 @@ final class SignalWaits {
     private byte[] decide(String step, SignalWait wait, Seen seen) {
         long deadline = wait.timeout().flatMap(limit -> steps.deadlineOf(step)).orElse(QueueRecord.Wait.ENDLESS);
         for (LedgerSignal signal : seen.entries()) {
-            if (hears(wait, signal.sender()) && fetch(signal).time() <= deadline) {
+            if (hears(wait, signal.sender()) && waits.fetch(signal).time() <= deadline) {
                 return steps.store(
                         step,
                         new BinaryOutput().flag(true).endpoint(signal.sender()).toBytes());
@@ -140,16 +139,5 @@ final class SignalWaits {
                 .flatMap(signed -> QueueLog.submissionOf(top, signed))
                 .orElseThrow(() -> waits.notShown("the topmost ancestor"));
         return true;
-    }
-
-    /** Returns a signal only as its sender has signed it for this job. */
-    private FrameCache.SignedRecord fetch(LedgerSignal signal) {
-        return waits.await(waits.read(signal.record()))
-                .filter(signed -> signed.sender().equals(signal.sender())
-                        && signed.rights().mayCall(incoming.service())
-                        && signed.record() instanceof QueueRecord.Signal record
-                        && record.job().toString().equals(incoming.id())
-                        && record.name().equals(signal.name()))
-                .orElseThrow(() -> waits.notShown("a signal"));
     }
 }

@@ -3,6 +3,8 @@ package io.unibus.client.internal.queue.worker;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
+import io.unibus.client.internal.queue.question.QuestionDecision;
+import io.unibus.client.internal.queue.question.StoredQuestion;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.job.IncomingJob;
@@ -16,7 +18,7 @@ import java.util.Optional;
 final class WaitSteps {
     static final String JOIN = "join ";
 
-    private static final MessageType TYPE = new MessageType("unibus/wait");
+    private static final MessageType TYPE = QuestionDecision.TYPE;
     private static final String DEADLINE = "deadline of ";
 
     private final AttemptWaits waits;
@@ -27,8 +29,11 @@ final class WaitSteps {
         this.steps = steps;
     }
 
-    /** Returns whether a step makes the waits before it final. All do, except deadlines and time-outs. */
+    /** Returns whether a step makes the waits before it final. All do, except questions, deadlines and time-outs. */
     static boolean isAction(QueueRecord.Step step) {
+        if (step.value().type().equals(StoredQuestion.TYPE)) {
+            return false;
+        }
         return !step.value().type().equals(TYPE)
                 || (!step.name().startsWith(DEADLINE)
                         && !step.name().startsWith(JOIN)

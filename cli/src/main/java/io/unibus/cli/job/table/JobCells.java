@@ -1,4 +1,4 @@
-package io.unibus.cli.job;
+package io.unibus.cli.job.table;
 
 import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.job.JobDetails;
@@ -16,14 +16,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /** The values of a job as cells of a {@link TextTable}, which escapes them. */
-final class JobCells {
+public final class JobCells {
     private JobCells() {}
 
-    static String state(JobInfo job) {
+    public static String state(JobInfo job) {
         return withError(JsonViews.word(job.state()), job.error());
     }
 
-    static String state(JobDetails job) {
+    public static String state(JobDetails job) {
         return job.isCancelling()
                 ? "running (cancelling)"
                 : withError(JsonViews.word(job.phase()), job.info().error());
@@ -37,46 +37,46 @@ final class JobCells {
     }
 
     /** Returns what a delayed job waits for, other than a time. */
-    static Optional<String> awaited(JobDetails job) {
+    public static Optional<String> awaited(JobDetails job) {
         return job.waitsFor()
                 .map(reason -> JsonViews.word(reason)
                         + job.awaitedSignal().map(name -> " " + name).orElse(""));
     }
 
-    static String child(JobDetails.ChildInfo child) {
+    public static String child(JobDetails.ChildInfo child) {
         return child.id() + " " + withError(JsonViews.word(child.phase()), child.error()) + " " + child.name();
     }
 
     /** Returns how many of a job's children are done, and how many it has. */
-    static String children(JobDetails job) {
+    public static String children(JobDetails job) {
         long done = job.children().stream()
                 .filter(child -> child.phase() == JobPhase.DONE)
                 .count();
         return job.children().isEmpty() ? "-" : done + "/" + job.children().size();
     }
 
-    static String attempts(JobInfo job) {
+    public static String attempts(JobInfo job) {
         return job.attempts() + "/" + job.maxAttempts();
     }
 
-    static String time(Instant time) {
+    public static String time(Instant time) {
         return time.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    static String submitter(JobInfo job) {
+    public static String submitter(JobInfo job) {
         return member(job.submitter(), job.submitterName());
     }
 
-    static String worker(JobInfo job) {
+    public static String worker(JobInfo job) {
         return job.worker().map(worker -> member(worker, job.workerName())).orElse("-");
     }
 
-    static String member(Endpoint endpoint, Optional<MemberName> name) {
+    public static String member(Endpoint endpoint, Optional<MemberName> name) {
         return name.map(MemberName::value).orElse(endpoint.nkey());
     }
 
     /** Returns the next tick in the schedule's zone, or in UTC if this Java does not know that zone. */
-    static String nextTick(JobSchedule schedule) {
+    public static String nextTick(JobSchedule schedule) {
         try {
             return DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(schedule.next().atZone(ZoneId.of(schedule.zone())));
         } catch (DateTimeException e) {

@@ -1,0 +1,245 @@
+package io.unibus.client.internal.queue.question;
+
+import io.unibus.client.ProblemException;
+import io.unibus.client.internal.chain.OwnRights;
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.log.FrameCache;
+import io.unibus.client.internal.queue.log.LiveLedger;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobQuestion;
+import io.unibus.client.job.OpenQuestion;
+import io.unibus.protocol.chain.ChainMember;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Lists and answers the questions for which jobs wait. It shows only what a worker has signed. Thread-safe. */
+public final class OpenQuestions {
+    /**
+     * A step that may be the open question of its job.
+     *
+     * @param holder the token of the run that holds the job; 0 if none does
+     */
+    private record Candidate(JobSnapshot seen, LedgerJob.Step step, long holder) {}
+
+    /** A question with the token of the run that has stored it. */
+    private record Signed(StoredQuestion question, String id, long token) {}
+
+    private record Open(JobSnapshot seen, StoredQuestion question, String id) {}
+
+    private record View(
+            String id,
+            String job,
+            String service,
+            String name,
+            String text,
+            List<String> choices,
+            List<String> allowed,
+            Instant asked,
+            Optional<Instant> deadline,
+            boolean mayAnswer)
+            implements OpenQuestion {}
+
+    private final QueueLog log;
+
+    /** The questions of the last list by the names of their steps, so that the next one fetches and checks only new ones. */
+    private volatile Map<String, Signed> known = Map.of();
+
+    public OpenQuestions(QueueLog log) {
+        this.log = log;
+    }
+
+    public List<OpenQuestion> list() {
+        return openAmong(state -> state.jobs().stream()).stream()
+                .map(this::viewOf)
+                .sorted(Comparator.comparing(OpenQuestion::asked).thenComparing(OpenQuestion::id))
+                .toList();
+    }
+
+    public Optional<OpenQuestion> of(BinaryId job) {
+        return openOf(job).map(this::viewOf);
+    }
+
+    private Optional<Open> openOf(BinaryId job) {
+        return openAmong(state -> state.job(job).stream()).stream().findFirst();
+    }
+
+    private List<Open> openAmong(Function<LedgerState, Stream<LedgerJob>> jobs) {
+        List<Candidate> candidates = log.atEnd(state -> jobs.apply(state)
+                .filter(job -> job.isOpen() && !job.isCancelling())
+                .flatMap(job -> awaitedStep(job).stream()
+                        .map(step -> new Candidate(
+                                JobSnapshot.of(log, state, job),
+                                step,
+                                job.status() == LedgerJob.Status.RUNNING ? job.token() : 0)))
+                .toList());
+        Map<String, Signed> questions = fetch(candidates);
+        known = questions;
+        return candidates.stream()
+                .flatMap(one -> Stream.ofNullable(questions.get(one.step().name()))
+                        .filter(signed -> signed.token() != one.holder() && isOpen(signed.question(), one.seen()))
+                        .map(signed -> new Open(one.seen(), signed.question(), signed.id())))
+                .toList();
+    }
+
+    /** Returns the step that the job's label names. A replay clears the label, and then the question stays while it is the last step. */
+    private static Optional<LedgerJob.Step> awaitedStep(LedgerJob job) {
+        String label = job.flow().label();
+        List<LedgerJob.Step> steps = job.steps();
+        return steps.stream()
+                .skip(label.isEmpty() ? Math.max(0, steps.size() - 1) : 0)
+                .filter(step -> StoredQuestion.idIn(step.name())
+                        .filter(id -> label.isEmpty()
+                                || label.startsWith(QueueRecord.Wait.SIGNAL_PREFIX + StoredQuestion.signalOf(id)))
+                        .isPresent())
+                .findFirst();
+    }
+
+    /** Starts all reads before it waits for one, so that a request fetches many frames. */
+    private Map<String, Signed> fetch(List<Candidate> candidates) {
+        Map<String, Signed> old = known;
+        Map<String, Signed> found = new HashMap<>();
+        List<Candidate> missing = new ArrayList<>();
+        for (Candidate one : candidates) {
+            Optional.ofNullable(old.get(one.step().name()))
+                    .ifPresentOrElse(signed -> found.put(one.step().name(), signed), () -> missing.add(one));
+        }
+        var reads = missing.stream()
+                .map(one -> log.records().read(one.step().value()))
+                .toList();
+        try {
+            for (int i = 0; i < missing.size(); i++) {
+                Candidate one = missing.get(i);
+                one.seen()
+                        .await(reads.get(i))
+                        .flatMap(record -> verify(one.seen().job(), one.step().name(), record))
+                        .ifPresent(signed -> found.put(one.step().name(), signed));
+            }
+        } finally {
+            reads.forEach(read -> read.cancel(false));
+        }
+        return found;
+    }
+
+    private static Optional<Signed> verify(LedgerJob job, String step, FrameCache.SignedRecord record) {
+        return QueueLog.valueOf(job, step, record)
+                .flatMap(value -> StoredQuestion.of(job.id(), step, value.type(), value.bytes()))
+                .map(question -> new Signed(question, question.id(), ((QueueRecord.Step) record.record()).token()));
+    }
+
+    private boolean isOpen(StoredQuestion question, JobSnapshot seen) {
+        return question.job().equals(seen.job().id())
+                && question.deadline() > log.host().runtime().millis()
+                && seen.step(question.decisionStep()).isEmpty()
+                && seen.answerTo(question).isEmpty();
+    }
+
+    private OpenQuestion viewOf(Open open) {
+        StoredQuestion question = open.question();
+        String service = open.seen().job().terms().service();
+        return new View(
+                open.id(),
+                question.job().toString(),
+                service,
+                question.terms().name(),
+                question.terms().text(),
+                question.terms().choices(),
+                question.terms().allowed(),
+                Instant.ofEpochMilli(question.asked()),
+                Optional.of(question.deadline())
+                        .filter(time -> time != QueueRecord.Wait.ENDLESS)
+                        .map(Instant::ofEpochMilli),
+                hearsSelf(question) && own().granted().mayCall(service));
+    }
+
+    private OwnRights own() {
+        return log.host().epochs().ownRights();
+    }
+
+    private boolean hearsSelf(StoredQuestion question) {
+        OwnRights own = own();
+        return question.hears(own.self(), own.chain().member(own.self()).map(ChainMember::role));
+    }
+
+    /** Implements {@link JobHandle#answer(String, Optional, Optional)} with that handle's signals. */
+    public boolean answer(JobHandle handle, String text, Optional<String> comment, Optional<String> meant) {
+        BinaryId job = BinaryId.parse(handle.id());
+        Optional<Open> found = openOf(job).filter(open -> meant.orElse(open.id()).equals(open.id()));
+        if (found.isEmpty() && meant.filter(id -> hasAnswered(job, id)).isPresent()) {
+            return false;
+        }
+        Open open = found.orElseThrow(() -> closed(job));
+        StoredQuestion question = open.question();
+        if (!hearsSelf(question)) {
+            List<String> allowed = question.terms().allowed();
+            throw new ProblemException(
+                    403,
+                    "question-not-yours",
+                    "This question hears only " + (allowed.isEmpty() ? "the room's owners" : String.join(", ", allowed))
+                            + ". Ask one of them to answer.");
+        }
+        boolean isNew = handle.signal(
+                question.signalAfter(open.seen().heardBy(question)), contentOf(question.terms(), text, comment));
+        if (hasLostRace(question)) {
+            throw closed(job);
+        }
+        return isNew;
+    }
+
+    private boolean hasAnswered(BinaryId job, String id) {
+        return id.length() == BinaryId.DIGITS
+                && JobSnapshot.find(log, job).stream()
+                        .flatMap(seen -> seen.signals().stream())
+                        .anyMatch(signal -> signal.sender().equals(own().self())
+                                && signal.name().startsWith(StoredQuestion.signalOf(id)));
+    }
+
+    /** Returns whether the deadline or another member's answer came before the one that was just stored. */
+    private boolean hasLostRace(StoredQuestion question) {
+        LiveLedger live = log.live();
+        Optional<JobSnapshot> now;
+        synchronized (live) {
+            LedgerState state = live.state();
+            now = live.isCurrent()
+                    ? state.job(question.job()).map(job -> JobSnapshot.of(log, state, job))
+                    : Optional.empty();
+        }
+        return now.filter(seen -> seen.answerTo(question)
+                        .map(answer -> !answer.sender().equals(own().self()))
+                        .orElseGet(() -> question.deadline() <= log.host().runtime().millis()))
+                .isPresent();
+    }
+
+    private static String contentOf(JobQuestion terms, String text, Optional<String> comment) {
+        Optional<String> answer = terms.match(text);
+        Optional<String> remark = comment.filter(words -> !words.isBlank());
+        if (answer.isEmpty() || (terms.choices().isEmpty() && remark.isPresent())) {
+            throw new ProblemException(
+                    400,
+                    "invalid-answer",
+                    terms.choices().isEmpty()
+                            ? "This question takes free text. Give a text that is not empty, and no comment."
+                            : "That is no choice of this question. Answer with one of: "
+                                    + String.join(", ", terms.choices()) + ".");
+        }
+        return answer.get().strip() + remark.map(words -> "\n" + words).orElse("");
+    }
+
+    private static ProblemException closed(BinaryId job) {
+        return new ProblemException(
+                409,
+                "question-closed",
+                "Job " + job + " does not wait for this answer: its question was answered, has changed or timed out, or"
+                        + " is not asked yet. See the open ones with `unibus job questions`.");
+    }
+}

@@ -1,0 +1,278 @@
+package io.unibus.client;
+
+import static io.unibus.client.QueueScene.JOB;
+import static io.unibus.client.QueueScene.MOMENT;
+import static io.unibus.client.QueueScene.assertFails;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.question.StoredQuestion;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.job.JobAnswer;
+import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobHandler;
+import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobQuestion;
+import io.unibus.client.job.OpenQuestion;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the questions of jobs in simulated time. Alice owns the queue, Bob works, and Carol submits. */
+final class QuestionPromisesTest {
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+
+    private final QueueScene scene = new QueueScene();
+    private final SimulatedWorld world = scene.world;
+    private int amount = 48;
+
+    @AfterEach
+    void close() {
+        scene.close();
+    }
+
+    private JobQuestion refund() {
+        return JobQuestion.of("refund", "Refund " + amount + "?").choices(List.of("Refund", "Decline"));
+    }
+
+    /** Returns Alice's handle of a job that has run once. */
+    private JobHandle start(JobHandler handler) {
+        world.alice.in(scene.room).upgrade();
+        scene.work(world.bob, handler);
+        JobHandle job = scene.jobs(world.carol).submit(JOB);
+        world.time.pass(MOMENT);
+        return seenBy(world.alice, job);
+    }
+
+    private JobHandle startAsking(Supplier<JobQuestion> question) {
+        return start(job -> job.reply(job.ask(question.get())
+                .map(answer -> answer.text() + answer.comment().orElse(""))
+                .orElse("none")));
+    }
+
+    private JobHandle seenBy(SimulatedPeer peer, JobHandle job) {
+        return scene.jobs(peer).find(job.id()).orElseThrow();
+    }
+
+    private void answer(JobHandle job, String text) {
+        assertThat(job.answer(text)).isTrue();
+        world.time.pass(MOMENT);
+    }
+
+    private void signal(SimulatedPeer peer, JobHandle job, String text) {
+        assertThat(seenBy(peer, job).signal(job.details().awaitedSignal().orElseThrow(), text))
+                .isTrue();
+        world.time.pass(MOMENT);
+    }
+
+    private void rename(SimulatedPeer peer, String name) {
+        world.alice.in(scene.room).remove(peer.endpoint());
+        world.alice.in(scene.room).invite(peer.endpoint(), name);
+    }
+
+    private static void assertRefused(String code, Runnable request) {
+        assertThat(assertThrows(ProblemException.class, request::run).code()).isEqualTo(code);
+    }
+
+    @Test
+    @Threat("approve its own job")
+    void onlyAnOwnersChoiceCounts() {
+        JobHandle job = startAsking(this::refund);
+        OpenQuestion asked = job.question().orElseThrow();
+
+        assertRefused("question-not-yours", () -> seenBy(world.carol, job).answer("Refund"));
+        assertRefused("invalid-answer", () -> job.answer("yes"));
+        signal(world.carol, job, "Refund");
+
+        assertThat(scene.jobs(world.alice).questions()).containsExactly(asked).allMatch(OpenQuestion::mayAnswer);
+        assertThat(scene.jobs(world.carol).questions()).hasSize(1).noneMatch(OpenQuestion::mayAnswer);
+        assertThat(job.details().steps()).hasSize(1);
+        job.answer(" dECLINE\n", Optional.of(": too\nmuch"), Optional.of(asked.id()));
+        assertThat(job.await(MOMENT).text()).isEqualTo("Decline: too\nmuch");
+    }
+
+    @Test
+    @Threat("use an answer for another question")
+    void changedQuestionIsAskedAgainEvenAfterItsAnswerWasUsed() {
+        JobHandle job = start(run -> {
+            run.ask(refund());
+            run.sleep("nap", MINUTE);
+        });
+        Optional<String> first = job.question().map(OpenQuestion::id);
+        amount = 480;
+        answer(job, "refund");
+
+        assertThat(job.answer("refund", Optional.empty(), first)).isFalse();
+        assertRefused("question-closed", () -> seenBy(world.bob, job).answer("refund", Optional.empty(), first));
+        assertThat(job.question().orElseThrow().text()).isEqualTo("Refund 480?");
+        answer(job, "decline");
+        amount = 48;
+        world.time.pass(MINUTE);
+
+        assertThat(job.question().map(OpenQuestion::id)).isPresent().isNotEqualTo(first);
+        assertThat(job.details().steps().subList(0, 3))
+                .map(name -> new String(job.stepValue(name).orElseThrow().bytes(), StandardCharsets.UTF_8))
+                .containsExactly("Refund 48?", "Refund 480?", "Decline");
+        assertThat(job.stepValue("absent")).isEmpty();
+    }
+
+    @Test
+    void thirdChangeInARowFailsTheJobUntilItIsRetried() {
+        JobHandle job = startAsking(this::refund);
+        for (int change = 0; change < 3; change++) {
+            amount++;
+            answer(job, "refund");
+        }
+        assertFails("question-changed", job);
+
+        job.retry();
+        world.time.pass(MOMENT);
+        answer(job, "decline");
+
+        assertThat(job.await(MOMENT).text()).isEqualTo("Decline");
+    }
+
+    @Test
+    void invalidSignalChangesOnlyTheAwaitedName() {
+        JobHandle job = startAsking(() -> refund().timeout(MINUTE));
+        OpenQuestion asked = job.question().orElseThrow();
+
+        signal(world.alice, job, "perhaps");
+
+        assertThat(job.question()).contains(asked);
+        assertThat(job.details().due()).isEqualTo(asked.deadline());
+        assertThat(job.details().steps()).hasSize(1);
+        signal(world.alice, job, "REFUND\n");
+        assertThat(job.await(MOMENT).text()).isEqualTo("Refund");
+    }
+
+    @Test
+    void questionNeedsNoWorkerToStayOrToClose() {
+        JobHandle late = startAsking(() -> refund().timeout(MINUTE));
+        JobHandle job = scene.submit(JOB);
+        world.time.pass(MOMENT);
+        world.bob.stop();
+
+        signal(world.alice, job, "perhaps");
+        answer(job, "refund");
+
+        assertRefused("question-closed", () -> job.answer("decline"));
+        world.time.pass(MINUTE);
+        assertRefused("question-closed", () -> late.answer("refund"));
+        scene.work(
+                world.carol,
+                run -> run.reply(run.ask(refund()).map(JobAnswer::text).orElse("none")));
+        assertThat(job.await(MOMENT).text()).isEqualTo("Refund");
+        assertThat(late.await(MOMENT).text()).isEqualTo("none");
+    }
+
+    @Test
+    void anotherOrderOfTurnsKeepsTheOpenQuestion() {
+        List<String> names = new ArrayList<>(List.of("a", "b"));
+        JobHandle job = start(run -> run.reply(names.stream()
+                .map(name -> name + run.ask(JobQuestion.of(name, "Why?")).orElseThrow().text())
+                .collect(Collectors.joining())));
+        Collections.reverse(names);
+
+        signal(world.carol, job, "wake up");
+
+        assertThat(job.details().steps()).hasSize(1);
+        answer(job, "1");
+        answer(job, "2");
+        assertThat(job.await(MOMENT).text()).isEqualTo("b2a1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void retryAsksAnewUnlessTheHandlerHasActedOnTheTimeOuts(boolean acts) {
+        JobHandle job = start(run -> {
+            Optional<JobAnswer> first = run.ask(refund().timeout(MINUTE));
+            Optional<JobAnswer> second = run.ask(refund().timeout(MINUTE));
+            if (acts) {
+                run.step("tell", () -> "");
+            }
+            if (first.isEmpty() || second.isEmpty()) {
+                throw JobFailureException.permanent("unanswered", "nobody has answered");
+            }
+        });
+        assertFails("unanswered", job);
+
+        job.retry();
+        world.time.pass(MOMENT);
+
+        if (!acts) {
+            answer(job, "refund");
+            answer(job, "refund");
+        }
+        assertThat(job.details().phase()).isEqualTo(acts ? JobPhase.FAILED : JobPhase.DONE);
+    }
+
+    @Test
+    void nameMustBeThatOfOneMemberAndThenStaysWithIt() {
+        JobHandle job = startAsking(() -> refund().allow(List.of("boss")));
+        assertFails("invalid-question", job);
+        assertThat(job.details().errors()).singleElement().asString().contains("no member has");
+        SimulatedPeer dave = world.invite(scene.room, "dave");
+        SimulatedPeer erin = world.invite(scene.room, "erin");
+        rename(dave, "boss");
+        rename(erin, "boss");
+        job.retry();
+        assertFails("invalid-question", job);
+        assertThat(job.details().errors()).last().asString().contains("2 members have");
+        rename(erin, "erin");
+        job.retry();
+        world.time.pass(MOMENT);
+
+        rename(dave, "dave");
+        rename(erin, "boss");
+        world.start(List.of(dave, erin));
+        signal(erin, job, "Refund");
+
+        assertRefused("question-not-yours", () -> job.answer("refund"));
+        assertThat(job.details().steps()).hasSize(1);
+        answer(seenBy(dave, job), "decline");
+        assertThat(job.await(MOMENT).text()).isEqualTo("Decline");
+    }
+
+    @Test
+    void questionIsListedOnlyUnderItsOwnDigest() {
+        JobHandle job = start(run -> {
+            StoredQuestion shown = new StoredQuestion(
+                    BinaryId.parse(run.id()), "ask refund", 1, 1, 0, refund(), List.of(), 0, QueueRecord.Wait.ENDLESS);
+            String id = run.text().isEmpty() ? "a".repeat(32) : shown.id();
+            run.storeStep("ask refund ↻" + id, StoredQuestion.TYPE, shown.toBytes());
+            run.waitForSignal(run.text().equals("other") ? "other" : "answer " + id);
+        });
+        scene.submit(JOB.text("other"));
+        JobHandle sound = scene.submit(JOB.text("sound"));
+        world.time.pass(MOMENT);
+
+        assertThat(scene.jobs(world.alice).questions()).map(OpenQuestion::job).containsExactly(sound.id());
+        assertRefused("question-closed", () -> job.answer("refund"));
+    }
+
+    @Test
+    void newMemberListsTheQuestionsOfATrimmedLog() {
+        JobHandle first = startAsking(this::refund);
+        scene.jobs(world.alice).submitAll(Collections.nCopies(99, JOB));
+        world.time.pass(MINUTE);
+        scene.trim();
+
+        List<OpenQuestion> open =
+                scene.jobs(scene.started(world.invite(scene.room, "dave"))).questions();
+
+        assertThat(open).hasSize(100);
+        assertThat(open.get(0).job()).isEqualTo(first.id());
+    }
+}

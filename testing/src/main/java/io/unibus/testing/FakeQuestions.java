@@ -1,0 +1,97 @@
+package io.unibus.testing;
+
+import io.unibus.client.ProblemException;
+import io.unibus.client.job.JobAnswer;
+import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobQuestion;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.chain.MemberName;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The questions of a fake job, and the answers that its test has prepared. Not thread-safe. */
+final class FakeQuestions {
+    private static final int MAX_CHANGES = 3;
+
+    private record Prepared(String text, Optional<String> comment) {}
+
+    private final List<JobQuestion> asked = new ArrayList<>();
+    private final Map<String, Deque<Prepared>> prepared = new HashMap<>();
+
+    // These three are by the stored name of a use.
+    private final Map<String, JobQuestion> current = new HashMap<>();
+    private final Map<String, Integer> changes = new HashMap<>();
+    private final Map<String, Optional<JobAnswer>> outcomes = new HashMap<>();
+
+    void prepare(String name, String text, String comment) {
+        preparedFor(name).add(new Prepared(text, Optional.of(comment.strip()).filter(words -> !words.isEmpty())));
+    }
+
+    private Deque<Prepared> preparedFor(String name) {
+        return prepared.computeIfAbsent(name, first -> new ArrayDeque<>());
+    }
+
+    List<JobQuestion> asked() {
+        return List.copyOf(asked);
+    }
+
+    /** Stores a question if it is new or has changed, and returns whether it has done so. */
+    boolean store(String use, JobQuestion question) {
+        JobQuestion last = current.get(use);
+        if (last != null) {
+            if (last.isSameAs(question) || Optional.<JobAnswer>empty().equals(outcomes.get(use))) {
+                return false;
+            }
+            if (!outcomes.containsKey(use)) {
+                preparedFor(last.name()).poll(); // it has answered the old question
+            }
+            if (changes.merge(use, 1, Integer::sum) >= MAX_CHANGES) {
+                changes.remove(use);
+                current.remove(use);
+                throw JobFailureException.permanent(
+                        "question-changed",
+                        "the question '" + question.name()
+                                + "' has changed three times in a row: make its text in a step");
+            }
+        }
+        outcomes.remove(use);
+        current.put(use, question);
+        asked.add(question);
+        return true;
+    }
+
+    /** Returns the outcome of a stored question. It is final, unless it is empty and the question has no time-out. */
+    Optional<JobAnswer> outcome(String use, JobQuestion question, Endpoint owner, MemberName ownerName) {
+        if (!outcomes.containsKey(use)) {
+            Optional<JobAnswer> answer = Optional.ofNullable(
+                            preparedFor(question.name()).poll())
+                    .map(given -> signed(given, question, owner, ownerName));
+            if (answer.isPresent() || question.timeout().isPresent()) {
+                outcomes.put(use, answer);
+                changes.remove(use);
+            }
+        }
+        return outcomes.getOrDefault(use, Optional.empty());
+    }
+
+    private static JobAnswer signed(Prepared given, JobQuestion question, Endpoint owner, MemberName ownerName) {
+        String text = question.match(given.text())
+                .filter(valid -> given.comment().isEmpty() || !question.choices().isEmpty())
+                .orElseThrow(() -> new ProblemException(
+                        400,
+                        "invalid-answer",
+                        "The question '" + question.name() + "' does not take '" + given.text() + "'. Answer with "
+                                + (question.choices().isEmpty()
+                                        ? "a text and no comment."
+                                        : "one of " + question.choices() + ".")));
+        String member = question.allowed().stream().findFirst().orElse(ownerName.value());
+        return member.codePoints().count() > MemberName.MAX_LENGTH
+                ? new JobAnswer(text, given.comment(), Endpoint.parse(member), Optional.empty())
+                : new JobAnswer(text, given.comment(), owner, Optional.of(MemberName.of(member)));
+    }
+}
