@@ -42,7 +42,8 @@ final class ThreatTableTest {
                         EvilInvitationsIT.class,
                         EvilFilesIT.class,
                         EvilRightsIT.class,
-                        EvilQueueTest.class)
+                        EvilQueueTest.class,
+                        QuestionPromisesTest.class)
                 .flatMap(tests -> Arrays.stream(tests.getDeclaredMethods()))
                 .filter(test -> parts.runsInCi(test.getDeclaringClass().getSimpleName(), test.getName()))
                 .map(test -> test.getAnnotation(Threat.class))

@@ -11,6 +11,7 @@ import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.OpenQuestion;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.view.FileViews;
@@ -136,7 +137,7 @@ final class ServiceTools {
             JobInfo info = job.info();
             if (e instanceof CallException call && call.code().equals(CallException.DEADLINE)) {
                 JsonMap open = describe(info)
-                        .withAll(jobs.hasFlows() ? waitOf(job.details()) : Json.object())
+                        .withAll(jobs.hasFlows() ? waitOf(job) : Json.object())
                         .with(
                                 "state",
                                 info.state() == JobInfo.State.WAITING
@@ -149,14 +150,22 @@ final class ServiceTools {
         }
     }
 
-    private static JsonMap waitOf(JobDetails job) {
+    private static JsonMap waitOf(JobHandle handle) {
+        JobDetails job = handle.details();
         JsonMap wait = Json.object()
                 .withOptional(
                         "waits_for", job.waitsFor().map(reason -> reason.name().toLowerCase(Locale.ROOT)));
         return job.awaitedSignal()
                 .map(name -> UntrustedText.of(name, UntrustedText.MAX_SIZE))
-                .map(name -> wait.with("awaited_signal", Json.object().with(UntrustedText.FIELD, name)))
+                .map(name -> wait.with("awaited_signal", Json.object().with(UntrustedText.FIELD, name))
+                        .withAll(handle.question().map(ServiceTools::questionOf).orElse(Json.object())))
                 .orElse(wait);
+    }
+
+    private static JsonMap questionOf(OpenQuestion question) {
+        String choices = question.choices().isEmpty() ? "" : "\n\nChoices:\n" + String.join("\n", question.choices());
+        JsonMap text = UntrustedText.of(question.text() + choices, UntrustedText.MAX_SIZE);
+        return Json.object().with("question", Json.object().with(UntrustedText.FIELD, text));
     }
 
     /** Reads only as much of a result as a model is shown, since it may be a file of any size. */

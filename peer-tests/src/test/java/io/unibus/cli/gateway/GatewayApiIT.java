@@ -32,6 +32,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -126,6 +127,7 @@ final class GatewayApiIT {
         useSchedules(alice);
         useFiles(alice, data.resolveSibling("large"));
         useFlows(alice);
+        listManyQuestions(alice);
         useValues(alice);
         useInvitationStrings(alice);
         manageRooms(alice, bob.endpoint());
@@ -298,7 +300,47 @@ final class GatewayApiIT {
         alice.ask("jobs.signal", job + ",'name':'go','text':'yes'");
         stream = nextJob(alice, parents);
         assertThat(alice.ask("signals.wait", stream + wait).object("signal")).isPresent();
+
+        String ask = ",'name':'ask pay ↻2','text':'Pay?','choices':['Yes'],'timeout_ms':3600000";
+        assertThat(alice.ask("questions.ask", stream + ask).bool("asleep")).contains(true);
         alice.ask("finish", stream);
+        Polling.everyMillis(10)
+                .await(
+                        "the question",
+                        () -> !alice.ask("questions.list", QUEUE).array("questions").isEmpty());
+        String asking = job.replace("'id'", "'job'");
+        JsonMap question =
+                (JsonMap) alice.ask("questions.list", asking).array("questions").get(0);
+        assertThat(question.text("name")).contains("pay");
+        alice.ask("questions.answer", asking + ",'text':'yes','comment':'now'");
+        stream = nextJob(alice, parents);
+        assertThat(alice.ask("questions.ask", stream + ask).object("answer")).isPresent();
+        assertThat(alice.ask("jobs.step", job + ",'name':'ask pay ↻2'").object("value"))
+                .isPresent();
+        alice.ask("finish", stream);
+    }
+
+    /** Fills more than one response with few questions, since JSON needs six bytes for a control character. */
+    private static void listManyQuestions(DescribedProgram alice) throws Exception {
+        String service = QUEUE + ",'service':'curious'";
+        Json work = alice.open("work", service);
+        for (int i = 0; i < 24; i++) {
+            String job = idOf(alice.ask("jobs.submit", service));
+            String stream = nextJob(alice, work);
+            alice.ask("questions.ask", stream + ",'name':'ask why','text':'" + "\\u0001".repeat(16_000) + "'");
+            alice.ask("finish", stream);
+            Polling.everyMillis(10)
+                    .await(
+                            "the wait",
+                            () -> alice.ask("jobs.get", QUEUE + "," + job).text("waits_for").isPresent());
+        }
+        JsonMap first = alice.ask("questions.list", QUEUE);
+        List<Json> page = first.array("questions");
+        String last = ((JsonMap) page.get(page.size() - 1)).requiredText("job");
+        alice.ask("questions.answer", QUEUE + ",'job':'" + last + "','text':'because'");
+        alice.ask("finish", nextJob(alice, work));
+        JsonMap rest = alice.ask("questions.list", QUEUE + ",'after':'" + first.requiredText("next") + "'");
+        assertThat(page.size() + rest.array("questions").size()).isEqualTo(24);
     }
 
     /** Returns the param that names the stream of a worker's next job. */

@@ -113,6 +113,38 @@ final class FlowCommandsIT {
     }
 
     @Test
+    void questionsOfAScriptTakeTurnsAndAreSafeForATerminal() throws Exception {
+        serve("refund", """
+                for name in a b; do
+                    unibus job ask $name $'Pay\\e[2J?\\nCHOICE All' --choice Pay --allow Bob --json &
+                done
+                wait
+                """);
+        JobHandle job = jobs.submit(JobRequest.to("refund").attempts(1));
+        String answer = "job answer flows " + job.id();
+        Process follow = scene.start("bob", "job questions flows --follow --json");
+
+        assertThat(follow.inputReader(UTF_8).readLine()).contains(job.id(), "\"may_answer\":true");
+        String first = job.question().orElseThrow().id().substring(0, 6);
+        assertThat(succeed("job questions flows"))
+                .contains("| Pay\\u001b[2J?", "| CHOICE All", "HEARS Bob (you cannot answer)");
+        assertFails("alice", answer + " pay", 1, "(question-not-yours)");
+        assertThat(scene.run("bob", answer + " pay --comment now --question " + first).exitCode())
+                .isZero();
+        assertThat(follow.inputReader(UTF_8).readLine()).doesNotContain("\"id\":\"" + first);
+        follow.destroy();
+        assertFails("bob", answer + " pay --question " + first, 1, "(question-closed)");
+        assertThat(succeed("job show flows " + job.id()))
+                .contains("| Pay\\nnow", "QUESTION ")
+                .doesNotContain("\u001b");
+        assertThat(scene.run("bob", answer + " PAY").exitCode()).isZero();
+
+        assertThat(job.await(HangLimit.DURATION).text())
+                .hasLineCount(2)
+                .contains("\"text\":\"Pay\",\"comment\":\"now\"", "\"sender_name\":\"Bob\"");
+    }
+
+    @Test
     void scriptSeesATimeOutAndTheErrorOfAChild() throws Exception {
         jobs.work("broken", job -> {
             throw JobFailureException.permanent("no-page", "gone");

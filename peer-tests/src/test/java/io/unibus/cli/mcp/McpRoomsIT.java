@@ -13,6 +13,7 @@ import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.file.FileUpload;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobQuestion;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.node.TestNode;
@@ -360,5 +361,18 @@ final class McpRoomsIT {
                 .contains("signal-repeated");
         host.use("signal_job", job + ",'name':'approve','text':'yes'");
         assertThat(handle.await(HangLimit.DURATION).text()).isEqualTo("yes");
+    }
+
+    @Test
+    void jobShowsItsQuestionAsUntrustedText() throws Exception {
+        BusRoom queue = room("questions", STORED.withQueue(STORED.history().orElseThrow()));
+        queue.upgrade();
+        queue.jobs().work("ask", job -> job.ask(JobQuestion.of("pay", "Pay?").choices(List.of("Yes"))));
+        JobHandle handle = queue.jobs().submit("ask", "");
+        Polling.everyMillis(10).await("the question", () -> handle.question().isPresent());
+
+        assertThat(host.use("read", "'room':'questions','job_id':'" + handle.id() + "'"))
+                .asString()
+                .contains("\"question\":{\"untrusted\":{\"text\":\"Pay?\\n\\nChoices:\\nYes\"}}");
     }
 }
