@@ -17,7 +17,7 @@ from unittest.mock import AsyncMock, Mock
 import unibus
 import unibus.sync
 from tests import ROOT
-from tests.harness import HOME, BusTest, asynchronous, next_line, program
+from tests.harness import HOME, BusTest, asynchronous, next_line, program, waiting
 from unibus.testing import FakeJob
 
 
@@ -184,6 +184,16 @@ class FlowGuidesTest(BusTest):
         self.assertEqual(result.json(), ["A", "deadline"])
         result = await FakeJob('["de"]', children={"text[de]": "Flut"}).run(await guide.handler("publish"))
         self.assertEqual(result.json(), ["Flut"])
+
+    @asynchronous
+    async def test_questions(self) -> None:
+        room, _ = await self.shared_room(queue=True, flows=True)
+        guide = Guide("job-flows.md", room=room)
+        await room.work("refund", await guide.handler("refund"))
+        job = await room.submit("refund", "48 EUR")
+        await waiting(job, "signal")
+        await guide.run("room.questions")
+        self.assertEqual((await job.result()).text, "approved by alice")
 
     @asynchronous
     async def test_output(self) -> None:

@@ -1,9 +1,9 @@
-// The children, signals and live output of one run of a job's handler.
+// The children, signals, questions and live output of one run of a job's handler.
 import { type CallError, JobSleep, PermanentError } from './errors.js';
 import { wrongArgument } from './failures.js';
 import type { WithJson } from './json.js';
 import type { PartSource, PauseKind, StepRun } from './run.js';
-import type { Body, ChildJob, ChildRequest, JobBody, JobResult, JobSignal, LargeContent } from './types.js';
+import type { Body, ChildJob, ChildRequest, JobAnswer, JobBody, JobResult, JobSignal, LargeContent } from './types.js';
 import { ignore } from './waiting.js';
 
 export type ChildResult = WithJson<JobResult> & LargeContent;
@@ -46,6 +46,27 @@ export interface JobFlows {
   waitForSignal(name: string, options?: SignalOptions): Promise<WithJson<JobSignal> | undefined>;
 }
 
+export interface AskOptions extends WaitOptions {
+  /** The possible answers. Without them, the answer is free text. */
+  choices?: readonly string[] | undefined;
+  /** The names or endpoints of the members who are heard. By default, these are the room's owners. */
+  allow?: readonly string[] | undefined;
+}
+
+/** How a handler in an upgraded queue asks a person. Several questions at once take turns. */
+export interface JobQuestions {
+  /**
+   * Frees the worker as `sleep` does, until a person has answered.
+   * A changed question is asked again, so make its text from the job's content and from steps.
+   */
+  ask(name: string, text: string, options?: Omit<AskOptions, 'timeoutMs'> & { timeoutMs?: undefined }): Promise<JobAnswer>;
+  /** Asks a person, and gives `undefined` after the time-out, which counts from the question's turn. */
+  ask(name: string, text: string, options?: AskOptions): Promise<JobAnswer | undefined>;
+}
+
+/** What a handler has given to `ask`. */
+export type AskedQuestion = AskOptions & { name: string; text: string };
+
 type Each<C, T> = { -readonly [I in keyof C]: T };
 
 export type NamedRequest = ChildRequest & { name: string };
@@ -58,19 +79,27 @@ export interface FlowStore {
   waitForSignal(name: string, signalName: string, options: SignalOptions): Promise<WithJson<JobSignal> | undefined | 'asleep'>;
 }
 
+/** The questions in a queue, or in a fake of it. */
+export interface QuestionStore {
+  /** Gives the stored names of the job's questions so far. */
+  askedNames(): Promise<string[]>;
+  ask(name: string, question: AskedQuestion): Promise<JobAnswer | undefined | 'asleep'>;
+}
+
 export function refuse(error: unknown): never {
   throw wrongArgument(error);
 }
 
-export function flowsOf(queue: FlowStore, currentRun: () => StepRun): JobFlows {
-  const pause = <T>(name: string, kind: PauseKind, action: (stored: string) => Promise<T | 'asleep'>): Promise<T> => {
+export function flowsOf(queue: FlowStore, questions: QuestionStore, currentRun: () => StepRun): JobFlows & JobQuestions {
+  const pause = <T>(name: string, kind: PauseKind | 'question', action: (stored: string) => Promise<T | 'asleep'>): Promise<T> => {
     const run = currentRun();
-    return run.pause(name, kind, async (stored) => {
+    const body = async (stored: string) => {
       const answer = await action(stored);
       if (answer === 'asleep') run.abort.abort(new JobSleep('The job waits: let this error end the handler'));
       run.abort.signal.throwIfAborted();
       return answer as T;
-    });
+    };
+    return kind === 'question' ? run.ask(name, () => questions.askedNames(), body) : run.pause(name, kind, body);
   };
   const emit = async (body: Body) => {
     currentRun().abort.signal.throwIfAborted();
@@ -86,6 +115,15 @@ export function flowsOf(queue: FlowStore, currentRun: () => StepRun): JobFlows {
   const waitForSignal = async (name: string, options?: SignalOptions) => {
     const wait = { ...checked(options), allow: options?.allow };
     return await pause(`signal ${name}`, 'wait', (stored) => queue.waitForSignal(stored, name, wait));
+  };
+  const ask = async (name: string, text: string, options: AskOptions = {}) => {
+    const { choices, allow } = options;
+    if (Array.isArray(options) || ![[name, text], choices ?? [], allow ?? []].every(isStrings)) {
+      throw wrongArgument(new TypeError(`The question '${name}' needs strings as its name and text, and arrays of them in { choices, allow }`));
+    }
+    if (allow?.length === 0) throw wrongArgument(new RangeError(`Nobody could answer '${name}': allow a member, or leave out allow`));
+    const question = { name, text, ...(choices && { choices: [...choices] }), ...(allow && { allow: [...allow] }), ...checked(options) };
+    return await pause(`ask ${name}`, 'question', (stored) => questions.ask(stored, question));
   };
   return {
     emit(body) {
@@ -104,7 +142,16 @@ export function flowsOf(queue: FlowStore, currentRun: () => StepRun): JobFlows {
     join: async (children, options) => (await joinSettled(children, options)).map(resultOrThrow) as Each<typeof children, ChildResult>,
     joinSettled: async (children, options) => (await joinSettled(children, options)) as Each<typeof children, ChildOutcome>,
     waitForSignal: waitForSignal as JobFlows['waitForSignal'],
+    ask(name, text, options) {
+      const answer = ask(name, text, options);
+      answer.catch(ignore); // an earlier question may end the handler before it awaits this one
+      return answer as Promise<JobAnswer>;
+    },
   };
+}
+
+function isStrings(list: unknown): boolean {
+  return Array.isArray(list) && list.every((each) => typeof each === 'string');
 }
 
 /** Copies each request, since a generator may yield one object again and again. */

@@ -1,9 +1,9 @@
-// Asks the gateway for the children and signals of a job, in parts that fit into its lines.
+// Asks the gateway for the children, signals and answers of a job, in parts that fit into its lines.
 import { withCopies } from './files.js';
-import { type ChildOutcome, type FlowStore, refuse } from './flows.js';
+import { type ChildOutcome, type FlowStore, type QuestionStore, refuse } from './flows.js';
 import { inBatches, type JobRoom } from './jobs.js';
 import type { WithJson } from './json.js';
-import type { ChildJob, JobSignal } from './types.js';
+import type { ChildJob, JobAnswer, JobSignal } from './types.js';
 import type { Fields } from './wire.js';
 
 type Request = <T>(method: string, params: Fields) => Promise<{ asleep: true } | ({ asleep: false } & T)>;
@@ -36,6 +36,19 @@ export function flowStoreOf(request: Request, emit: FlowStore['emit'], { content
     async waitForSignal(name, signalName, options) {
       const answer = await request<{ signal?: WithJson<JobSignal> }>('signals.wait', { ...options, name, signalName });
       return answer.asleep ? 'asleep' : answer.signal;
+    },
+  };
+}
+
+export function questionStoreOf(request: Request, getJob: () => Promise<{ steps?: string[] }>): QuestionStore {
+  return {
+    async askedNames() {
+      const { steps = [] } = await getJob().catch(() => ({ steps: [] })); // only the order of the turns depends on it
+      return steps.flatMap((step) => /^(.*) ↻[0-9a-f]{32}$/s.exec(step)?.[1] ?? []);
+    },
+    async ask(name, question) {
+      const reply = await request<{ answer?: JobAnswer }>('questions.ask', { ...question, name });
+      return reply.asleep ? 'asleep' : reply.answer;
     },
   };
 }

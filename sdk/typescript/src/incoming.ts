@@ -5,8 +5,8 @@ import { withChunks } from './contents.js';
 import { CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
 import { isWrongArgument } from './failures.js';
 import { absolute, withCopies } from './files.js';
-import { flowsOf, type JobFlows } from './flows.js';
-import { flowStoreOf } from './flowstore.js';
+import { flowsOf, type JobFlows, type JobQuestions } from './flows.js';
+import { flowStoreOf, questionStoreOf } from './flowstore.js';
 import type { Gateway, Lane } from './gateway.js';
 import type { Around, Operation } from './hook.js';
 import { Inbox } from './inbox.js';
@@ -86,6 +86,9 @@ export interface QueueJob extends WithJson<IncomingJob>, JobSteps, LargeContent 
 /** A {@link QueueJob} that can also spawn children, wait for signals and emit output. */
 export interface FlowJob extends QueueJob, JobFlows {}
 
+/** A {@link FlowJob} that can also ask a person. */
+export interface AskingJob extends FlowJob, JobQuestions {}
+
 // biome-ignore lint/suspicious/noConfusingVoidType: a handler that returns nothing has the type void
 type Answer = Body | undefined | void;
 
@@ -143,7 +146,7 @@ export class IncomingStream {
   }
 
   /** Runs the handler of a job. Returns its result, unless that has been uploaded as a file. */
-  async work(handler: (job: FlowJob) => unknown, room: JobRoom, errorDetails: boolean): Promise<Answer> {
+  async work(handler: (job: AskingJob) => unknown, room: JobRoom, errorDetails: boolean): Promise<Answer> {
     const { contents } = room;
     this.#hasErrorDetails = errorDetails;
     const store = (name: string, text: string) => this.#request('steps.store', { name, text });
@@ -158,7 +161,7 @@ export class IncomingStream {
     await withCopies(async (copies) => this.#request('reply', await contents.encode(result, copies)));
   }
 
-  #asJob(steps: StepRun, room: JobRoom): FlowJob {
+  #asJob(steps: StepRun, room: JobRoom): AskingJob {
     const queue: StepStore = {
       progress: (text) => this.#request('progress', { text }),
       find: async (name) => (await this.#request<{ value?: Content }>('steps.find', { name })).value,
@@ -171,8 +174,12 @@ export class IncomingStream {
     };
     const emit = async (body: Body, source: PartSource) => await this.#sayInOrder('emit', { ...source, ...encodeBody(body) });
     const flows = flowStoreOf((method, params) => this.#request(method, params), emit, room, this.#abort.signal);
+    const questions = questionStoreOf(
+      (method, params) => this.#request(method, params),
+      () => this.#gateway.request('jobs.get', { room: room.id, id: this.#fields.id, signal: this.#abort.signal }, 'part'),
+    );
     return Object.assign(decode<QueueJob>({ headers: {}, ...this.#fields }), stepsOf(queue, steps), {
-      ...flowsOf(flows, () => steps),
+      ...flowsOf(flows, questions, () => steps),
       signal: this.#abort.signal,
       replyFile,
       giveUp: () => this.cancel('The job was given up'),

@@ -3,9 +3,10 @@
 export { type Bus, type ConnectOptions, connect } from './bus.js';
 export { BulkSubmitError, CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
 export type { Files } from './files.js';
-export type { ChildOutcome, ChildResult, JobFlows, SignalOptions, WaitOptions } from './flows.js';
+export type { AskOptions, ChildOutcome, ChildResult, JobFlows, JobQuestions, SignalOptions, WaitOptions } from './flows.js';
 export type { Hook, Operation } from './hook.js';
 export type {
+  AskingJob,
   CallHandler,
   FlowJob,
   IncomingCall,
@@ -16,7 +17,7 @@ export type {
   QueueJob,
   QueueJobHandler,
 } from './incoming.js';
-export type { JobHandle } from './jobs.js';
+export type { AnswerOptions, AskingJobHandle, JobHandle } from './jobs.js';
 export { json, type WithJson } from './json.js';
 export type { Room } from './room.js';
 export type { InputOption, Schema } from './schema.js';

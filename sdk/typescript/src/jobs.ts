@@ -4,8 +4,9 @@ import type { Contents } from './contents.js';
 import { BulkSubmitError, UnibusError } from './errors.js';
 import type { Copies } from './files.js';
 import type { WithJson } from './json.js';
+import { decodeStep } from './steps.js';
 import type { Stream } from './streams.js';
-import type { Abortable, Body, ChildInfo, Job, JobContent, JobRequest, JobResult, OutputPart, SignalInfo } from './types.js';
+import type { Abortable, Body, ChildInfo, Content, Job, JobContent, JobQuestion, JobRequest, JobResult, OutputPart, SignalInfo } from './types.js';
 import { decode, encode, encodeBody, type Fields } from './wire.js';
 
 const BATCH_JOBS = 1000;
@@ -31,8 +32,29 @@ export interface JobHandle extends Job {
   output(options?: Abortable): Stream<WithJson<OutputPart>>;
 }
 
+export interface AnswerOptions extends Abortable {
+  /** Only a choice can have one. */
+  comment?: string | undefined;
+  /** The id of the question that was shown, so that the answer cannot count for a later one. */
+  question?: string | undefined;
+}
+
+/** A {@link JobHandle} with its open question and the values of its steps. */
+export interface AskingJobHandle extends JobHandle {
+  /** Gives the question for whose answer the job waits. */
+  question(options?: Abortable): Promise<JobQuestion | undefined>;
+  /**
+   * Answers the open question, and gives false if this member has answered the named one before.
+   * It rejects as `invalid-answer`, `question-closed` or `question-not-yours`.
+   */
+  answer(text: string, options?: AnswerOptions): Promise<boolean>;
+  /** Gives the value of one of the `steps` of an open or failed job, as text, bytes or parsed JSON. Nothing checks that it is a `V`. */
+  stepValue<V = unknown>(name: string, options?: Abortable): Promise<V | undefined>;
+}
+
 /** The room of a job, as the job needs it. */
 export interface JobRoom {
+  id: string;
   request: RoomRequest;
   contents: Contents;
   follow(params: Abortable & Fields): Stream<WithJson<OutputPart>>;
@@ -40,7 +62,7 @@ export interface JobRoom {
   submitting<T>(jobs: JobRequest[], store: () => Promise<T>): Promise<T>;
 }
 
-export function jobOf({ request, contents, follow }: JobRoom, fields: JobFields): JobHandle {
+export function jobOf({ request, contents, follow }: JobRoom, fields: JobFields): AskingJobHandle {
   const { id } = fields;
   return {
     ...fields,
@@ -55,6 +77,12 @@ export function jobOf({ request, contents, follow }: JobRoom, fields: JobFields)
     retry: async (options) => (await request<Change>('jobs.retry', { ...options, id })).changed,
     forget: async (options) => (await request<Change>('jobs.forget', { ...options, id })).changed,
     signal: async (name, body, options) => (await request<Change>('jobs.signal', { ...options, ...encodeBody(body), id, name })).changed,
+    question: async (options) => (await request<{ questions: JobQuestion[] }>('questions.list', { ...options, job: id })).questions[0],
+    answer: async (text, options) => (await request<Change>('questions.answer', { ...options, job: id, text })).changed,
+    async stepValue(name, options) {
+      const { value } = await request<{ value?: Content }>('jobs.step', { ...options, id, name });
+      return value ? decodeStep(value) : undefined;
+    },
     output: (options) => follow({ ...options, id }),
   };
 }
@@ -72,10 +100,10 @@ export async function jobParams({ body, ...options }: JobRequest, contents: Cont
   return params;
 }
 
-export async function submitAll(room: JobRoom, copies: Copies, requests: Iterable<JobRequest>, options?: Abortable): Promise<JobHandle[]> {
+export async function submitAll(room: JobRoom, copies: Copies, requests: Iterable<JobRequest>, options?: Abortable): Promise<AskingJobHandle[]> {
   const { request, contents } = room;
   const batches = await inBatches(requests, contents, copies); // first, so that a TypeError leaves nothing stored
-  const accepted: JobHandle[] = [];
+  const accepted: AskingJobHandle[] = [];
   const accept = (jobs: JobFields[]) => accepted.push(...jobs.map((job) => jobOf(room, job)));
   try {
     for (const jobs of batches) accept((await request<{ jobs: JobFields[] }>('jobs.submit_all', { ...options, jobs })).jobs);

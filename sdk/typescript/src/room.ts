@@ -2,8 +2,8 @@ import { Contents } from './contents.js';
 import { type Files, filesOf, withCopies } from './files.js';
 import type { Gateway } from './gateway.js';
 import { type Around, around, type Hook, type Operation } from './hook.js';
-import type { FlowJob, JsonCall } from './incoming.js';
-import { type Change, type JobFields, type JobHandle, type JobRoom, jobOf, jobParams, type RoomRequest, submitAll } from './jobs.js';
+import type { AskingJob, JsonCall } from './incoming.js';
+import { type Change, type JobFields, type AskingJobHandle, type JobRoom, jobOf, jobParams, type RoomRequest, submitAll } from './jobs.js';
 import type { WithJson } from './json.js';
 import { type InputOption, withInput } from './schema.js';
 import type { ErrorListener, Service, Services } from './services.js';
@@ -18,6 +18,7 @@ import type {
   Instance,
   JobBody,
   JobListOptions,
+  JobQuestion,
   JobRequest,
   JobSchedule,
   Member,
@@ -82,6 +83,7 @@ export class Room {
     this.#values = valuesOf(gateway, roomId);
     this.#hasFlows = flows;
     this.#jobs = {
+      id: roomId,
       request: this.#request,
       contents: this.#contents,
       follow: (params) => new RequestedStream(gateway, 'jobs.output', this.#params(params), 'result'),
@@ -182,7 +184,7 @@ export class Room {
   }
 
   /** Stores a job, which waits for a worker. */
-  async submit(service: string, body?: JobBody, options?: SubmitOptions): Promise<JobHandle> {
+  async submit(service: string, body?: JobBody, options?: SubmitOptions): Promise<AskingJobHandle> {
     const { delayMs, at, priority, group, timeLimitMs, backoffMs, headers } = options ?? {};
     this.#gateway.checkQueueOptions(delayMs, at, priority, group, timeLimitMs, backoffMs, headers);
     const store = async (sent: Fields) => jobOf(this.#jobs, await this.#request('jobs.submit', sent));
@@ -194,20 +196,32 @@ export class Room {
   }
 
   /** Stores any number of jobs in their order. At the first that is refused, a `BulkSubmitError` says which were accepted. */
-  async submitAll(requests: Iterable<JobRequest>, options?: Abortable): Promise<JobHandle[]> {
+  async submitAll(requests: Iterable<JobRequest>, options?: Abortable): Promise<AskingJobHandle[]> {
     const jobs = Array.from(requests, (job) => ({ ...job })); // a generator may yield one object again and again
     return await this.#submitting(jobs, () => withCopies((copies) => submitAll(this.#jobs, copies, jobs, options)));
   }
 
   /** Looks a job up. In a queue, the first six or more characters of its id are enough. */
-  async job(id: string, options?: Abortable): Promise<JobHandle> {
+  async job(id: string, options?: Abortable): Promise<AskingJobHandle> {
     return jobOf(this.#jobs, await this.#request('jobs.get', { ...options, id }));
   }
 
   /** Lists jobs, oldest first. Done and cancelled jobs of a queue follow the others, the latest first, and take longer to find. */
-  async jobs(options?: JobListOptions): Promise<JobHandle[]> {
+  async jobs(options?: JobListOptions): Promise<AskingJobHandle[]> {
     this.#gateway.checkQueueOptions(options?.phases, options?.limit);
     return (await this.#request<{ jobs: JobFields[] }>('jobs.list', { ...options })).jobs.map((job) => jobOf(this.#jobs, job));
+  }
+
+  /** Lists the open questions of a queue's jobs, oldest first. */
+  async questions(options?: Abortable): Promise<JobQuestion[]> {
+    const all: JobQuestion[] = [];
+    let after: string | undefined;
+    do {
+      const page = await this.#request<{ questions: JobQuestion[]; next?: string }>('questions.list', { ...options, after });
+      all.push(...page.questions);
+      after = page.next;
+    } while (after);
+    return all;
   }
 
   /** Counts the jobs of a queue. */
@@ -234,7 +248,7 @@ export class Room {
   /** Takes the jobs of a service. A cancelled job holds its slot and its group until its handler has ended. */
   async work<T = undefined>(
     service: string,
-    handler: (job: FlowJob, input: T) => unknown,
+    handler: (job: AskingJob, input: T) => unknown,
     options?: WorkOptions & InputOption<T>,
   ): Promise<Service> {
     const { rateLimit, input, errorDetails = false, ...offer } = options ?? {};

@@ -11,12 +11,14 @@ const FINISH_MS = 60_000;
 /** The time that a wait gives the steps beside it, whose work a replay would repeat. */
 const WORK_MS = 3_600_000;
 const MAX_LOGGED = 1000;
+/** A replay may not repeat these errors, so the work would follow its fallback. */
+const FATAL = ['child-changed', 'question-changed', 'invalid-question'];
 
 /** What can end a handler. */
 export type PauseKind = 'sleep' | 'spawn' | 'wait';
 
 type Use = {
-  kind: 'step' | PauseKind;
+  kind: 'step' | 'question' | PauseKind;
   /** The names that were used inside it, each with its count before that. */
   inner: Map<string, number>;
   stored: string;
@@ -41,7 +43,7 @@ export function storedName(name: string, use: number | 'failed'): string {
 }
 
 function races(one: Use['kind'], other: Use['kind']): boolean {
-  return one === 'wait' && (other === 'wait' || other === 'sleep');
+  return (one === 'wait' || one === 'question') && (other === 'wait' || other === 'sleep');
 }
 
 export class StepRun {
@@ -58,6 +60,10 @@ export class StepRun {
   readonly #repeatable = new Map<string, Use>();
   #changed = deferred();
   #begun = 0;
+  /** The questions that have ended. */
+  #turns = 0;
+  /** Is fetched once questions have to take turns. */
+  #asked: Set<string> | undefined;
   #isEnded = false;
   /** Is true from the turn after a wait has ended the run. What begins before that is a reaction to it, such as an undo. */
   #isLate = false;
@@ -77,8 +83,40 @@ export class StepRun {
   /** Runs something that may end the handler, after the steps that have begun. */
   pause<T>(name: string, kind: PauseKind, body: (stored: string) => Promise<T>): Promise<T> {
     return this.#use(name, kind, async (use) => {
-      const isWait = kind !== 'spawn';
-      if (isWait) await this.#awaitSiblings();
+      if (kind !== 'spawn') await this.#awaitSiblings();
+      return await this.#send(use, body);
+    });
+  }
+
+  /** Pauses for a question, once those before it have ended and their callers have run the steps that follow. */
+  ask<T>(name: string, askedNames: () => Promise<string[]>, body: (stored: string) => Promise<T>): Promise<T> {
+    return this.#use(name, 'question', async (use) => {
+      for (;;) {
+        while (this.#nextQuestion() !== use) await this.#changed.promise;
+        this.#checkRunning();
+        const turns = this.#turns;
+        await this.#awaitSiblings();
+        if (!this.#asked && this.#questions().length > 1) {
+          this.#asked = new Set(await askedNames());
+          this.#notify();
+        }
+        if (turns === this.#turns && this.#nextQuestion() === use) return await this.#send(use, body);
+      }
+    });
+  }
+
+  /** Prefers those of earlier runs, which may have their answers: a replay can reach its questions in another order. */
+  #nextQuestion(): Use | undefined {
+    const questions = this.#questions();
+    return questions.find(({ isClosed }) => isClosed) ?? questions.find(({ stored }) => this.#asked?.has(stored)) ?? questions[0];
+  }
+
+  #questions(): Use[] {
+    return [...this.#open.values()].filter(({ kind }) => kind === 'question');
+  }
+
+  async #send<T>(use: Use, body: (stored: string) => Promise<T>): Promise<T> {
+      const isWait = use.kind !== 'spawn';
       use.isClosed = true;
       await this.#awaitSteps(isWait ? WORK_MS : FINISH_MS);
       while (isWait && this.#isSpawning()) {
@@ -92,12 +130,11 @@ export class StepRun {
         return await body(use.stored);
       } catch (error) {
         if (isWait && error instanceof JobSleep) void this.#becomeLate();
-        if (error instanceof CallError && error.code === 'child-changed') {
-          this.failures.fatal = new PermanentError(error.code, error.message); // a fallback would run beside the children
+        if (error instanceof CallError && FATAL.includes(error.code)) {
+          this.failures.fatal = new PermanentError(error.code, error.message);
         }
         throw error;
       }
-    });
   }
 
   emittingStep(): PartSource {
@@ -147,7 +184,7 @@ export class StepRun {
       await this.#changed.promise;
       isLate ||= pause.kind !== 'spawn' && this.abort.signal.reason instanceof JobSleep;
     }
-    if (isLate && kind !== 'sleep') {
+    if (isLate && kind !== 'sleep' && kind !== 'question') {
       this.#log(
         `A job of '${this.#service}' already waits, so '${name}' cannot begin: if the wait depends on it, await it before the wait`,
       );
@@ -173,6 +210,7 @@ export class StepRun {
       throw error;
     } finally {
       this.#open.delete(name);
+      if (kind === 'question') this.#turns++;
       this.#notify();
     }
   }
@@ -192,7 +230,7 @@ export class StepRun {
 
   /** Returns the pause that may be about to end the run, and would not wait for a new use. */
   #holderOf(name: string, kind: Use['kind']): Use | undefined {
-    if (kind === 'sleep' || kind === 'wait' || this.#open.has(name) || this.#outer().some((use) => this.#isWorking(use))) return undefined;
+    if ((kind !== 'step' && kind !== 'spawn') || this.#open.has(name) || this.#outer().some((use) => this.#isWorking(use))) return undefined;
     return [...this.#open.values()].find((use) => use.isClosed && use.kind !== kind);
   }
 

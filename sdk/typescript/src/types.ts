@@ -313,6 +313,33 @@ export interface SignalInfo {
 /** A signal that a job has received. */
 export interface JobSignal extends SignalInfo, Content {}
 
+/** A question for whose answer a job waits. */
+export interface JobQuestion {
+  /** Changes when the question does. Give it to `answer`. */
+  readonly id: string;
+  readonly job: string;
+  readonly service: string;
+  readonly name: string;
+  readonly text: string;
+  /** Is empty if the answer is free text. */
+  readonly choices: readonly string[];
+  /** The members who are heard. It is empty if these are the owners. */
+  readonly allow: readonly string[];
+  readonly askedAt: Date;
+  readonly dueAt?: Date;
+  /** Is true if this member would be heard. */
+  readonly mayAnswer: boolean;
+}
+
+/** The answer to a question, and the endpoint that signed it. */
+export interface JobAnswer {
+  /** The choice as the handler has spelled it, or the free text. */
+  readonly text: string;
+  readonly comment?: string;
+  readonly sender: string;
+  readonly senderName?: string;
+}
+
 /** What a handler has emitted at once. */
 export interface OutputPart extends Content {
   readonly attempt: number;

@@ -52,6 +52,7 @@ export function decode<T>(fields: Fields): T {
   for (const [name, value] of Object.entries(fields)) {
     result[camelCase(name)] = decodeField(name, value);
   }
+  if (!('type' in fields)) return result as T; // the text of a question or an answer is no content
   const { text, data } = fields;
   if (typeof text === 'string') return withJson(Object.assign(result, { text, data: utf8.encode(text) })) as T;
   if (typeof data === 'string') return withJson(withBytes(result, new Uint8Array(Buffer.from(data, 'base64url')))) as T;

@@ -6,6 +6,7 @@ import './queues.js';
 import './step-errors.js';
 import './steps.js';
 import './flows.js';
+import './questions.js';
 import './files.js';
 import './json.js';
 import './hook.js';

@@ -18,13 +18,13 @@ from ._errors import CallError, JobSleep, PermanentError, RetryAfterError
 from ._exchange import Exchange
 from ._failures import checking_arguments, chosen_error, is_cancelling
 from ._files import absolute
-from ._flows import Flows, attempt_request
+from ._flows import AskedQuestion, Flows, GatewayFlows, attempt_request
 from ._gateway import Gateway
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
 from ._siblings import current_run
 from ._step_values import StepAttempt, StepWork
 from ._steps import StepRun, StepUse, log_late
-from ._values import ABSENT, ChildJob, Content, JobPayload, JobRequest, JobResult, JobSignal, Payload, _JobData
+from ._values import ABSENT, ChildJob, Content, JobAnswer, JobPayload, JobRequest, JobResult, JobSignal, Payload, _JobData
 from ._wire import Json
 
 _T = TypeVar("_T")
@@ -232,6 +232,26 @@ class IncomingJob(_JobFields):
             attempt, senders, timeout_ms = self._beginning(name), _wire.strings(allow), _wire.millis(timeout)
         return await attempt.run.pause(f"signal {name}", "wait", lambda stored: attempt.flows.signal(stored, name, senders, timeout_ms))
 
+    @overload
+    async def ask(self, name: str, text: str, *, choices: Iterable[str] = (), allow: Iterable[str] | None = None, timeout: None = None) -> JobAnswer: ...
+
+    @overload
+    async def ask(self, name: str, text: str, *, choices: Iterable[str] = (), allow: Iterable[str] | None = None, timeout: float) -> JobAnswer | None: ...
+
+    async def ask(self, name: str, text: str, *, choices: Iterable[str] = (), allow: Iterable[str] | None = None, timeout: float | None = None) -> JobAnswer | None:
+        """Asks a person, and returns the answer, or `None` after `timeout` seconds. Until then, it frees the worker as `sleep` does.
+
+        The answer is one of the `choices`, or free text without them. It hears the room's owners, or the names and endpoints of `allow`.
+        A changed question is asked again, so make its text from the job's content and from steps. Several questions at once take turns.
+        """
+        with checking_arguments():
+            question = AskedQuestion(name=name, text=text, choices=tuple(choices), allow=tuple(_wire.strings(allow) or ()), timeout=timeout)
+            if isinstance(choices, str) or not all(isinstance(each, str) for each in (name, text, *question.choices, *question.allow)):
+                raise TypeError(f"the question {name!r} needs strings as its name and text, and lists of strings as choices and allow")
+            _wire.millis(timeout)  # refuses what is no duration
+        attempt = self._running()
+        return await attempt.run.pause(f"ask {name}", "question", lambda stored: attempt.flows.ask(stored, question))
+
     def _beginning(self, name: str) -> Attempt:
         with checking_arguments():
             if not isinstance(name, str):
@@ -323,7 +343,7 @@ def until_asleep(job: _JobFields) -> Iterator[None]:
             raise
 
 
-def incoming_job(gateway: Gateway, exchange: Exchange, flows: Flows, wire: Json) -> IncomingJob:
+def incoming_job(gateway: Gateway, exchange: Exchange, flows: GatewayFlows, wire: Json) -> IncomingJob:
     content = _wire.content(wire)
     job = IncomingJob(
         content.data,
@@ -335,14 +355,15 @@ def incoming_job(gateway: Gateway, exchange: Exchange, flows: Flows, wire: Json)
         submitter_name=wire.get("submitter_name"),
         headers=wire.get("headers", {}),
     )
-    attach(job, _GatewayAttempt(gateway, exchange, flows, job.service))
+    attach(job, _GatewayAttempt(gateway, exchange, flows, job))
     return job
 
 
 class _GatewayAttempt:
-    def __init__(self, gateway: Gateway, exchange: Exchange, flows: Flows, service: str) -> None:
+    def __init__(self, gateway: Gateway, exchange: Exchange, flows: GatewayFlows, job: IncomingJob) -> None:
         self.flows = flows
-        self.run = StepRun(service, self)
+        self.run = StepRun(job.service, self)
+        self._id = job.id
         self._gateway = gateway
         self._exchange = exchange
 
@@ -368,6 +389,9 @@ class _GatewayAttempt:
 
     async def begin_sleep(self, name: str, duration: float) -> bool:
         return bool((await self._request("sleep", {"name": name, "duration_ms": _wire.millis(duration)}))["asleep"])
+
+    async def asked_names(self) -> set[str]:
+        return await self.flows.asked_names(self._id)
 
     async def _request(self, method: str, params: Json) -> Json:
         return await attempt_request(self._gateway, self._exchange.id, method, params)

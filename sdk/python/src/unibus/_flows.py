@@ -1,23 +1,36 @@
-"""Spawns and joins the children of a running job, and waits for its signals."""
+"""Spawns and joins the children of a running job, and waits for its signals and answers."""
 
 from __future__ import annotations
 
 import asyncio
+import re
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Protocol
 
 from . import _wire
 from ._contents import Downloads, job_body
-from ._errors import CallError, JobSleep, PermanentError, error_of
+from ._errors import CallError, JobSleep, PermanentError, UnibusError, error_of
 from ._files import Copies
 from ._gateway import Gateway
 from ._hooks import Scope
 from ._jobs import batches
-from ._values import ChildJob, JobRequest, JobResult, JobSignal
+from ._values import ChildJob, JobAnswer, JobRequest, JobResult, JobSignal
 from ._wire import Json
 
 _DOWNLOADS_AT_ONCE = 4
+_QUESTION_STEP = re.compile(r"(?s)(.*) ↻[0-9a-f]{32}")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AskedQuestion:
+    """What a handler has given to `IncomingJob.ask`."""
+
+    name: str
+    text: str
+    choices: tuple[str, ...]
+    allow: tuple[str, ...]
+    timeout: float | None
 
 
 class Flows(Protocol):
@@ -31,6 +44,8 @@ class Flows(Protocol):
     async def join(self, name: str, children: list[str], timeout_ms: int | None) -> list[JobResult | CallError]: ...
 
     async def signal(self, name: str, signal: str, allow: list[str] | None, timeout_ms: int | None) -> JobSignal | None: ...
+
+    async def ask(self, name: str, question: AskedQuestion) -> JobAnswer | None: ...
 
 
 async def attempt_request(gateway: Gateway, stream: int | str, method: str, params: Json) -> Json:
@@ -77,6 +92,18 @@ class GatewayFlows:
     async def signal(self, name: str, signal: str, allow: list[str] | None, timeout_ms: int | None) -> JobSignal | None:
         answer = await self._request("signals.wait", {"name": name, "signal": signal, "allow": allow, "timeout_ms": timeout_ms})
         return _wire.signal(answer["signal"]) if "signal" in answer else None
+
+    async def ask(self, name: str, question: AskedQuestion) -> JobAnswer | None:
+        params = {"name": name, "text": question.text, "choices": question.choices, "allow": question.allow or None}
+        reply = await self._request("questions.ask", {**params, "timeout_ms": _wire.millis(question.timeout)})
+        return _wire.answer(reply["answer"]) if "answer" in reply else None
+
+    async def asked_names(self, job: str) -> set[str]:
+        try:
+            steps = (await self.downloads.request("jobs.get", {"id": job})).get("steps", [])
+        except UnibusError:  # only the order of the turns depends on it
+            return set()
+        return {match[1] for step in steps if (match := _QUESTION_STEP.fullmatch(step))}
 
     async def _load(self, outcome: Json, turns: asyncio.Semaphore) -> JobResult | CallError:
         if "error" in outcome:

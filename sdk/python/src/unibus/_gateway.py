@@ -27,7 +27,7 @@ _CANCEL_SECONDS = 5.0
 _LISTENERS = frozenset({"subscribe", "presence", "events", "serve", "work", "values.watch"})
 _STREAMS = (_LISTENERS - {"values.watch"}) | {"history", "call", "files.read"}  # the gateway counts watches and output apart
 _PARTS = frozenset({"hello", "send", "finish", "started", "progress", "steps.find", "steps.store", "sleep", "reply", "files.get"})
-_PARTS |= {"emit", "children.spawn", "children.join", "signals.wait"}
+_PARTS |= {"emit", "children.spawn", "children.join", "signals.wait", "questions.ask"}
 # Results and acknowledgements go out at once, since the next handler may hold the loop for long.
 _BATCHED = frozenset({"request", "publish"})
 

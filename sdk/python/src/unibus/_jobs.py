@@ -6,12 +6,14 @@ import json
 import os
 import time
 from collections.abc import Iterator
+from typing import Any
 
 from . import _wire
 from ._contents import Downloads
 from ._errors import UnibusError
+from ._step_values import decode_step
 from ._streams import Stream
-from ._values import ABSENT, JobContent, JobInfo, JobResult, OutputPart, Payload
+from ._values import ABSENT, JobContent, JobInfo, JobQuestion, JobResult, OutputPart, Payload
 from ._wire import Json
 
 _BATCH_JOBS = 1000
@@ -76,6 +78,27 @@ class Job:
         Returns false if this member has sent one of this name before: the first one counts.
         """
         return bool((await self._request("jobs.signal", name=name, **_wire.payload(content, json)))["changed"])
+
+    async def question(self) -> JobQuestion | None:
+        """Returns the question for whose answer the job waits."""
+        return next(map(_wire.question, (await self._room.request("questions.list", {"job": self.id}))["questions"]), None)
+
+    async def answer(self, text: str, comment: str | None = None, question: str | None = None) -> bool:
+        """Answers the open question, and returns false if this member has answered the named one before.
+
+        Give the id of the `question` that was shown, so that the answer cannot count for a later one.
+        It fails as ``invalid-answer``, ``question-closed`` or ``question-not-yours``. Only a choice can have a `comment`.
+        """
+        params = {"job": self.id, "question": question, "text": text, "comment": comment}
+        return bool((await self._room.request("questions.answer", params))["changed"])
+
+    async def step_value(self, name: str) -> Any:
+        """Returns the value of one of the `JobInfo.steps` as text, bytes or parsed JSON. It is `None` without that step.
+
+        A job that is done or cancelled has no steps.
+        """
+        found = await self._request("jobs.step", name=name)
+        return decode_step(_wire.content(found["value"])) if "value" in found else None
 
     def output(self) -> Stream[OutputPart]:
         """Follows what the handler emits, from worker to worker, until the job has ended in any way. Output is not stored."""

@@ -27,6 +27,7 @@ from ._values import (
     JobInfo,
     JobPayload,
     JobPhase,
+    JobQuestion,
     JobRequest,
     JobSchedule,
     Member,
@@ -300,6 +301,13 @@ class Room:
         """
         self._check_queue_options(*phases, limit)
         return [_wire.job(each) for each in (await self._request("jobs.list", {"phases": phases or None, "limit": limit}))["jobs"]]
+
+    async def questions(self) -> list[JobQuestion]:
+        """Lists the open questions of a queue's jobs, oldest first."""
+        pages = [await self._request("questions.list", {})]
+        while "next" in pages[-1]:
+            pages.append(await self._request("questions.list", {"after": pages[-1]["next"]}))
+        return [_wire.question(each) for page in pages for each in page["questions"]]
 
     async def stats(self) -> QueueStats:
         """Counts the jobs of a queue."""

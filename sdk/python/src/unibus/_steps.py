@@ -29,6 +29,7 @@ _TASK_SECONDS = 2.0  # for a handler's other tasks to begin a step before a wait
 _THREAD_SECONDS = 0.25  # the same for threads, of which nothing tells whether they are busy
 _LOOK_SECONDS = 0.02
 _SIBLING_TURNS = 8  # of the event loop: each level of nested tasks takes one to begin, and two to pass on its end
+_FATAL = {"child-changed", "question-changed", "invalid-question"}  # a replay may not repeat them, so the work would follow its fallback
 _DERIVED = re.compile(r" ↻[0-9]+\Z")
 _WAIT_AFTER_FAILURE = (
     "the handler of %r waits after its step %r has failed, so a replay runs that step again: "
@@ -38,8 +39,9 @@ _WAIT_BESIDE_TASK = "the handler of %r has a busy task beside %r, which ends the
 
 _T = TypeVar("_T")
 
-UseKind = Literal["step", "sleep", "spawn", "wait"]
-_RACES = ({"wait"}, {"wait", "sleep"})  # a job can wait for only one of the two, and would miss the other
+UseKind = Literal["step", "sleep", "spawn", "wait", "question"]
+# A job can wait for only one of the two, and would miss the other.
+_RACES = ({"wait"}, {"wait", "sleep"}, {"question", "wait"}, {"question", "sleep"})
 
 StepBody = Callable[[str], Awaitable[object]]
 """Finds or makes the value that is stored under a name. It returns a kept failure, since that counts as a use."""
@@ -79,7 +81,7 @@ def log_late(service: str, name: str) -> None:
 
 @dataclass(eq=False)
 class StepUse:
-    """A step, sleep, spawn or wait that has begun."""
+    """A step, sleep, spawn, wait or question that has begun."""
 
     name: str
     stored: str
@@ -111,6 +113,9 @@ class StepStore(Protocol):
 
     async def begin_sleep(self, name: str, duration: float) -> bool:
         """Returns false if that sleep is over."""
+
+    async def asked_names(self) -> set[str]:
+        """Returns the stored names of the job's questions so far."""
 
 
 class Steps(Protocol):
@@ -154,6 +159,8 @@ class StepRun:
         self._changed = asyncio.Event()
         self._begun = 0
         self._joins = 0
+        self._asked: set[str] | None = None  # is fetched once questions have to take turns
+        self._turns = 0  # the questions that have ended
         self._errors = 0
         self._ended = False
 
@@ -193,7 +200,9 @@ class StepRun:
         use = await self.begin(name, kind)
         is_over = False
         try:
-            if kind != "spawn":
+            if kind == "question":
+                await self._await_turn(use)
+            elif kind != "spawn":
                 await self._await_siblings(use)
             use.closed = True
             if kind != "spawn":
@@ -213,7 +222,7 @@ class StepRun:
             self.asleep = True
             raise
         except CallError as error:
-            if error.code == "child-changed":  # a fallback would run beside the children
+            if error.code in _FATAL:
                 self.failures.fatal = PermanentError(error.code, error.message)
             raise
         finally:
@@ -259,6 +268,7 @@ class StepRun:
 
     def end(self, use: StepUse, succeeded: bool) -> None:
         del self._open[use.name]
+        self._turns += use.kind == "question"
         if succeeded and not use.abandoned:
             self._set_count(use, use.name, self._uses[use.name] + 1)
         elif use.inner:
@@ -289,7 +299,7 @@ class StepRun:
     def _awaited_before(self, name: str, kind: UseKind) -> StepUse | None:
         if same := self._open.get(name):
             return same if same.abandoned else None
-        if kind in ("sleep", "wait") or any(map(self._is_working, self._outer())):
+        if kind in ("sleep", "wait", "question") or any(map(self._is_working, self._outer())):
             return None
         if self.uses_threads and not self._have_steps_ended():  # it may be a part of a running step
             return None
@@ -319,6 +329,28 @@ class StepRun:
             raise self.failures.fatal
         if self._ended and not _enclosing.get():
             raise asyncio.CancelledError
+
+    async def _await_turn(self, question: StepUse) -> None:
+        """Waits until the questions before this one have ended, and their callers have run the steps that follow."""
+        while True:
+            self._check_running()
+            if self._next_question() is not question:
+                await self._changed.wait()
+                continue
+            turns = self._turns
+            await self._await_siblings(question)
+            if self._asked is None and len(self._questions()) > 1:
+                self._asked = await self._store.asked_names()
+                self._notify()
+            if turns == self._turns and self._next_question() is question:
+                return
+
+    def _next_question(self) -> StepUse:
+        """Prefers those of earlier runs, which may have their answers: a replay can reach its questions in another order."""
+        return min(self._questions(), key=lambda use: (not use.closed, use.stored not in (self._asked or ())))
+
+    def _questions(self) -> list[StepUse]:
+        return [use for use in self._open.values() if use.kind == "question"]
 
     async def _await_siblings(self, wait: StepUse) -> None:
         """Lets other tasks and threads run steps and spawns until they pause. One of those may cause what the job is to wait for."""

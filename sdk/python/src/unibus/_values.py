@@ -373,6 +373,37 @@ class JobSignal(Content):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class JobQuestion:
+    """A question for whose answer a job waits."""
+
+    id: str
+    """Changes when the question does. Give it to `Job.answer`."""
+    job: str
+    service: str
+    name: str
+    text: str
+    choices: tuple[str, ...]
+    """Is empty if the answer is free text."""
+    allow: tuple[str, ...]
+    """The members who are heard. It is empty if these are the owners."""
+    asked_at: datetime
+    due_at: datetime | None
+    may_answer: bool
+    """True if this member would be heard."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class JobAnswer:
+    """The answer to a question, and the endpoint that signed it."""
+
+    text: str
+    """The choice as the handler has spelled it, or the free text."""
+    comment: str | None
+    sender: str
+    sender_name: str | None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class OutputPart(Content):
     """What a handler has emitted at once."""
 

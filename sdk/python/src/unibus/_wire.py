@@ -296,6 +296,25 @@ def signal(wire: Json) -> values.JobSignal:
     return values.JobSignal(_data(wire), wire["type"], name=wire["name"], sender=wire["sender"], sender_name=wire.get("sender_name"))
 
 
+def question(wire: Json) -> values.JobQuestion:
+    return values.JobQuestion(
+        id=wire["id"],
+        job=wire["job"],
+        service=wire["service"],
+        name=wire["name"],
+        text=wire["text"],
+        choices=tuple(wire["choices"]),
+        allow=tuple(wire["allow"]),
+        asked_at=time(wire["asked_at"]),
+        due_at=_optional_time(wire.get("due_at")),
+        may_answer=wire["may_answer"],
+    )
+
+
+def answer(wire: Json) -> values.JobAnswer:
+    return values.JobAnswer(text=wire["text"], comment=wire.get("comment"), sender=wire["sender"], sender_name=wire.get("sender_name"))
+
+
 def output_part(wire: Json) -> values.OutputPart:
     return values.OutputPart(_data(wire), wire["type"], attempt=wire["attempt"], restarted=wire["restarted"], gap=wire["gap"])
 

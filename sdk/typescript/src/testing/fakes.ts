@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { inPieces, LOADED_BYTES, RECORD_BYTES, withoutData } from '../contents.js';
 import { CallError, JobSleep, PermanentError, UnibusError } from '../errors.js';
-import { flowsOf } from '../flows.js';
-import { type FlowJob, isAsyncIterable, type JsonCall, type QueueJob, readWhole } from '../incoming.js';
+import { type AskedQuestion, flowsOf } from '../flows.js';
+import { type AskingJob, type FlowJob, isAsyncIterable, type JsonCall, type QueueJob, readWhole } from '../incoming.js';
 import type { WithJson } from '../json.js';
 import { StepRun } from '../run.js';
 import { type InputOption, parseJson, type Schema, withInput } from '../schema.js';
@@ -13,6 +13,7 @@ import type { Body, Content, FileReference, Instance, JobBody } from '../types.j
 import { replyOf, resultOf } from '../values.js';
 import { BYTES, contentOf, ENDPOINT, smallContentOf } from './content.js';
 import { FakeFlows, type SpawnedChild } from './flows.js';
+import { FakeQuestions } from './questions.js';
 
 const MAX_STEPS = 1000;
 
@@ -110,8 +111,9 @@ class FakeStore implements StepStore {
 }
 
 /** A job of the service `test` that runs a handler without a node. It keeps its steps from one `run` to the next. */
-export class FakeJob implements FlowJob {
+export class FakeJob implements AskingJob {
   readonly #store = new FakeStore();
+  readonly #questions = new FakeQuestions(this.#store);
   readonly #flows: FakeFlows;
   #reply: Body = '';
   #abort = new AbortController();
@@ -144,6 +146,7 @@ export class FakeJob implements FlowJob {
   readonly join: FlowJob['join'];
   readonly joinSettled: FlowJob['joinSettled'];
   readonly waitForSignal: FlowJob['waitForSignal'];
+  readonly ask: AskingJob['ask'];
   readonly giveUp: () => void = () => this.#abort.abort(new CallError('abandoned', 'The job was given up', { ran: 'unknown' }));
 
   /**
@@ -160,7 +163,7 @@ export class FakeJob implements FlowJob {
       endpoint?: string;
       headers?: Record<string, string>;
       steps?: Record<string, unknown>;
-      children?: Record<string, (child: FlowJob) => unknown>;
+      children?: Record<string, (child: AskingJob) => unknown>;
     } = {},
   ) {
     ({ type: this.type, text: this.text, data: this.data } = contentOf(body));
@@ -183,13 +186,14 @@ export class FakeJob implements FlowJob {
         Object.assign(new FakeJob(child, { id, children, endpoint: this.submitter, headers: { ...headers } }), { service }).run(handler)
       );
     });
-    const flows = flowsOf(this.#flows, () => this.#steps);
+    const flows = flowsOf(this.#flows, this.#questions, () => this.#steps);
     this.emit = flows.emit;
     this.spawn = flows.spawn;
     this.spawnAll = flows.spawnAll;
     this.join = flows.join;
     this.joinSettled = flows.joinSettled;
     this.waitForSignal = flows.waitForSignal;
+    this.ask = flows.ask;
   }
 
   get signal(): AbortSignal {
@@ -217,6 +221,20 @@ export class FakeJob implements FlowJob {
     return [...this.#flows.emitted];
   }
 
+  /** The questions that a person would have seen, in their order. */
+  get asked(): AskedQuestion[] {
+    return [...this.#questions.asked];
+  }
+
+  /**
+   * Answers the open or the next question of a name, once. The sender is the first member whom it allows, or else the submitter.
+   * A question that finds no answer has its time-out at once.
+   */
+  answer(name: string, text: string, options: { comment?: string } = {}): void {
+    const comment = options.comment?.trim();
+    this.#questions.prepare(name, { text: text.trim(), ...(comment && { comment }), sender: this.submitter, senderName: this.submitterName });
+  }
+
   /**
    * Stores a signal, and returns false if its sender has sent that name before. `name` and `endpoint` are those of the sender, by default
    * the submitter. A wait without `allow` hears only the submitter. One that finds no signal has its time-out at once.
@@ -236,7 +254,7 @@ export class FakeJob implements FlowJob {
    * After a sleep or a wait, it runs the handler again at once.
    * After a {@link PermanentError}, the next run keeps only the children that are done, as a retry does.
    */
-  async run<T = undefined>(handler: (job: FlowJob, input: T) => unknown, options?: InputOption<T>): Promise<WithJson<Content>> {
+  async run<T = undefined>(handler: (job: AskingJob, input: T) => unknown, options?: InputOption<T>): Promise<WithJson<Content>> {
     const { signal } = this;
     try {
       signal.throwIfAborted();

@@ -15,10 +15,10 @@ export type SpawnedChild = ChildJob & Omit<ChildRequest, 'body'> & WithJson<Cont
 type ChildRunner = (child: SpawnedChild) => Promise<WithJson<Content>> | undefined;
 
 /** A queue stores the deadlines and decisions of waits as steps. Their limit ends a handler that waits again after each time-out. */
-type StepBudget = { countAsStep(wait: string): void };
+export type StepBudget = { countAsStep(wait: string): void };
 
 /** Ends a run whose handler waits for something that the test has not provided. */
-class EndlessWait extends Error {}
+export class EndlessWait extends Error {}
 
 /** Keeps the children, signals and output of a fake job. Each wait ends the handler once, so that a test sees what a replay repeats. */
 export class FakeFlows implements FlowStore {

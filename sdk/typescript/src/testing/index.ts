@@ -1,5 +1,6 @@
 /// <reference lib="es2022" preserve="true" />
 /// <reference lib="esnext.disposable" preserve="true" />
+export type { AskedQuestion } from '../flows.js';
 export { TestBus } from './bus.js';
 export { FakeCall, FakeJob } from './fakes.js';
 export type { SpawnedChild } from './flows.js';

@@ -49,6 +49,9 @@ class Job(_Twinned[_jobs.Job]):
     retry = blocking(_jobs.Job.retry)
     forget = blocking(_jobs.Job.forget)
     signal = blocking(_jobs.Job.signal)
+    question = blocking(_jobs.Job.question)
+    answer = blocking(_jobs.Job.answer)
+    step_value = blocking(_jobs.Job.step_value)
     output = converted(forwarded(_jobs.Job.output), Stream[OutputPart])
 
 
@@ -126,6 +129,7 @@ class Room(_Twinned[_room.Room]):
     request = blocking(_room.Room.request)
     present = blocking(_room.Room.present)
     jobs = blocking(_room.Room.jobs)
+    questions = blocking(_room.Room.questions)
     stats = blocking(_room.Room.stats)
     schedule = blocking(_room.Room.schedule)
     schedules = blocking(_room.Room.schedules)

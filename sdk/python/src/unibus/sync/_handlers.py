@@ -21,7 +21,7 @@ from .._exchange import Home
 from .._hooks import NO_SCOPE, Scope, ScopedHandler
 from .._step_failures import StepFailures
 from .._steps import StepBody, StepRun, StepUse, UseKind, stored_name
-from .._values import ChildJob, Content, Instance, JobPayload, JobResult, JobSignal, Payload
+from .._values import ChildJob, Content, Instance, JobAnswer, JobPayload, JobResult, JobSignal, Payload
 from ._twins import _LoopBound, _Twinned, blocking, run_here
 from ._waits import Cancellation, CancelledError, this_thread
 
@@ -247,6 +247,16 @@ class IncomingJob(_attempts._JobFields, _Twinned[_attempts.IncomingJob], _Cancel
     def wait_for_signal(self, name: str, *, allow: Iterable[str] | None = None, timeout: float | None = None) -> JobSignal | None:
         """Waits for a signal like `unibus.IncomingJob.wait_for_signal`."""
         return run_here(self._twin.wait_for_signal(name, allow=allow, timeout=timeout))
+
+    @overload
+    def ask(self, name: str, text: str, *, choices: Iterable[str] = (), allow: Iterable[str] | None = None, timeout: None = None) -> JobAnswer: ...
+
+    @overload
+    def ask(self, name: str, text: str, *, choices: Iterable[str] = (), allow: Iterable[str] | None = None, timeout: float) -> JobAnswer | None: ...
+
+    def ask(self, name: str, text: str, *, choices: Iterable[str] = (), allow: Iterable[str] | None = None, timeout: float | None = None) -> JobAnswer | None:
+        """Asks a person like `unibus.IncomingJob.ask`."""
+        return run_here(self._twin.ask(name, text, choices=choices, allow=allow, timeout=timeout))
 
     @overload
     def step(self, name: str, work: Callable[[], _T], *, keep_failure: bool = False) -> _T: ...

@@ -1,7 +1,8 @@
 """Tests of bots: `TestBus` gives them a real node, and the fakes run a handler without one. pytest gets the fixture ``unibus_bus``."""
 
+from .._flows import AskedQuestion
 from ._bus import TestBus
 from ._fakes import FakeCall, FakeJob
 from ._values import FakeValues
 
-__all__ = ["FakeCall", "FakeJob", "FakeValues", "TestBus"]
+__all__ = ["AskedQuestion", "FakeCall", "FakeJob", "FakeValues", "TestBus"]

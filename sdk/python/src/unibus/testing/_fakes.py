@@ -13,10 +13,11 @@ from .. import _wire, in_thread
 from .._attempts import IncomingJob, ValueJobHandler, attach, run_handler
 from .._errors import CallError, PermanentError, UnibusError
 from .._failures import chosen_error, handler_task
+from .._flows import AskedQuestion
 from .._services import IncomingCall, ValueCallHandler, answer
 from .._step_values import decode_step, encode_step
 from .._steps import StepRun, StepUse
-from .._values import ABSENT, Content, Instance, JobPayload, JobRequest, JobSignal, Payload
+from .._values import ABSENT, Content, Instance, JobAnswer, JobPayload, JobRequest, JobSignal, Payload
 from ..sync import _handlers
 from ._contents import ENDPOINT, content_of, make_file_if_large, small_content
 from ._flows import FakeFlows
@@ -117,6 +118,9 @@ class _FakeAttempt:
         self.sleeps[name] = duration
         return True
 
+    async def asked_names(self) -> set[str]:
+        return set(self.flows.questions.current)
+
     def _count_as_step(self, wait: str) -> None:
         if wait not in self._waits:
             self._require_free_step()
@@ -134,8 +138,8 @@ class FakeJob(IncomingJob):
     After a `PermanentError`, the next `run` keeps only the children that are done, as a retry does.
 
     `children` says how each child ends, by its name or else by its service: with a result, with a `CallError`, or as a function of its
-    `JobRequest` does. Any other child stays open. A wait for such a child, or for a signal that you have not sent, times out at once.
-    If it has no time-out, it raises `AssertionError`.
+    `JobRequest` does. Any other child stays open. A wait for such a child, or for a signal or an answer that you have not given,
+    times out at once. If it has no time-out, it raises `AssertionError`.
     """
 
     _attempt: _FakeAttempt
@@ -190,6 +194,16 @@ class FakeJob(IncomingJob):
     def spawned(self) -> dict[str, JobRequest]:
         """The children so far, by name."""
         return dict(self._attempt.flows.spawned)
+
+    @property
+    def asked(self) -> list[AskedQuestion]:
+        """The questions that a person would have seen, in their order."""
+        return list(self._attempt.flows.questions.asked)
+
+    def answer(self, name: str, text: str, comment: str | None = None) -> None:
+        """Answers the open or the next question of a name, once. The sender is the first member whom it allows, or else the submitter."""
+        given = JobAnswer(text=text.strip(), comment=(comment or "").strip() or None, sender=self.submitter, sender_name=self.submitter_name)
+        self._attempt.flows.questions.prepared[name].append(given)
 
     def signal(
         self, name: str, content: Payload | None = None, *, json: object = ABSENT, sender: str | None = None, sender_name: str | None = None

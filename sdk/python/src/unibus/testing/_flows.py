@@ -8,10 +8,12 @@ from collections.abc import Callable, Mapping
 
 from .. import _wire
 from .._errors import CallError, JobSleep, PermanentError
+from .._flows import AskedQuestion
 from .._hooks import NO_SCOPE, Scope
-from .._values import ChildJob, Content, JobRequest, JobResult, JobSignal
+from .._values import ChildJob, Content, JobAnswer, JobRequest, JobResult, JobSignal
 from .._wire import Json
 from ._contents import ENDPOINT, content_of, make_file_if_large
+from ._questions import FakeQuestions
 
 _MAX_CHILDREN = 1000
 
@@ -22,6 +24,7 @@ class FakeFlows:
     def __init__(self, submitter: str, answers: Mapping[str, object], count_as_step: Callable[[str], None]) -> None:
         self.spawned: dict[str, JobRequest] = {}
         self.signals: dict[tuple[str, str], JobSignal] = {}
+        self.questions = FakeQuestions(count_as_step)
         self._submitter = submitter
         self._answers = answers
         self._count_as_step = count_as_step
@@ -71,6 +74,9 @@ class FakeFlows:
         self._count_as_step(name)
         self._heard[name] = found
         raise JobSleep
+
+    async def ask(self, name: str, question: AskedQuestion) -> JobAnswer | None:
+        return self.questions.ask(name, question)
 
     def keep_only_done(self) -> None:
         """Forgets the children that are not done, as the retry of their parent does."""

@@ -1,0 +1,92 @@
+"""The questions of a fake job."""
+
+from __future__ import annotations
+
+import unicodedata
+from collections import Counter, defaultdict, deque
+from collections.abc import Callable
+
+from .._errors import JobSleep, PermanentError, UnibusError
+from .._flows import AskedQuestion
+from .._values import JobAnswer
+from ._contents import ENDPOINT
+
+_MAX_CHANGES = 3
+
+
+class FakeQuestions:
+    """Ends the handler at each new or changed question, and then gives it the next answer that the test has prepared for its name."""
+
+    def __init__(self, count_as_step: Callable[[str], None]) -> None:
+        self.asked: list[AskedQuestion] = []
+        self.prepared: defaultdict[str, deque[JobAnswer]] = defaultdict(deque)
+        self.current: dict[str, AskedQuestion] = {}
+        self._count_as_step = count_as_step
+        self._changes: Counter[str] = Counter()
+        self._outcomes: dict[str, JobAnswer | None] = {}
+
+    def ask(self, use: str, question: AskedQuestion) -> JobAnswer | None:
+        _check(question)
+        last = self.current.get(use)
+        has_timed_out = use in self._outcomes and self._outcomes[use] is None
+        if last is None or not (has_timed_out or _terms(last) == _terms(question)):
+            self._store(use, question)
+            raise JobSleep
+        if use not in self._outcomes:
+            given = self._take(question.name)
+            if given is None and question.timeout is None:
+                raise AssertionError(f"the job would wait for ever for the answer to {question.name!r}: call FakeJob.answer")
+            self._outcomes[use] = given and _heard(given, question)
+            del self._changes[use]
+        return self._outcomes[use]
+
+    def _take(self, name: str) -> JobAnswer | None:
+        return self.prepared[name].popleft() if self.prepared[name] else None
+
+    def _store(self, use: str, question: AskedQuestion) -> None:
+        if self.current.pop(use, None):
+            if self._outcomes.pop(use, None) is None:
+                self._take(question.name)  # it has answered the old question
+            self._changes[use] += 1
+            if self._changes[use] == _MAX_CHANGES:
+                del self._changes[use]
+                raise PermanentError("question-changed", f"the question {question.name!r} has changed three times in a row: make its text in a step")
+        self._count_as_step(use)
+        self._count_as_step(f"{use} ↻question {len(self.asked)}")
+        self.current[use] = question
+        self.asked.append(question)
+
+
+def _terms(question: AskedQuestion) -> object:
+    return question.text, set(question.choices), set(question.allow)
+
+
+def _folded(text: str) -> str:
+    return unicodedata.normalize("NFC", text.strip().lower())
+
+
+def _check(question: AskedQuestion) -> None:
+    def fits(text: str, most: int = 200) -> bool:
+        return bool(text.strip()) and len(text.encode()) <= most
+
+    choices = question.choices
+    rules = {
+        "a text of 1 byte to 16 KiB": fits(question.text, 16 << 10),
+        "a name, choices and members of 1 to 200 bytes": all(map(fits, (question.name, *choices, *question.allow))),
+        "at most 20 choices and 100 members": len(choices) <= 20 and len(question.allow) <= 100,
+        "different choices of one line each": len({_folded(each) for each in choices if "\n" not in each.strip()}) == len(choices),
+    }
+    for rule, holds in rules.items():
+        if not holds:
+            raise PermanentError("invalid-question", f"the question {question.name!r} cannot be asked: give it {rule}")
+
+
+def _heard(given: JobAnswer, question: AskedQuestion) -> JobAnswer:
+    """Returns an answer as the first member whom the question allows would give it."""
+    text = next((each for each in question.choices or [given.text] if _folded(each) == _folded(given.text)), "")
+    if not text or (given.comment and not question.choices):
+        wanted = f"one of {list(question.choices)}" if question.choices else "a text and no comment"
+        raise UnibusError("invalid-answer", f"the question {question.name!r} does not take {given.text!r}: answer with {wanted}")
+    member = next(iter(question.allow), "")
+    sender, name = (member, None) if len(member) == len(ENDPOINT) else (given.sender, member or given.sender_name)
+    return JobAnswer(text=text, comment=given.comment, sender=sender, sender_name=name)

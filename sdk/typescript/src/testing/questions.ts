@@ -1,0 +1,97 @@
+import { Buffer } from 'node:buffer';
+import { PermanentError, UnibusError } from '../errors.js';
+import type { AskedQuestion, QuestionStore } from '../flows.js';
+import type { JobAnswer } from '../types.js';
+import { ENDPOINT } from './content.js';
+import { EndlessWait, type StepBudget } from './flows.js';
+
+const MAX_CHANGES = 3;
+
+type Stored = { question: AskedQuestion; changes: number; outcome?: JobAnswer | 'timed-out' };
+
+/** Ends the handler at each new or changed question, and then gives it the next answer that the test has prepared for its name. */
+export class FakeQuestions implements QuestionStore {
+  readonly asked: AskedQuestion[] = [];
+  readonly #prepared = new Map<string, JobAnswer[]>();
+  readonly #current = new Map<string, Stored>();
+  readonly #budget: StepBudget;
+
+  constructor(budget: StepBudget) {
+    this.#budget = budget;
+  }
+
+  prepare(name: string, answer: JobAnswer): void {
+    this.#prepared.set(name, [...(this.#prepared.get(name) ?? []), answer]);
+  }
+
+  async askedNames(): Promise<string[]> {
+    return [...this.#current.keys()];
+  }
+
+  async ask(use: string, question: AskedQuestion): Promise<JobAnswer | undefined | 'asleep'> {
+    check(question);
+    const last = this.#current.get(use);
+    if (!last || (last.outcome !== 'timed-out' && termsOf(last.question) !== termsOf(question))) {
+      this.#store(use, question, last);
+      return 'asleep';
+    }
+    last.outcome ??= this.#decide(question);
+    last.changes = 0;
+    return last.outcome === 'timed-out' ? undefined : last.outcome;
+  }
+
+  #store(use: string, question: AskedQuestion, last: Stored | undefined): void {
+    if (last && !last.outcome) this.#prepared.get(question.name)?.shift(); // it has answered the old question
+    const changes = last ? last.changes + 1 : 0;
+    this.#current.delete(use);
+    if (changes === MAX_CHANGES) {
+      throw new PermanentError('question-changed', `The question '${question.name}' has changed three times in a row: make its text in a step`);
+    }
+    this.#budget.countAsStep(use);
+    this.#budget.countAsStep(`${use} ↻question ${this.asked.length}`);
+    this.#current.set(use, { question, changes });
+    this.asked.push(question);
+  }
+
+  #decide(question: AskedQuestion): JobAnswer | 'timed-out' {
+    const given = this.#prepared.get(question.name)?.shift();
+    if (given) return heard(given, question);
+    if (question.timeoutMs === undefined) throw new EndlessWait(`The job would wait for ever: call answer('${question.name}', text) before run`);
+    return 'timed-out';
+  }
+}
+
+function termsOf({ text, choices, allow }: AskedQuestion): string {
+  return JSON.stringify([text, [...new Set(choices)].sort(), [...new Set(allow)].sort()]);
+}
+
+function folded(text: string): string {
+  return text.trim().toLowerCase().normalize();
+}
+
+function check({ name, text, choices = [], allow = [] }: AskedQuestion): void {
+  const fits = (each: string, most: number) => each.trim() !== '' && Buffer.byteLength(each) <= most;
+  const rules = {
+    'a text of 1 byte to 16 KiB': fits(text, 16 << 10),
+    'a text of whole characters': !/\p{Surrogate}/u.test(text),
+    'a name, choices and members of 1 to 200 bytes': [name, ...choices, ...allow].every((each) => fits(each, 200)),
+    'at most 20 choices and 100 members': choices.length <= 20 && allow.length <= 100,
+    'different choices of one line each': new Set(choices.map(folded).filter((each) => !each.includes('\n'))).size === choices.length,
+  };
+  for (const [rule, holds] of Object.entries(rules)) {
+    if (!holds) throw new PermanentError('invalid-question', `The question '${name}' cannot be asked: give it ${rule}`);
+  }
+}
+
+/** Returns an answer as the first member whom the question allows would give it. */
+function heard(given: JobAnswer, { name, choices = [], allow = [] }: AskedQuestion): JobAnswer {
+  const isFree = choices.length === 0;
+  const text = isFree ? given.text : choices.find((choice) => folded(choice) === folded(given.text));
+  if (!text || (isFree && given.comment)) {
+    const wanted = isFree ? 'a text and no comment' : `one of ${choices.join(', ')}`;
+    throw new UnibusError('invalid-answer', `The question '${name}' does not take '${given.text}': answer with ${wanted}`);
+  }
+  const { senderName = '', ...answer } = { ...given, text };
+  const [member = senderName] = allow;
+  return member.length === ENDPOINT.length ? { ...answer, sender: member } : { ...answer, senderName: member };
+}
