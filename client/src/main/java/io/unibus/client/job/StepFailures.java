@@ -2,6 +2,7 @@ package io.unibus.client.job;
 
 import io.unibus.client.CallException;
 import io.unibus.client.call.CallPart;
+import io.unibus.client.internal.call.HandlerErrors;
 import io.unibus.protocol.frame.MessageType;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -62,7 +63,7 @@ final class StepFailures {
         if (thrown instanceof JobFailureException chosen) {
             return chosen.code() + "\n" + chosen.getMessage();
         }
-        return thrown instanceof CallException chosen && chosen.ran() == CallException.Ran.YES
+        return thrown instanceof CallException chosen && HandlerErrors.isChosen(chosen)
                 ? chosen.code() + "\n" + chosen.getMessage()
                 : CallException.FAILED + "\n" + thrown;
     }
