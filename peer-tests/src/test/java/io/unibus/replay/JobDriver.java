@@ -166,6 +166,9 @@ final class JobDriver {
             }
             shown.add(part.text());
         }
+        if (shown.isEmpty() && !failures.isEmpty()) { // a late follower learns of a gap only from a part after it
+            return;
+        }
         trial.tell("a follower has missed nothing", model -> model.shown(shown));
     }
 

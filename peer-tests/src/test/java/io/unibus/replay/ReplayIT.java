@@ -31,6 +31,9 @@ final class ReplayIT {
     private static final Path SDK = Path.of("..", "sdk").toAbsolutePath();
     private static final int DESCRIBED = 5;
 
+    /** A rare seed, whose retry spawns children anew before it reaches a wait that has timed out. */
+    private static final long RESPAWN_BEFORE_WAIT = 196;
+
     @RegisterExtension
     final TestBus bus = new TestBus();
 
@@ -67,19 +70,25 @@ final class ReplayIT {
     private Interpreter start(String runtime, Path script) throws IOException {
         Path unibus = Files.writeString(
                 directory.resolve("unibus"),
-                "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC io.unibus.node.cli.Main \"$@\"\n");
+                "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" $COMPILER_OPTIONS -XX:+UseSerialGC io.unibus.node.cli.Main \"$@\"\n");
         Files.setPosixFilePermissions(unibus, PosixFilePermissions.fromString("rwx------"));
         ProcessBuilder program = new ProcessBuilder(runtime, script.toString(), bus.profile("worker").file().toString(), unibus.toString());
         program.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        program.environment().put("COMPILER_OPTIONS", System.getProperty("unibus.compiler.options", ""));
         program.environment().put("CLASSPATH", System.getProperty("java.class.path"));
         program.environment().put("PYTHONPATH", SDK.resolve("python/src").toString());
         return ProcessInterpreter.start(program, directory.resolve("interpreter.log"), driver);
     }
 
+    private static LongStream seeds() {
+        Long first = Long.getLong("unibus.seed");
+        return first == null
+                ? LongStream.concat(LongStream.rangeClosed(1, FullTier.size(100, 2_000)), LongStream.of(RESPAWN_BEFORE_WAIT)).distinct()
+                : LongStream.range(first, first + Long.getLong("unibus.seeds", 1));
+    }
+
     private void check(Interpreter interpreter) {
-        long first = Long.getLong("unibus.seed", 1);
-        int count = Integer.getInteger("unibus.seeds", System.getProperty("unibus.seed") == null ? FullTier.size(100, 2_000) : 1);
-        List<Long> seeds = LongStream.range(first, first + count).boxed().toList();
+        List<Long> seeds = seeds().boxed().toList();
         List<Trial> trials = new ArrayList<>();
         try (interpreter) {
             trials.addAll(driver.runAsFakes(interpreter, seeds));
@@ -92,7 +101,7 @@ final class ReplayIT {
         if (!failed.isEmpty()) {
             fail(failed.stream().map(Trial::headline).collect(Collectors.joining("\n", "These handlers break the law:\n", "\n\n"))
                     + failed.stream().limit(DESCRIBED).map(Trial::describe).collect(Collectors.joining("\n")));
-        } else if (count == 1) {
+        } else if (seeds.size() == 1) {
             trials.forEach(trial -> System.out.println(trial.describe()));
         }
     }

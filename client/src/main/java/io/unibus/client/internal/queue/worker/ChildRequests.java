@@ -70,6 +70,8 @@ final class ChildRequests {
     /** The children that this run has asked for, and that the job did not have, by their digests. */
     private final Map<BinaryId, String> added = new ConcurrentHashMap<>();
 
+    private final Set<String> names = ConcurrentHashMap.newKeySet();
+
     ChildRequests(QueueLog log, AttemptWaits waits, NoteCache notes, OnceWarnings warnings) {
         this.log = log;
         this.waits = waits;
@@ -77,8 +79,14 @@ final class ChildRequests {
         this.warnings = warnings;
     }
 
+    /** Returns whether this run has asked for a child so far. */
+    boolean isAskedFor(String name) {
+        return names.contains(name);
+    }
+
     /** Returns the digests of the requests, or fails the job if the names have moved to other requests. */
     Map<String, Digests> check(Map<String, JobRequest> requests) {
+        names.addAll(requests.keySet());
         Map<String, Digests> asked = new LinkedHashMap<>();
         requests.forEach((name, request) -> asked.put(name, digestOf(request)));
         List<LedgerChild> known = waits.look(job -> asked.keySet().stream()

@@ -82,7 +82,7 @@ final class QueuedJob implements IncomingJob {
         this.decisions = new JobDecisions(log, waits, this, stores.notes(), stores.warnings());
         this.childRequests = new ChildRequests(log, waits, stores.notes(), stores.warnings());
         this.joins = new ChildJoins(log, waits, this, decisions);
-        SignalTimeOuts timeOuts = new SignalTimeOuts(waits);
+        SignalTimeOuts timeOuts = new SignalTimeOuts(log, waits, childRequests);
         this.signals = new SignalWaits(log, waits, this, decisions, timeOuts);
         this.questions = new QuestionWaits(log, waits, this, decisions, timeOuts);
         this.emitter = stores.output().emitterOf(job.id(), attempt.token, attempt.decided());

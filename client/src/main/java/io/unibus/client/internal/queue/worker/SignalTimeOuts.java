@@ -16,6 +16,7 @@ final class SignalTimeOuts {
     private static final int STEPS_OF_WAIT = 2;
 
     private final AttemptWaits waits;
+    private final ChildRequests children;
 
     /** The number of steps up to the last action of an earlier run; negative until it is needed. */
     private volatile int finalSteps = -1;
@@ -23,8 +24,9 @@ final class SignalTimeOuts {
     /** The steps that lie between a void time-out and the wait that has replaced it. */
     private final Set<String> voided = ConcurrentHashMap.newKeySet();
 
-    SignalTimeOuts(AttemptWaits waits) {
+SignalTimeOuts(AttemptWaits waits, ChildRequests children) {
         this.waits = waits;
+        this.children = children;
     }
 
     /** Returns whether an earlier run has stored an action after a step. */
@@ -67,6 +69,7 @@ final class SignalTimeOuts {
         long decided = read(waits.look(job -> job.step(name)).orElseThrow(() -> waits.notShown("a step")))
                 .token();
         return waits.look(job -> job.flow().children().stream()
+                .filter(child -> !children.isAskedFor(child.name())) // it precedes the wait, even if a retry has spawned it anew
                 .mapToLong(child -> child.origin().token())
                 .noneMatch(token -> token >= decided && token < job.token()));
     }
