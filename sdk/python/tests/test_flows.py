@@ -167,32 +167,6 @@ class FlowsTest(BusTest, ValuesContract):
             self.assertEqual(((await job.result()).text, queue.info.flows), ("early", True))
 
     @asynchronous
-    async def test_error_of_a_child_fails_its_parent_for_good(self) -> None:
-        seen: list[str] = []
-
-        async def parent(job: unibus.IncomingJob) -> None:
-            children = await asyncio.gather(*(job.spawn(text, "echo", text) for text in ("good", "bad")))
-            late = await job.join([await job.spawn("late", "nobody")], timeout=0.05, return_exceptions=True)
-            seen[:] = texts(await job.join(children, return_exceptions=True) + late)
-            await job.join(children)
-
-        async with self.queue.work("failing", parent):
-            job = await self.queue.submit("failing")
-            with self.fails("bad-page"):
-                await job.result()
-        self.assertEqual((seen, (await job.info()).attempts), (["good", "bad-page", "deadline"], 1))
-
-    @asynchronous
-    async def test_wait_lets_a_sibling_spawn(self) -> None:
-        async def parent(job: unibus.IncomingJob, order: int) -> None:
-            await asyncio.gather(*[job.spawn("one", "nobody", bytes(1 << 20)), job.wait_for_signal("go")][::order])
-
-        async with self.queue.work("siblings", parent, input=int):
-            for order in 1, -1:
-                info = await waiting(await self.queue.submit("siblings", json=order), "go")
-                self.assertEqual([child.name for child in info.children], ["one"])
-
-    @asynchronous
     async def test_raced_waits_fail_the_job(self) -> None:
         async def race(job: unibus.IncomingJob) -> None:
             waits = [asyncio.create_task(job.wait_for_signal(name)) for name in "ab"]

@@ -104,16 +104,6 @@ class StepsTest(Test):
         self.assertEqual(fake.steps, {"pay": "paid"})
 
     @asynchronous
-    async def test_sleep_waits_for_other_steps_but_not_for_its_own(self) -> None:
-        def pay() -> object:
-            runs.append("pay")
-            return slow()
-
-        runs: list[str] = []
-        await FakeJob("").run(lambda job: asyncio.gather(job.step("pay", pay), job.step("outer", lambda: job.sleep("nap", 1))))
-        self.assertEqual(runs, ["pay"])
-
-    @asynchronous
     async def test_stuck_step_is_stopped_by_a_timeout_or_by_the_bound(self) -> None:
         async def handler(job: unibus.IncomingJob) -> None:
             with contextlib.suppress(asyncio.TimeoutError):

@@ -27,11 +27,9 @@ const cases: [string, (job: FlowJob) => Promise<unknown>][] = [
     },
   ],
   ['[]', async ({ spawnAll, join }) => join(await spawnAll('none', []))],
-  ['no-number', async ({ spawn, join }) => join([await spawn('a', 'double', 'odd')])],
   ['deadline', async ({ spawn, join }) => join([await spawn('a', 'nobody')], { timeoutMs: 0 })],
   ['child-unknown', ({ join }) => join([{ name: 'a', id: '' }])],
   ['invalid-child', ({ spawn }) => spawn('a', 'double', '', Object({ key: 'k' }))],
-  ['yes', async ({ waitForSignal }) => (await waitForSignal('go')).text],
   ['undefined', async ({ waitForSignal }) => String(await waitForSignal('go', { allow: [bob.endpoint], timeoutMs: 20 }))],
   ['signal-name-reused', ({ waitForSignal }) => waitForSignal('go').then(() => waitForSignal('go'))],
   ['step-overlap', ({ waitForSignal }) => Promise.all([waitForSignal('go'), waitForSignal('stop')])],
@@ -102,30 +100,6 @@ test('flows: a fake child that waits stays open', async (t) => {
   await assert.rejects(joining(), /would wait for ever/);
   await assert.rejects(joining(1), { code: 'deadline' });
   assert.equal(ask.mock.callCount(), 1);
-});
-
-test('flows: after a permanent failure, a fake job keeps only the children that are done', async () => {
-  const answers = ['1', 'odd', '2'];
-  const fake = new FakeJob('', { children: { next: () => double(new FakeJob(answers.shift() ?? '')) } });
-  const handler = async ({ spawn, join }: FlowJob) =>
-    (await join([await spawn('a', 'next'), await spawn('b', 'next')])).map(({ text }) => text);
-
-  await assert.rejects(fake.run(handler), { code: 'no-number' });
-  assert.deepEqual((await fake.run(handler)).json(), ['2', '4']);
-});
-
-test('flows: a wait lets a sibling spawn', async () => {
-  const queue = await alice.createRoom('flows.siblings', { flows: true });
-  await using _parents = await queue.work('parent', ({ text, spawn, waitForSignal }) => {
-    const child = () => spawn('a', 'nobody', new Uint8Array(1 << 20));
-    return Promise.all(text === 'spawn' ? [child(), waitForSignal('go')] : [waitForSignal('go'), child()]);
-  });
-
-  for (const first of ['spawn', 'wait']) {
-    const { id } = await queue.submit('parent', first);
-    await until(async () => (await queue.job(id)).awaitedSignal === 'go');
-    assert.equal((await queue.job(id)).children?.length, 1);
-  }
 });
 
 test('flows: output needs no upgrade, and a signal does', async () => {

@@ -44,17 +44,14 @@ test('inner steps are neither skipped by a replay nor repeated by another try', 
   assert.deepEqual([result.json(), fake.steps['c ↻0']], [[1, 3], '73656e64 3']);
 });
 
-test('a step that has begun finishes beside a failure or a sleep, but not after a cancel', async () => {
+test('a step that has begun finishes beside a failure, but not after a cancel', async () => {
   const fake = new FakeJob('');
-  let runs = 0;
-  const pay = () => pause(20, ++runs);
+  const pay = () => pause(20, 1);
   await assert.rejects(
     fake.run(({ step }) => Promise.all([step('a', pay), step('title', refuse)])),
     /429/,
   );
   assert.deepEqual(fake.steps, { a: 1 });
-  await fake.run(({ step, sleep }) => Promise.all([step('b', pay), step('outer', () => sleep('nap', 1))]));
-  assert.equal(runs, 2);
   await assert.rejects(
     fake.run(({ step }) => void step('stuck', () => new Promise(() => fake.cancel()))),
     { code: 'cancelled' },

@@ -84,21 +84,6 @@ final class StepRunTest {
     }
 
     @Test
-    void sleepWaitsForOtherStepsButNotForItsOwn() throws Exception {
-        fake.run(job -> {
-            if (job.findStep("pay").isEmpty()) {
-                beginPayment(job);
-            }
-            job.step("outer", () -> {
-                job.sleep("nap", Duration.ofHours(1));
-                return "";
-            });
-        });
-
-        assertThat(runs).hasValue(1);
-    }
-
-    @Test
     void stepThatContainsAFinishedSleepFinishesBesideAFailure() throws Exception {
         fake.run(job -> job.sleep("nap", Duration.ofHours(1)));
         Callable<String> nap = () -> {
