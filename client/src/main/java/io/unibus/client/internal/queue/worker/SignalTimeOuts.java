@@ -1,9 +1,11 @@
 package io.unibus.client.internal.queue.worker;
 
 import io.unibus.client.CallException;
+import io.unibus.client.internal.queue.ledger.LedgerChild;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.log.FrameCache;
+import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import java.util.List;
@@ -15,6 +17,7 @@ final class SignalTimeOuts {
     /** The steps that a wait needs for its deadline and its decision. */
     private static final int STEPS_OF_WAIT = 2;
 
+    private final QueueLog log;
     private final AttemptWaits waits;
     private final ChildRequests children;
 
@@ -24,7 +27,8 @@ final class SignalTimeOuts {
     /** The steps that lie between a void time-out and the wait that has replaced it. */
     private final Set<String> voided = ConcurrentHashMap.newKeySet();
 
-SignalTimeOuts(AttemptWaits waits, ChildRequests children) {
+SignalTimeOuts(QueueLog log, AttemptWaits waits, ChildRequests children) {
+        this.log = log;
         this.waits = waits;
         this.children = children;
     }
@@ -60,18 +64,20 @@ SignalTimeOuts(AttemptWaits waits, ChildRequests children) {
         if (waits.look(LedgerJob::steps).size() + STEPS_OF_WAIT > QueueLimits.MAX_STEPS) {
             return false;
         }
-        if (voided.contains(name)) {
-            return true;
-        }
-        if (!waits.look(job -> isRetriedSince(job, attempt)) || isFollowed(name)) {
-            return false;
-        }
-        long decided = read(waits.look(job -> job.step(name)).orElseThrow(() -> waits.notShown("a step")))
-                .token();
+        RecordRef decision = waits.look(job -> job.step(name)).orElseThrow(() -> waits.notShown("a step"));
+        long decided = read(decision).token();
         return waits.look(job -> job.flow().children().stream()
-                .filter(child -> !children.isAskedFor(child.name())) // it precedes the wait, even if a retry has spawned it anew
+                .filter(child -> !precedes(child, decision))
                 .mapToLong(child -> child.origin().token())
                 .noneMatch(token -> token >= decided && token < job.token()));
+    }
+
+    /** Returns whether a child comes before a wait in the log, or in the handler: a retry may have spawned it anew. */
+    private boolean precedes(LedgerChild child, RecordRef decision) {
+        return children.isAskedFor(child.name())
+                || waits.look(job -> child.result().or(() -> log.live().state().jobOf(child).map(open -> open.source().record())))
+                        .filter(record -> record.position() < decision.position())
+                        .isPresent();
     }
 
     /** Returns whether more handlers have failed since an attempt than the job has used attempts. Only a retry gives those back. */
