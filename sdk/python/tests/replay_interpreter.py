@@ -154,12 +154,15 @@ async def run_fake(content: str) -> str:
     for name in script["signals"]:
         fake.signal(name, "yes")
     try:
-        return (await fake.run(handle)).text
+        result = await fake.run(handle)
     except Exception as error:
         return outcome_of(error)
+    del fakes[script["seed"]]  # it holds a task, and each wait looks at all tasks that exist
+    return result.text
 
 
 async def work(bus: unibus.Bus, room: str) -> str:
+    fakes.clear()
     queue = await bus.room(room)
     for service in "child", "twin":
         await queue.work(service, lambda job: child(job.text))
@@ -172,7 +175,7 @@ async def obey(bus: unibus.Bus, command: str, key: str, argument: str) -> None:
 
 
 async def main() -> None:
-    requests = []
+    requests: set[asyncio.Task[None]] = set()
     lines = asyncio.StreamReader()
     await asyncio.get_running_loop().connect_read_pipe(lambda: asyncio.StreamReaderProtocol(lines), sys.stdin)
     async with unibus.connect(sys.argv[1], executable=sys.argv[2]) as bus:
@@ -181,7 +184,9 @@ async def main() -> None:
             if first in answers:
                 answers.pop(first).set_result(rest)
             else:
-                requests.append(asyncio.create_task(obey(bus, first, *rest.split(" ", 1))))
+                request = asyncio.create_task(obey(bus, first, *rest.split(" ", 1)))
+                requests.add(request)
+                request.add_done_callback(requests.discard)
 
 
 if __name__ == "__main__":
