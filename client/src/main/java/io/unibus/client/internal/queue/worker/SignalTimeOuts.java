@@ -27,7 +27,7 @@ final class SignalTimeOuts {
     /** The steps that lie between a void time-out and the wait that has replaced it. */
     private final Set<String> voided = ConcurrentHashMap.newKeySet();
 
-SignalTimeOuts(QueueLog log, AttemptWaits waits, ChildRequests children) {
+    SignalTimeOuts(QueueLog log, AttemptWaits waits, ChildRequests children) {
         this.log = log;
         this.waits = waits;
         this.children = children;
@@ -62,6 +62,12 @@ SignalTimeOuts(QueueLog log, AttemptWaits waits, ChildRequests children) {
     /** Returns whether the job was retried since an attempt has stored a time-out, which neither a step nor a child follows. */
     boolean isVoid(String name, int attempt) {
         if (waits.look(LedgerJob::steps).size() + STEPS_OF_WAIT > QueueLimits.MAX_STEPS) {
+            return false;
+        }
+        if (voided.contains(name)) {
+            return true;
+        }
+        if (!waits.look(job -> isRetriedSince(job, attempt)) || isFollowed(name)) {
             return false;
         }
         RecordRef decision = waits.look(job -> job.step(name)).orElseThrow(() -> waits.notShown("a step"));
