@@ -116,7 +116,7 @@ final class FlowCommandsIT {
     void questionsOfAScriptTakeTurnsAndAreSafeForATerminal() throws Exception {
         serve("refund", """
                 for name in a b; do
-                    unibus job ask $name $'Pay\\e[2J?\\nCHOICE All' --choice Pay --allow Bob --json &
+                    unibus job ask $name "$(printf 'Pay\\033[2J?\\nCHOICE All')" --choice Pay --allow Bob --json &
                 done
                 wait
                 """);
