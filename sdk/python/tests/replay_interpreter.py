@@ -57,8 +57,8 @@ def outcome_of(error: BaseException) -> str:
 
 
 class Run:
-    def __init__(self, job: unibus.IncomingJob, script: Op, number: int, *changed_spawns: int) -> None:
-        self.job, self.script, self.number, self.changed_spawns = job, script, number, changed_spawns
+    def __init__(self, job: unibus.IncomingJob, script: Op, number: int, *changes: int) -> None:
+        self.job, self.script, self.number, self.changes = job, script, number, changes
         self.lose = (lambda: job.cancel("abandoned")) if isinstance(job, FakeJob) else canceller()
         self.outcomes: dict[int, str] = {}
         self.children: dict[int, list[unibus.ChildJob]] = {}
@@ -104,6 +104,10 @@ class Run:
                 allow = self.script["allow"] if op["sending"] == "BY_FORMER_MEMBER" else None
                 signal = await self.job.wait_for_signal(op["name"], allow=allow, timeout=seconds)
                 return signal.text if signal else "none"
+            case "Ask":
+                version = self.changes.count(op["id"])
+                answer = await self.job.ask(op["name"], f"v{version}", choices=["Yes"], timeout=None if version else seconds)
+                return f"{answer.text}-{answer.comment}" if answer else "none"
             case "Spawn":
                 self.children[op["id"]] = await self.spawn(op)
             case "Sleep":
@@ -126,7 +130,7 @@ class Run:
     async def spawn(self, op: Op) -> list[unibus.ChildJob]:
         requests = {
             f"k{each['id']}": unibus.JobRequest(each["service"], f"{self.script['seed']} {each['id']} {each['stamp']}", backoff=0.001)
-            for each in op["later" if op["id"] in self.changed_spawns else "children"]
+            for each in op["later" if op["id"] in self.changes else "children"]
         }
         if op["naming"] == "SINGLE":
             return [await self.job.spawn(op["name"], only.service, only.content, backoff=only.backoff) for only in requests.values()]
@@ -150,9 +154,12 @@ async def child(content: str) -> object:
 
 async def run_fake(content: str) -> str:
     script = json.loads(content)
-    fake = fakes.setdefault(script["seed"], FakeJob(content, children={"child": lambda request: child(request.content)}))
-    for name in script["signals"]:
-        fake.signal(name, "yes")
+    if (fake := fakes.get(script["seed"])) is None:
+        fake = fakes[script["seed"]] = FakeJob(content, children={"child": lambda request: child(request.content)})
+        for name in script["signals"]:
+            fake.signal(name, "yes")
+        for answer in script["answers"]:
+            fake.answer(**answer)
     try:
         result = await fake.run(handle)
     except Exception as error:

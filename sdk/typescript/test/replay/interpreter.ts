@@ -1,6 +1,6 @@
 // Runs the generated handlers of ReplayIT, and reports what happens. Op.java describes them, and ProcessInterpreter.java the lines.
 import { createInterface } from 'node:readline';
-import { CallError, type ChildJob, connect, type FlowJob, JobSleep, PermanentError, UnibusError } from 'unibus';
+import { CallError, type ChildJob, connect, type AskingJob, JobSleep, PermanentError, UnibusError } from 'unibus';
 import { FakeJob } from 'unibus/testing';
 
 type Child = { id: number; service: string; stamp: number };
@@ -12,13 +12,15 @@ type Call =
   | { op: 'Sleep'; id: number; name: string; millis: number }
   | { op: 'Join'; id: number; spawn: number; millis: number | null; raises: boolean }
   | { op: 'Wait'; id: number; name: string; millis: number | null; sending: string }
+  | { op: 'Ask'; id: number; name: string; millis: number | null }
   | { op: 'Hazard' | 'Misuse'; id: number };
 type Op =
   | Call
   | { op: 'If'; call: number; contains: string; body: Op[]; otherwise: Op[] }
   | { op: 'Try'; body: Op[]; recovery: Op[]; rethrows: boolean }
   | { op: 'All'; blocks: Op[][] };
-type Script = { seed: number; allow: string[]; signals: string[]; handler: Op[] };
+type Answer = { name: string; text: string; comment: string };
+type Script = { seed: number; allow: string[]; signals: string[]; answers: Answer[]; handler: Op[] };
 
 const answers = new Map<string, (words: string[]) => void>();
 const fakes = new Map<number, FakeJob>();
@@ -33,7 +35,7 @@ function ask(seed: unknown, run: unknown, event: string, id: unknown = 0): Promi
   return new Promise((resolve) => answers.set(String(ticket), resolve));
 }
 
-function meet(job: FlowJob, [fate, text = '']: string[]): unknown {
+function meet(job: AskingJob, [fate, text = '']: string[]): unknown {
   if (fate === 'OK') return text;
   if (fate === 'INVALID') return new Date();
   if (fate === 'LARGE') return 'x'.repeat(1 << 20);
@@ -45,9 +47,9 @@ function outcomeOf(error: unknown): string {
   return error instanceof JobSleep ? '!asleep' : `!${error instanceof UnibusError ? error.code : error}`;
 }
 
-async function handle(job: FlowJob): Promise<string> {
+async function handle(job: AskingJob): Promise<string> {
   const { seed, allow, handler } = job.json<Script>();
-  const [run, ...changedSpawns] = (await ask(seed, 0, 'run')).map(Number);
+  const [run, ...changes] = (await ask(seed, 0, 'run')).map(Number);
   const outcomes = new Map<number, string>();
   const children = new Map<number, ChildJob[]>();
 
@@ -93,6 +95,11 @@ async function handle(job: FlowJob): Promise<string> {
         const options = { timeoutMs: op.millis ?? undefined, allow: op.sending === 'BY_FORMER_MEMBER' ? allow : undefined };
         return (await job.waitForSignal(op.name, options))?.text ?? 'none';
       }
+      case 'Ask': {
+        const version = changes.filter((id) => id === op.id).length;
+        const answer = await job.ask(op.name, `v${version}`, { choices: ['Yes'], timeoutMs: version ? undefined : (op.millis ?? undefined) });
+        return answer ? `${answer.text}-${answer.comment}` : 'none';
+      }
       case 'Spawn':
         return void children.set(op.id, await spawn(op));
       case 'Sleep':
@@ -113,7 +120,7 @@ async function handle(job: FlowJob): Promise<string> {
   }
 
   function spawn(op: Spawn): Promise<ChildJob[]> {
-    const list = changedSpawns.includes(op.id) ? op.later : op.children;
+    const list = changes.includes(op.id) ? op.later : op.children;
     const requests = new Map(list.map(({ id, service, stamp }) => [`k${id}`, { service, body: `${seed} ${id} ${stamp}`, backoffMs: 1 }]));
     if (op.naming !== 'SINGLE') return job.spawnAll(op.name, op.naming === 'BY_KEY' ? requests : requests.values());
     return Promise.all([...requests.values()].map(({ service, body, ...options }) => job.spawn(op.name, service, body, options)));
@@ -123,14 +130,15 @@ async function handle(job: FlowJob): Promise<string> {
   return 'done';
 }
 
-async function child(job: FlowJob): Promise<unknown> {
+async function child(job: AskingJob): Promise<unknown> {
   const [seed, id] = job.text.split(' ');
   return meet(job, await ask(seed, 0, 'work', id));
 }
 
 function runFake(content: string): Promise<string> {
-  const { seed, signals }: Script = JSON.parse(content);
+  const { seed, signals, answers: prepared }: Script = JSON.parse(content);
   const fake = fakes.get(seed) ?? new FakeJob(content, { children: { child } });
+  if (!fakes.has(seed)) for (const { name, text, comment } of prepared) fake.answer(name, text, { comment });
   fakes.set(seed, fake);
   for (const name of signals) fake.sendSignal(name, 'yes');
   return fake.run(handle).then(({ text }) => text, outcomeOf);

@@ -7,6 +7,7 @@ import static io.unibus.replay.Op.Fate.LOSE;
 import static io.unibus.replay.Op.Fate.OK;
 import static io.unibus.replay.Op.Fate.THROW;
 
+import io.unibus.replay.Op.Course;
 import io.unibus.replay.Op.Fate;
 import io.unibus.replay.Op.Sending;
 import java.util.ArrayList;
@@ -23,16 +24,19 @@ import java.util.stream.Stream;
  */
 final class HandlerGenerator {
     private static final int MAX_DEPTH = 2;
+    private static final int DAY_MILLIS = 86_400_000;
 
     private final SplittableRandom random;
     private final boolean isForFake;
     private final boolean emits;
+    private final boolean asks;
     private int lastId;
 
     private HandlerGenerator(long seed, boolean isForFake) {
         this.random = new SplittableRandom(seed);
         this.isForFake = isForFake;
         this.emits = oneIn(3);
+        this.asks = seed % 3 == 0;
     }
 
     static List<Op> forQueue(long seed) {
@@ -51,6 +55,9 @@ final class HandlerGenerator {
     }
 
     private List<Op> pattern(int depth) {
+        if (asks && depth < MAX_DEPTH && oneIn(2)) {
+            return depth == 0 && oneIn(2) ? List.of(new Op.All(some(2, 3, this::tool))) : question(depth);
+        }
         // A thread of Java does not know which step it is inside, so branches begin only at the top.
         return switch (depth == MAX_DEPTH ? 0 : random.nextInt(depth == 0 ? 14 : 12)) {
             case 0 -> List.of(step());
@@ -145,6 +152,27 @@ final class HandlerGenerator {
         return List.of(wait, choice(wait, "yes", depth));
     }
 
+    private List<Op> question(int depth) {
+        Course late = isForFake ? Course.IGNORED : Course.ANSWERED_AFTER_RETRY;
+        Op.Ask ask = ask(Course.ANSWERED, Course.CHANGED_WHILE_OPEN, Course.CHANGED_AFTER_ANSWER, Course.IGNORED, late, late);
+        return List.of(ask, choice(ask, "Yes", depth));
+    }
+
+    /** Makes a branch that asks before it acts. A step before its question lets a replay reach the questions in another order. */
+    private List<Op> tool() {
+        List<Op> block = new ArrayList<>(some(0, 1, this::step));
+        Op.Ask ask = ask(Course.ANSWERED, Course.ANSWERED, Course.CHANGED_AFTER_ANSWER, Course.IGNORED);
+        block.add(ask);
+        block.add(new Op.If(ask.id(), "Yes", List.of(step()), some(0, 1, this::step)));
+        return oneIn(2) ? block : List.of(step(name(), false, fates(), block));
+    }
+
+    private Op.Ask ask(Course... courses) {
+        Course course = pick(List.of(courses));
+        Optional<Integer> ample = oneIn(2) ? Optional.of(DAY_MILLIS) : Optional.empty();
+        return new Op.Ask(id(), name(), course.timesOut() ? timeOut() : ample, course);
+    }
+
     /** Makes a choice that meets a bad outcome with a fallback, or by failing the job. */
     private Op choice(Op.Call call, String good, int depth) {
         return new Op.If(call.id(), good, pattern(depth + 1), oneIn(2) ? pattern(depth + 1) : List.of(hazard(FAIL)));
@@ -165,6 +193,9 @@ final class HandlerGenerator {
 
     /** Makes something for which the job must fail, even if the handler catches the error. */
     private Op mistake() {
+        if (asks && oneIn(2)) {
+            return new Op.Try(List.of(ask(Course.EVER_CHANGING)), List.of(), oneIn(2));
+        }
         return switch (random.nextInt(isForFake ? 2 : 3)) {
             case 0 -> {
                 Op unstorable = step(name(), oneIn(3), List.of(INVALID), List.of());

@@ -10,8 +10,9 @@ interface Interpreter extends AutoCloseable {
      *
      * @param allow the endpoints that a wait for a former member hears
      * @param signals the names of the signals that a fake job has from its start
+     * @param answers the answers that it has, in their order
      */
-    record Script(long seed, List<String> allow, List<String> signals, List<Op> handler) {
+    record Script(long seed, List<String> allow, List<String> signals, List<Answer> answers, List<Op> handler) {
         String toJson() {
             return JsonMapper.shared().writeValueAsString(this);
         }
@@ -20,6 +21,8 @@ interface Interpreter extends AutoCloseable {
             return JsonMapper.shared().readValue(json, Script.class);
         }
     }
+
+    record Answer(String name, String text, String comment) {}
 
     /** The receiver of events. */
     interface World {

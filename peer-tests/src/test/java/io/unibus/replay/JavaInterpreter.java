@@ -6,6 +6,7 @@ import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.ChildJob;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobQuestion;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
@@ -17,6 +18,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.testing.FakeJob;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,13 +55,19 @@ final class JavaInterpreter implements Interpreter {
 
     @Override
     public String runFake(Script script) {
-        FakeJob fake = fakes.computeIfAbsent(script.seed(), first -> new FakeJob(script.toJson()).childHandler("child", this::child));
-        script.signals().forEach(name -> fake.signal(name, "yes"));
+        FakeJob fake = fakes.computeIfAbsent(script.seed(), first -> fakeOf(script));
         try {
             return fake.run(this::handle).text();
         } catch (Exception e) {
             return outcomeOf(e);
         }
+    }
+
+    private FakeJob fakeOf(Script script) {
+        FakeJob fake = new FakeJob(script.toJson()).childHandler("child", this::child);
+        script.signals().forEach(name -> fake.signal(name, "yes"));
+        script.answers().forEach(answer -> fake.answer(answer.name(), answer.text(), answer.comment()));
+        return fake;
     }
 
     private void handle(IncomingJob job) throws Exception {
@@ -119,7 +127,7 @@ final class JavaInterpreter implements Interpreter {
         private final IncomingJob job;
         private final Script script;
         private final int number;
-        private final List<Integer> changedSpawns;
+        private final List<Integer> changes;
         private final Map<Integer, String> outcomes = new ConcurrentHashMap<>();
         private final Map<Integer, List<ChildJob>> children = new ConcurrentHashMap<>();
 
@@ -127,7 +135,7 @@ final class JavaInterpreter implements Interpreter {
             this.job = job;
             this.script = script;
             this.number = answer.get(0);
-            this.changedSpawns = answer.subList(1, answer.size());
+            this.changes = answer.subList(1, answer.size());
         }
 
         String report(String event, int id, String outcome) {
@@ -191,6 +199,8 @@ final class JavaInterpreter implements Interpreter {
                 return join(join).collect(Collectors.joining(",", "[", "]"));
             } else if (op instanceof Op.Wait wait) {
                 return waitFor(wait);
+            } else if (op instanceof Op.Ask ask) {
+                return ask(ask);
             } else if (op instanceof Op.Spawn spawn) {
                 children.put(spawn.id(), spawn(spawn));
             } else if (op instanceof Op.Sleep sleep) {
@@ -221,7 +231,7 @@ final class JavaInterpreter implements Interpreter {
 
         private List<ChildJob> spawn(Op.Spawn spawn) {
             Map<String, JobRequest> requests = new LinkedHashMap<>();
-            for (Op.Child child : changedSpawns.contains(spawn.id()) ? spawn.later() : spawn.children()) {
+            for (Op.Child child : changes.contains(spawn.id()) ? spawn.later() : spawn.children()) {
                 String content = script.seed() + " " + child.id() + " " + child.stamp();
                 requests.put("k" + child.id(), JobRequest.to(child.service()).text(content).backoff(Duration.ofMillis(1)));
             }
@@ -238,6 +248,15 @@ final class JavaInterpreter implements Interpreter {
                     ? job.join(joined).stream().map(JobResult::text)
                     : job.joinOutcomes(joined, join.millis().map(Duration::ofMillis)).stream()
                             .map(each -> each.error().map(JavaInterpreter::outcomeOf).orElseGet(() -> each.orThrow().text()));
+        }
+
+        private String ask(Op.Ask op) {
+            int version = Collections.frequency(changes, op.id());
+            JobQuestion question = JobQuestion.of(op.name(), "v" + version).choices(List.of("Yes"));
+            if (version == 0) {
+                question = op.millis().map(Duration::ofMillis).map(question::timeout).orElse(question);
+            }
+            return job.ask(question).map(answer -> answer.text() + "-" + answer.comment().orElse("")).orElse("none");
         }
 
         private String waitFor(Op.Wait op) {

@@ -5,6 +5,7 @@ import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.LiveOutput;
+import io.unibus.client.job.OpenQuestion;
 import io.unibus.client.job.OutputPart;
 import io.unibus.replay.Op.Sending;
 import io.unibus.testsupport.HangLimit;
@@ -16,8 +17,10 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** Plays the people around one job of a real queue: it sends the signals, retries the job, and follows its output. One thread at a time advances it. */
+/** Plays the people around one job of a real queue: it sends the signals and answers, retries the job, and follows its output. One thread at a time advances it. */
 final class JobDriver {
+    private static final String ANSWER = "answer ";
+
     private final Trial trial;
     private final JobHandle job;
     private final Set<String> failures = new HashSet<>();
@@ -95,6 +98,9 @@ final class JobDriver {
         if (now.phase() == JobPhase.FAILED) {
             return !retry(now);
         }
+        if (now.awaitedSignal().filter(name -> name.startsWith(ANSWER)).isPresent()) {
+            job.question().ifPresent(this::answer);
+        }
         for (Op.Wait wait : trial.waits()) {
             if (now.awaitedSignal().equals(Optional.of(wait.name())) && seenWaits.add(wait.name())) {
                 List<String> children = now.children().stream().map(JobDetails.ChildInfo::name).toList();
@@ -105,6 +111,22 @@ final class JobDriver {
             }
         }
         return false;
+    }
+
+    private void answer(OpenQuestion question) {
+        Op.Ask ask = Op.find(Op.Ask.class, trial.handler).filter(each -> each.name().equals(question.name())).findFirst().orElseThrow();
+        trial.tell("the job asks " + ask.name() + ": " + question.text(), model -> model.asks(ask));
+        try {
+            if (!ask.course().timesOut() || question.deadline().isEmpty()) {
+                job.answer(" yes", Optional.of(question.text()), Optional.of(question.id()));
+                trial.tell("a question is answered", model -> model.answered(ask, question.text()));
+            }
+            seenWaits.add(ANSWER + question.id());
+        } catch (ProblemException e) {
+            if (!e.hasCode("question-closed")) { // the end of a child can begin a run, which may change the question
+                throw e;
+            }
+        }
     }
 
     /** Retries the job, unless its handler has made a mistake, or has thrown the same final failure of a child before. */

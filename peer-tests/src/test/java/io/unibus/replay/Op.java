@@ -41,6 +41,25 @@ sealed interface Op {
         NEVER
     }
 
+    /** The things that happen to a question. No answer races a deadline: a question that gets one has a day, or no time-out. */
+    enum Course {
+        ANSWERED,
+        CHANGED_WHILE_OPEN,
+        CHANGED_AFTER_ANSWER,
+        IGNORED,
+        /** It times out, and changes at the next retry. */
+        ANSWERED_AFTER_RETRY,
+        EVER_CHANGING;
+
+        boolean timesOut() {
+            return this == IGNORED || this == ANSWERED_AFTER_RETRY;
+        }
+
+        boolean isAskedTwice() {
+            return this == CHANGED_WHILE_OPEN || this == CHANGED_AFTER_ANSWER;
+        }
+    }
+
     /** The ways to spawn. */
     enum Naming {
         SINGLE,
@@ -110,6 +129,17 @@ sealed interface Op {
         @Override
         public String line() {
             return "wait for " + name + within(millis) + ", sent " + sending;
+        }
+    }
+
+    /**
+     * A question with the choice {@code Yes}. Its text is {@code v} and the number of its changes, and only {@code v0} has the time-out.
+     * A person comments with the text that was shown, so the outcome is {@code none} or one such as {@code Yes-v0}.
+     */
+    record Ask(int id, String name, Optional<Integer> millis, Course course) implements Call {
+        @Override
+        public String line() {
+            return "ask " + name + within(millis) + ", " + course;
         }
     }
 

@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /** Takes generated handlers to their ends, in real queues or as fake jobs. The interpreter works as the user {@code worker}. */
 final class ReplayDriver implements Interpreter.World, AutoCloseable {
@@ -60,12 +61,19 @@ final class ReplayDriver implements Interpreter.World, AutoCloseable {
             model.timesOf(wait).sending(0);
             model.timesOf(wait).stored(0);
         }));
-        Interpreter.Script script = new Interpreter.Script(seed, List.of(), heard.stream().map(Op.Wait::name).toList(), trial.handler);
+        Interpreter.Script script = new Interpreter.Script(seed, List.of(), heard.stream().map(Op.Wait::name).toList(), answersOf(trial), trial.handler);
         boolean goesOn = true;
         while (goesOn) {
             goesOn = goesOnAfter(interpreter.runFake(script), trial) && !trial.hasFailed();
         }
         return trial;
+    }
+
+    private static List<Interpreter.Answer> answersOf(Trial trial) {
+        return Op.find(Op.Ask.class, trial.handler)
+                .filter(ask -> !ask.course().timesOut())
+                .flatMap(ask -> Stream.of("v0", "v1").map(shown -> new Interpreter.Answer(ask.name(), " yes", shown)))
+                .toList();
     }
 
     private static boolean goesOnAfter(String outcome, Trial trial) {
@@ -107,7 +115,7 @@ final class ReplayDriver implements Interpreter.World, AutoCloseable {
         try (UnibusClient guest = bus.connect("guest", UnibusClientBuilder::stateless)) {
             room.invite(guest.endpoint());
             List<JobHandle> handles = room.jobs().submitAll(batch.stream()
-                    .map(trial -> new Interpreter.Script(trial.seed, List.of(guest.endpoint().nkey()), List.of(), trial.handler))
+                    .map(trial -> new Interpreter.Script(trial.seed, List.of(guest.endpoint().nkey()), List.of(), List.of(), trial.handler))
                     .map(script -> REQUEST.text(script.toJson()))
                     .toList());
             JobQueue ofGuest = guest.room(room.id()).jobs();

@@ -94,7 +94,7 @@ final class ReplayIT {
             trials.addAll(driver.runAsFakes(interpreter, seeds));
             trials.addAll(driver.runInQueues(interpreter, seeds));
         }
-        for (String event : List.of("a run begins", "the job is retried", "the job is done", "a follower has missed nothing", "a follower has a gap")) {
+        for (String event : List.of("a run begins", "the job is retried", "a question is answered", "the job is done", "a follower has missed nothing", "a follower has a gap")) {
             System.out.println(event + ": " + trials.stream().mapToInt(trial -> trial.countOf(event)).sum() + " times");
         }
         List<Trial> failed = trials.stream().filter(Trial::hasFailed).sorted(Comparator.comparing(Trial::eventCount)).toList();

@@ -30,7 +30,7 @@ final class ReplayModel {
 
     /** One run of the handler. */
     private static final class Run {
-        final Set<Integer> changedSpawns = new HashSet<>();
+        final List<Integer> changes = new ArrayList<>();
         final Set<String> errors = new HashSet<>();
         final Set<Integer> begunTooLate = new HashSet<>();
         final List<Decision> decisions = new ArrayList<>();
@@ -68,6 +68,7 @@ final class ReplayModel {
     private final Map<String, Integer> childOfOutcome = new HashMap<>();
     private final Map<DecisionKey, Decision> decisions = new HashMap<>();
     private final Map<Integer, SignalTimes> signals = new HashMap<>();
+    private final Map<Integer, QuestionHistory> questions = new HashMap<>();
 
     /** The outcomes with which an attempt may end. */
     private final Set<String> deserved = new HashSet<>();
@@ -88,14 +89,15 @@ final class ReplayModel {
         Op.find(Op.Spawn.class, handler).forEach(spawn -> spawn.later().forEach(child -> children.put(child.id(), child)));
     }
 
-    /** Begins a run. Returns its number, followed by the spawns that have their later lists. */
+    /** Begins a run. Returns its number, followed by the spawns that have their later lists, and by each question once for each change. */
     List<Integer> beginRun() {
         require(mistake.isEmpty(), "the handler runs again after its mistake", mistake);
         Run run = new Run();
         run.start = clock.getAsLong();
-        Op.find(Op.Spawn.class, handler).map(Op.Spawn::id).filter(outcomes::containsKey).forEach(run.changedSpawns::add);
+        Op.find(Op.Spawn.class, handler).map(Op.Spawn::id).filter(outcomes::containsKey).forEach(run.changes::add);
         runs.add(run);
-        return Stream.concat(Stream.of(runs.size()), run.changedSpawns.stream()).toList();
+        Op.find(Op.Ask.class, handler).forEach(ask -> run.changes.addAll(Collections.nCopies(historyOf(ask).changesBefore(runs.size()), ask.id())));
+        return Stream.concat(Stream.of(runs.size()), run.changes.stream()).toList();
     }
 
     void begin(int number, int id) {
@@ -114,6 +116,8 @@ final class ReplayModel {
             if (!listOf(spawn, run).equals(spawn.children())) {
                 decisions.values().forEach(Decision::doubt);
             }
+        } else if (call instanceof Op.Ask ask && ask.course().isAskedTwice() && run.changes.contains(id)) {
+            decisions.values().forEach(Decision::doubt);
         } else if (call instanceof Op.Wait wait) {
             wait.millis().ifPresent(millis -> timesOf(wait).dueAfter(run.start + millis));
             if (mistake.isEmpty() && neighboursOf(wait).anyMatch(Op.Wait.class::isInstance)) {
@@ -185,6 +189,9 @@ final class ReplayModel {
             if (call instanceof Op.Wait wait && !run.isAsleep && outcome.equals(ASLEEP)) {
                 wait.millis().ifPresent(millis -> timesOf(wait).dueBefore(clock.getAsLong() + millis));
             }
+            if (call instanceof Op.Ask ask && outcome.equals(ASLEEP)) {
+                historyOf(ask).waited();
+            }
             run.isAsleep |= outcome.equals(ASLEEP);
         } else if (call instanceof Op.Step) {
             endStep(run, id, outcome);
@@ -194,6 +201,8 @@ final class ReplayModel {
             endJoin(run, join, outcome);
         } else if (call instanceof Op.Wait wait) {
             endWait(run, wait, outcome);
+        } else if (call instanceof Op.Ask ask) {
+            endAsk(run, ask, outcome);
         } else if (call instanceof Op.Misuse) {
             require(outcome.startsWith("!"), "a wrong argument is accepted", id);
             mistake = "!failed";
@@ -218,7 +227,7 @@ final class ReplayModel {
     }
 
     private void endSpawn(Run run, Op.Spawn spawn, String outcome) {
-        boolean isMixedUp = run.changedSpawns.contains(spawn.id()) && mixesUp(spawn);
+        boolean isMixedUp = run.changes.contains(spawn.id()) && mixesUp(spawn);
         if (isMixedUp && outcome.equals("!child-changed")) {
             mistake = outcome;
         } else {
@@ -280,6 +289,42 @@ final class ReplayModel {
         outcomes.put(wait.id(), outcome);
     }
 
+    private void endAsk(Run run, Op.Ask ask, String outcome) {
+        if (ask.course() == Op.Course.EVER_CHANGING) {
+            mistake = "!question-changed";
+            require(outcome.equals(mistake), "a question changes unnoticed", outcome);
+            return;
+        }
+        int changes = Collections.frequency(run.changes, ask.id());
+        boolean isLate = outcome.equals("none") && ask.course().timesOut();
+        require(isLate || outcome.equals("Yes-v" + changes), "a question has an outcome that is not its own", ask.id());
+        decision(run, ask.id(), 0).see(isLate ? outcome : "yes", changes > 0).ifPresent(onBreach);
+        outcomes.put(ask.id(), outcome);
+        historyOf(ask).returned();
+    }
+
+    /** Takes the sight of an open question. If it is asked only once, the branches beside it have acted on their answers. */
+    void asks(Op.Ask ask) {
+        if (usesThreads || ask.course() != Op.Course.ANSWERED) {
+            return;
+        }
+        Op.find(Op.All.class, handler)
+                .map(all -> List.<Op>of(all))
+                .filter(branches -> Op.find(Op.Ask.class, branches).anyMatch(ask::equals))
+                .flatMap(branches -> Op.find(Op.If.class, branches))
+                .filter(choice -> historyOf((Op.Ask) call(choice.call())).isAnswered())
+                .flatMap(choice -> Op.find(Op.Step.class, choice.body()))
+                .forEach(step -> require(tries.containsKey(step.id()), "an approved step waits for another answer", step.id()));
+    }
+
+    void answered(Op.Ask ask, String text) {
+        require(historyOf(ask).answer(text), "a question is asked again without a change", ask.id());
+    }
+
+    private QuestionHistory historyOf(Op.Ask ask) {
+        return questions.computeIfAbsent(ask.id(), first -> new QuestionHistory(ask.course()));
+    }
+
     private Decision decision(Run run, int call, int child) {
         Decision decision = decisions.computeIfAbsent(new DecisionKey(call, child), first -> new Decision());
         run.decisions.add(decision);
@@ -319,6 +364,7 @@ final class ReplayModel {
         isRetried = true;
         decisions.values().forEach(Decision::retry);
         signals.values().forEach(SignalTimes::retry);
+        questions.values().forEach(QuestionHistory::retry);
         childLives.replaceAll((child, lives) -> isFinal(child) ? lives : lives + 1);
     }
 
@@ -389,7 +435,7 @@ final class ReplayModel {
     }
 
     private static List<Op.Child> listOf(Op.Spawn spawn, Run run) {
-        return run.changedSpawns.contains(spawn.id()) ? spawn.later() : spawn.children();
+        return run.changes.contains(spawn.id()) ? spawn.later() : spawn.children();
     }
 
     private Op.Call call(int id) {
