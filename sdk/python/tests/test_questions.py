@@ -105,7 +105,9 @@ class QuestionsTest(BusTest):
         async with queue.work("pay", handler):
             job = await bobs.submit("pay")
             first = await open_question(job)
-            self.assertEqual((first.job, first.name, first.choices, first.allow, first.may_answer), (job.id, "a", ("Yes", "No"), ("bob",), True))
+            self.assertEqual(
+                (first.job, first.name, first.choices, first.allow, first.may_answer), (job.id, "a", ("Yes", "No"), ("bob",), True)
+            )
             self.assertEqual([(each.id, each.may_answer) for each in await queue.questions()], [(first.id, False)])
             with self.fails("invalid-answer"):
                 await job.answer("maybe")

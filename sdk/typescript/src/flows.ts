@@ -119,7 +119,9 @@ export function flowsOf(queue: FlowStore, questions: QuestionStore, currentRun: 
   const ask = async (name: string, text: string, options: AskOptions = {}) => {
     const { choices, allow } = options;
     if (Array.isArray(options) || ![[name, text], choices ?? [], allow ?? []].every(isStrings)) {
-      throw wrongArgument(new TypeError(`The question '${name}' needs strings as its name and text, and arrays of them in { choices, allow }`));
+      throw wrongArgument(
+        new TypeError(`The question '${name}' needs strings as its name and text, and arrays of them in { choices, allow }`),
+      );
     }
     if (allow?.length === 0) throw wrongArgument(new RangeError(`Nobody could answer '${name}': allow a member, or leave out allow`));
     const question = { name, text, ...(choices && { choices: [...choices] }), ...(allow && { allow: [...allow] }), ...checked(options) };

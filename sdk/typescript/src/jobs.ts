@@ -6,7 +6,19 @@ import type { Copies } from './files.js';
 import type { WithJson } from './json.js';
 import { decodeStep } from './steps.js';
 import type { Stream } from './streams.js';
-import type { Abortable, Body, ChildInfo, Content, Job, JobContent, JobQuestion, JobRequest, JobResult, OutputPart, SignalInfo } from './types.js';
+import type {
+  Abortable,
+  Body,
+  ChildInfo,
+  Content,
+  Job,
+  JobContent,
+  JobQuestion,
+  JobRequest,
+  JobResult,
+  OutputPart,
+  SignalInfo,
+} from './types.js';
 import { decode, encode, encodeBody, type Fields } from './wire.js';
 
 const BATCH_JOBS = 1000;
@@ -100,7 +112,12 @@ export async function jobParams({ body, ...options }: JobRequest, contents: Cont
   return params;
 }
 
-export async function submitAll(room: JobRoom, copies: Copies, requests: Iterable<JobRequest>, options?: Abortable): Promise<AskingJobHandle[]> {
+export async function submitAll(
+  room: JobRoom,
+  copies: Copies,
+  requests: Iterable<JobRequest>,
+  options?: Abortable,
+): Promise<AskingJobHandle[]> {
   const { request, contents } = room;
   const batches = await inBatches(requests, contents, copies); // first, so that a TypeError leaves nothing stored
   const accepted: AskingJobHandle[] = [];

@@ -3,7 +3,7 @@ import { type Files, filesOf, withCopies } from './files.js';
 import type { Gateway } from './gateway.js';
 import { type Around, around, type Hook, type Operation } from './hook.js';
 import type { AskingJob, JsonCall } from './incoming.js';
-import { type Change, type JobFields, type AskingJobHandle, type JobRoom, jobOf, jobParams, type RoomRequest, submitAll } from './jobs.js';
+import { type AskingJobHandle, type Change, type JobFields, type JobRoom, jobOf, jobParams, type RoomRequest, submitAll } from './jobs.js';
 import type { WithJson } from './json.js';
 import { type InputOption, withInput } from './schema.js';
 import type { ErrorListener, Service, Services } from './services.js';

@@ -116,25 +116,25 @@ export class StepRun {
   }
 
   async #send<T>(use: Use, body: (stored: string) => Promise<T>): Promise<T> {
-      const isWait = use.kind !== 'spawn';
-      use.isClosed = true;
-      await this.#awaitSteps(isWait ? WORK_MS : FINISH_MS);
-      while (isWait && this.#isSpawning()) {
-        await this.#changed.promise;
-        await this.#awaitSteps();
+    const isWait = use.kind !== 'spawn';
+    use.isClosed = true;
+    await this.#awaitSteps(isWait ? WORK_MS : FINISH_MS);
+    while (isWait && this.#isSpawning()) {
+      await this.#changed.promise;
+      await this.#awaitSteps();
+    }
+    this.#checkRunning();
+    await this.failures.store();
+    if (isWait) this.#logRepeatable();
+    try {
+      return await body(use.stored);
+    } catch (error) {
+      if (isWait && error instanceof JobSleep) void this.#becomeLate();
+      if (error instanceof CallError && FATAL.includes(error.code)) {
+        this.failures.fatal = new PermanentError(error.code, error.message);
       }
-      this.#checkRunning();
-      await this.failures.store();
-      if (isWait) this.#logRepeatable();
-      try {
-        return await body(use.stored);
-      } catch (error) {
-        if (isWait && error instanceof JobSleep) void this.#becomeLate();
-        if (error instanceof CallError && FATAL.includes(error.code)) {
-          this.failures.fatal = new PermanentError(error.code, error.message);
-        }
-        throw error;
-      }
+      throw error;
+    }
   }
 
   emittingStep(): PartSource {
@@ -230,7 +230,8 @@ export class StepRun {
 
   /** Returns the pause that may be about to end the run, and would not wait for a new use. */
   #holderOf(name: string, kind: Use['kind']): Use | undefined {
-    if ((kind !== 'step' && kind !== 'spawn') || this.#open.has(name) || this.#outer().some((use) => this.#isWorking(use))) return undefined;
+    if ((kind !== 'step' && kind !== 'spawn') || this.#open.has(name) || this.#outer().some((use) => this.#isWorking(use)))
+      return undefined;
     return [...this.#open.values()].find((use) => use.isClosed && use.kind !== kind);
   }
 

@@ -13,7 +13,11 @@ function print(name: string, fact: string): void {
   const plain = fact.replace(/WithJson<(\w+)>( & LargeContent)?/g, '$1');
   if (plain !== fact) print(name, plain);
   // It only gives these handles and jobs, and never takes one, so each keeps the promise of the type that it extends.
-  const older = fact.replace(/^(returns .*)\bJobHandle/, '$1Job').replace(/(^extends |\(job: )FlowJob/, '$1QueueJob').replace(/^(returns .*)AskingJobHandle/, '$1JobHandle').replace(/(^extends |\((?:job|child): )AskingJob/, '$1FlowJob');
+  const older = fact
+    .replace(/^(returns .*)\bJobHandle/, '$1Job')
+    .replace(/(^extends |\(job: )FlowJob/, '$1QueueJob')
+    .replace(/^(returns .*)AskingJobHandle/, '$1JobHandle')
+    .replace(/(^extends |\((?:job|child): )AskingJob/, '$1FlowJob');
   if (older !== fact) print(name, older);
 }
 

@@ -50,7 +50,10 @@ test('questions: mistakes fail the job although they are caught', async () => {
     'step-overlap': ({ ask, waitForSignal }) => Promise.all([ask('a', 'Pay?'), waitForSignal('b')]),
   };
   for (const [code, mistake] of Object.entries(mistakes)) {
-    await assert.rejects(new FakeJob('').run((job) => mistake(job).catch(String)), { code });
+    await assert.rejects(
+      new FakeJob('').run((job) => mistake(job).catch(String)),
+      { code },
+    );
   }
   await assert.rejects(new FakeJob('').ask('a', 'Pay?', Object(['Yes'])), TypeError);
 });
@@ -69,7 +72,10 @@ test('questions: people see and answer them in turn', async () => {
   const [first] = await queue.questions();
   assert(first);
   const { id, askedAt, dueAt, ...terms } = first;
-  assert.deepEqual({ ...terms, timeoutMs: Number(dueAt) - Number(askedAt) }, { job: job.id, service: 'pay', name: 'a', text: 'Pay?', mayAnswer: false, ...options });
+  assert.deepEqual(
+    { ...terms, timeoutMs: Number(dueAt) - Number(askedAt) },
+    { job: job.id, service: 'pay', name: 'a', text: 'Pay?', mayAnswer: false, ...options },
+  );
   await assert.rejects(job.answer('maybe'), { code: 'invalid-answer' });
   names.reverse();
   assert(await job.answer('yes', { comment: 'gladly', question: id }));

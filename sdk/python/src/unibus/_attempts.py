@@ -233,12 +233,18 @@ class IncomingJob(_JobFields):
         return await attempt.run.pause(f"signal {name}", "wait", lambda stored: attempt.flows.signal(stored, name, senders, timeout_ms))
 
     @overload
-    async def ask(self, name: str, text: str, *, choices: Iterable[str] = (), allow: Iterable[str] | None = None, timeout: None = None) -> JobAnswer: ...
+    async def ask(
+        self, name: str, text: str, *, choices: Iterable[str] = (), allow: Iterable[str] | None = None, timeout: None = None
+    ) -> JobAnswer: ...
 
     @overload
-    async def ask(self, name: str, text: str, *, choices: Iterable[str] = (), allow: Iterable[str] | None = None, timeout: float) -> JobAnswer | None: ...
+    async def ask(
+        self, name: str, text: str, *, choices: Iterable[str] = (), allow: Iterable[str] | None = None, timeout: float
+    ) -> JobAnswer | None: ...
 
-    async def ask(self, name: str, text: str, *, choices: Iterable[str] = (), allow: Iterable[str] | None = None, timeout: float | None = None) -> JobAnswer | None:
+    async def ask(
+        self, name: str, text: str, *, choices: Iterable[str] = (), allow: Iterable[str] | None = None, timeout: float | None = None
+    ) -> JobAnswer | None:
         """Asks a person, and returns the answer, or `None` after `timeout` seconds. Until then, it frees the worker as `sleep` does.
 
         The answer is one of the `choices`, or free text without them. It hears the room's owners, or the names and endpoints of `allow`.

@@ -232,7 +232,12 @@ export class FakeJob implements AskingJob {
    */
   answer(name: string, text: string, options: { comment?: string } = {}): void {
     const comment = options.comment?.trim();
-    this.#questions.prepare(name, { text: text.trim(), ...(comment && { comment }), sender: this.submitter, senderName: this.submitterName });
+    this.#questions.prepare(name, {
+      text: text.trim(),
+      ...(comment && { comment }),
+      sender: this.submitter,
+      senderName: this.submitterName,
+    });
   }
 
   /**

@@ -45,7 +45,10 @@ export class FakeQuestions implements QuestionStore {
     const changes = last ? last.changes + 1 : 0;
     this.#current.delete(use);
     if (changes === MAX_CHANGES) {
-      throw new PermanentError('question-changed', `The question '${question.name}' has changed three times in a row: make its text in a step`);
+      throw new PermanentError(
+        'question-changed',
+        `The question '${question.name}' has changed three times in a row: make its text in a step`,
+      );
     }
     this.#budget.countAsStep(use);
     this.#budget.countAsStep(`${use} ↻question ${this.asked.length}`);
@@ -56,7 +59,8 @@ export class FakeQuestions implements QuestionStore {
   #decide(question: AskedQuestion): JobAnswer | 'timed-out' {
     const given = this.#prepared.get(question.name)?.shift();
     if (given) return heard(given, question);
-    if (question.timeoutMs === undefined) throw new EndlessWait(`The job would wait for ever: call answer('${question.name}', text) before run`);
+    if (question.timeoutMs === undefined)
+      throw new EndlessWait(`The job would wait for ever: call answer('${question.name}', text) before run`);
     return 'timed-out';
   }
 }

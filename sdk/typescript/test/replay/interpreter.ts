@@ -1,6 +1,6 @@
 // Runs the generated handlers of ReplayIT, and reports what happens. Op.java describes them, and ProcessInterpreter.java the lines.
 import { createInterface } from 'node:readline';
-import { CallError, type ChildJob, connect, type AskingJob, JobSleep, PermanentError, UnibusError } from 'unibus';
+import { type AskingJob, CallError, type ChildJob, connect, JobSleep, PermanentError, UnibusError } from 'unibus';
 import { FakeJob } from 'unibus/testing';
 
 type Child = { id: number; service: string; stamp: number };
@@ -97,7 +97,10 @@ async function handle(job: AskingJob): Promise<string> {
       }
       case 'Ask': {
         const version = changes.filter((id) => id === op.id).length;
-        const answer = await job.ask(op.name, `v${version}`, { choices: ['Yes'], timeoutMs: version ? undefined : (op.millis ?? undefined) });
+        const answer = await job.ask(op.name, `v${version}`, {
+          choices: ['Yes'],
+          timeoutMs: version ? undefined : (op.millis ?? undefined),
+        });
         return answer ? `${answer.text}-${answer.comment}` : 'none';
       }
       case 'Spawn':

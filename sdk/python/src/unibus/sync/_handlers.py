@@ -249,12 +249,18 @@ class IncomingJob(_attempts._JobFields, _Twinned[_attempts.IncomingJob], _Cancel
         return run_here(self._twin.wait_for_signal(name, allow=allow, timeout=timeout))
 
     @overload
-    def ask(self, name: str, text: str, *, choices: Iterable[str] = (), allow: Iterable[str] | None = None, timeout: None = None) -> JobAnswer: ...
+    def ask(
+        self, name: str, text: str, *, choices: Iterable[str] = (), allow: Iterable[str] | None = None, timeout: None = None
+    ) -> JobAnswer: ...
 
     @overload
-    def ask(self, name: str, text: str, *, choices: Iterable[str] = (), allow: Iterable[str] | None = None, timeout: float) -> JobAnswer | None: ...
+    def ask(
+        self, name: str, text: str, *, choices: Iterable[str] = (), allow: Iterable[str] | None = None, timeout: float
+    ) -> JobAnswer | None: ...
 
-    def ask(self, name: str, text: str, *, choices: Iterable[str] = (), allow: Iterable[str] | None = None, timeout: float | None = None) -> JobAnswer | None:
+    def ask(
+        self, name: str, text: str, *, choices: Iterable[str] = (), allow: Iterable[str] | None = None, timeout: float | None = None
+    ) -> JobAnswer | None:
         """Asks a person like `unibus.IncomingJob.ask`."""
         return run_here(self._twin.ask(name, text, choices=choices, allow=allow, timeout=timeout))
 

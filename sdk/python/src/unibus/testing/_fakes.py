@@ -202,7 +202,9 @@ class FakeJob(IncomingJob):
 
     def answer(self, name: str, text: str, comment: str | None = None) -> None:
         """Answers the open or the next question of a name, once. The sender is the first member whom it allows, or else the submitter."""
-        given = JobAnswer(text=text.strip(), comment=(comment or "").strip() or None, sender=self.submitter, sender_name=self.submitter_name)
+        given = JobAnswer(
+            text=text.strip(), comment=(comment or "").strip() or None, sender=self.submitter, sender_name=self.submitter_name
+        )
         self._attempt.flows.questions.prepared[name].append(given)
 
     def signal(

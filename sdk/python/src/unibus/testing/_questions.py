@@ -50,7 +50,9 @@ class FakeQuestions:
             self._changes[use] += 1
             if self._changes[use] == _MAX_CHANGES:
                 del self._changes[use]
-                raise PermanentError("question-changed", f"the question {question.name!r} has changed three times in a row: make its text in a step")
+                raise PermanentError(
+                    "question-changed", f"the question {question.name!r} has changed three times in a row: make its text in a step"
+                )
         self._count_as_step(use)
         self._count_as_step(f"{use} ↻question {len(self.asked)}")
         self.current[use] = question
