@@ -125,6 +125,9 @@ final class QuestionPromisesTest {
                 .map(name -> new String(job.stepValue(name).orElseThrow().bytes(), StandardCharsets.UTF_8))
                 .containsExactly("Refund 48?", "Refund 480?", "Decline");
         assertThat(job.stepValue("absent")).isEmpty();
+
+answer(job, "refund");
+assertFails("question-changed", job);
     }
 
     @Test

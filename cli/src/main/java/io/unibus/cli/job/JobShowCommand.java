@@ -135,7 +135,7 @@ final class JobShowCommand extends JobRoomCommand {
         job.due().ifPresent(due -> table.row("DUE", JobCells.time(due)));
         job.ended().ifPresent(ended -> table.row("ENDED", JobCells.time(ended)));
         job.progress().ifPresent(progress -> table.row("PROGRESS", progress));
-        job.steps().forEach(name -> QuestionRows.addStep(table, handle, name));
+        QuestionRows.addSteps(table, handle, job.steps());
         handle.question().ifPresent(question -> QuestionRows.addQuestion(table, question));
         job.children().forEach(child -> table.row("CHILD", JobCells.child(child)));
         job.signals()

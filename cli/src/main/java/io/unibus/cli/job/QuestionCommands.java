@@ -7,9 +7,10 @@ import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PipeWatcher;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.cli.terminal.TextTable;
+import io.unibus.client.ClientException;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
-import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.OpenQuestion;
@@ -96,7 +97,7 @@ final class QuestionCommands {
                     }
                 }
                 lastSeen.values().removeIf(seen -> seen < round - REMEMBERED_ROUNDS);
-            } catch (UnreachableException e) {
+            } catch (ClientException e) { if (!ClientFailures.isTransient(e)) { throw e; }
                 notices().tell("cannot list the questions, and will try again: " + e.getMessage());
             }
         }

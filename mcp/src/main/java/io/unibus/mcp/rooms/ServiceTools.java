@@ -23,6 +23,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -108,8 +109,7 @@ final class ServiceTools {
     }
 
     JsonMap signalJob(ToolArguments arguments) throws InterruptedException {
-        if (!find(jobsOf(arguments), arguments)
-                .signal(arguments.text("name"), MessageType.TEXT, arguments.smallText("text"))) {
+        if (!send(find(jobsOf(arguments), arguments), arguments.text("name"), arguments.smallText("text"))) {
             throw new ToolException(
                     "signal-repeated", "You have sent this job a signal of that name before. Only that one counts.");
         }
@@ -118,7 +118,13 @@ final class ServiceTools {
                 .with("next", "The job decides whom it hears. Use `read` with job_id to see whether it goes on."));
     }
 
-    private JobQueue jobsOf(ToolArguments arguments) throws InterruptedException {
+    /** Sends a signal. One for the open question is checked like any answer. */
+private static boolean send(JobHandle job, String name, byte[] text) {
+ Optional<String> question = job.question().map(OpenQuestion::id).filter(name::contains);
+ return question.isPresent() ? job.answer(new String(text, StandardCharsets.UTF_8), Optional.empty(), question) : job.signal(name, MessageType.TEXT, text);
+}
+
+private JobQueue jobsOf(ToolArguments arguments) throws InterruptedException {
         return access.room(arguments.text("room")).bus().jobs();
     }
 
