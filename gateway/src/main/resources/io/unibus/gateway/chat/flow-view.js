@@ -8,8 +8,19 @@ import { button, el, routeLink } from './dom.js';
 /** The phases that most need attention come first, as in JobSearch.java. */
 const CHILD_ORDER = ['failed', 'delayed', 'running', 'waiting', 'cancelled', 'done'];
 
-/** @param {Pick<Job, 'waits_for' | 'awaited_signal'>} job */
-export function waitWords({ waits_for, awaited_signal }) {
+/**
+ * Returns whether a signal belongs to a question of the job. A row of the list has no steps, so there the name decides.
+ * @param {string | undefined} signal
+ * @param {Pick<Job, 'steps'>} job
+ */
+export function isAnswer(signal, { steps }) {
+  const id = signal?.match(/^answer ([0-9a-f]{32})/)?.[1];
+  return id !== undefined && (steps?.some((step) => step.endsWith(` ↻${id}`)) ?? true);
+}
+
+/** @param {Job} job */
+export function waitWords({ waits_for, awaited_signal, steps }) {
+  if (isAnswer(awaited_signal, { steps })) return ['Waits for an answer'];
   if (waits_for === 'signal') return ['Waits for the signal ', el('bdi', 'name', awaited_signal)];
   return [waits_for === 'children' ? 'Waits for its children' : 'Waits for space in the queue'];
 }

@@ -4,9 +4,10 @@ import { pieceOf } from './content.js';
 import { contentView } from './content-view.js';
 import { confirmAction } from './dialogs.js';
 import { actionButton, button, byId, el, fill, moment, route, routeLink } from './dom.js';
-import { allChildren } from './flow-view.js';
+import { allChildren, isAnswer } from './flow-view.js';
 import { showOutput } from './output-view.js';
 import { showWait } from './signal-form.js';
+import { showSteps } from './step-view.js';
 
 /** @import { Child } from './dom.js' */
 /** @import { Poll } from './poll.js' */
@@ -62,7 +63,7 @@ export function jobActions(room, job, me, problem) {
 export function showJob(room, id, me) {
   const { queue, info } = room;
   const job = queue.job.isAnswered ? queue.job.value : undefined;
-  const problem = queue.job.isAnswered && queue.job.problem;
+  const problem = queue.job.isAnswered && (queue.job.problem || room.questions.poll.problem);
   fill(byId('job-back'), info.room_id, () => [routeLink({ room: info.room_id }, '← All jobs')]);
   fill(byId('job-problem'), [id, problem], () => [problem && `The job could not be read: ${problem}`]);
   const state = [job?.id, job?.phase, job?.cancelling];
@@ -74,8 +75,9 @@ export function showJob(room, id, me) {
   fill(byId('job-actions'), [state, room.isOwner(me)], () => (job ? jobActions(room, job, me, byId('job-problem')) : []));
   const facts = job && { ...job, progress: undefined, steps: undefined, children: undefined };
   fill(byId('job-facts'), facts, () => (job ? factsOf(room, job) : []));
-  const { errors = [], steps = [], children = [], signals = [], progress } = job ?? {};
-  showWait(room, job, me);
+  const { errors = [], children = [], progress } = job ?? {};
+  const signals = job?.signals?.filter(({ name }) => !isAnswer(name, job)) ?? [];
+  showWait(room, job && isAnswer(job.awaited_signal, job) ? undefined : job, me);
   showOutput(queue.output);
   section('children', children.length > 0 && children, () => allChildren(room, children));
   section('signals', signals.length > 0 && signals, () =>
@@ -85,7 +87,7 @@ export function showJob(room, id, me) {
   );
   section('errors', errors.length > 0 && errors, () => [el('ul', '', ...errors.toReversed().map(errorRow))]);
   section('progress', progress, () => [el('bdi', '', progress)]);
-  section('steps', steps.length > 0 && steps, () => [el('ol', '', ...steps.map((step) => el('li', '', el('bdi', '', step))))]);
+  showSteps(room, job);
   contentSection('content', room, job, queue.content);
   const headers = Object.entries((job && queue.content.isAnswered && queue.content.value?.headers) || {});
   section('headers', headers.length > 0 && headers, () => [el('dl', '', ...headers.map(fact))]);

@@ -6,6 +6,7 @@ import { invite } from './dialogs.js';
 import { byId, route } from './dom.js';
 import { showUploads } from './file-input.js';
 import { Gateway, GatewayError, pause } from './gateway.js';
+import { guardingAnswers } from './question-list.js';
 import { Room } from './room.js';
 import { showStage } from './stage.js';
 import { showConnection, showHead, showRooms } from './status.js';
@@ -16,6 +17,7 @@ import { showConnection, showHead, showRooms } from './status.js';
 /** The number of rooms that count new messages before they are opened. */
 const FOLLOWED_ROOMS = 20;
 const FRAME_MS = 30;
+const COUNT_MS = 5_000;
 
 const gateway = new Gateway(onFeedState, onEvent);
 /** @type {Map<string, Room>} */
@@ -29,6 +31,7 @@ let listProblem = '';
 let isDue = false;
 let listing = Promise.resolve();
 let isListingDue = false;
+let isCounting = false;
 
 const fragment = () => new URLSearchParams(location.hash.slice(1));
 
@@ -40,12 +43,21 @@ function changed() {
 
 function show() {
   isDue = false;
+  guardingAnswers(draw);
+}
+
+function draw() {
   const sorted = [...rooms.values()].sort((a, b) => a.info.subject.localeCompare(b.info.subject));
   current = sorted.find((room) => room.info.room_id === fragment().get('room')) ?? current ?? (hasList ? sorted[0] : undefined);
   if (current) current.wantsTalk = fragment().get('view') === 'talk';
   for (const room of sorted.filter((each) => each.isUsable).slice(0, FOLLOWED_ROOMS)) room.follow();
   current?.follow();
-  for (const room of sorted) room.queue.keepOutputOf(room === current && room.showsJobs ? fragment().get('job') : null);
+  for (const room of sorted) {
+    const jobId = room === current && room.showsJobs ? fragment().get('job') : null;
+    room.queue.keepOutputOf(jobId);
+    room.questions.job = jobId;
+  }
+  if (sorted.some((room) => room.isUsable && room.info.queue && !room.questions.poll.isAnswered)) countQuestions();
   refresh(current);
   if (current && !current.showsJobs && !document.hidden) current.unread = 0;
   showConnection(gateway.state, isOnBus, listProblem);
@@ -61,11 +73,21 @@ function show() {
 function refresh(room) {
   if (!room?.isOpen || !room.isUsable) return;
   room.attend();
+  if (document.hidden) return;
   room.files.refresh();
+  room.questions.refresh();
   if (!room.showsJobs) return;
   const jobId = fragment().get('job');
   if (jobId) room.queue.refreshJob(jobId);
   else room.queue.refreshOverview();
+}
+
+/** Asks one queue after the other. This goes on in a hidden tab, whose title is how a person finds out. */
+async function countQuestions() {
+  if (isCounting || gateway.state !== 'open') return;
+  isCounting = true;
+  for (const room of rooms.values()) await room.questions.refresh();
+  isCounting = false;
 }
 
 /** @param {Target} target */
@@ -158,6 +180,7 @@ byId('rooms').addEventListener('click', () => showPane('talk'));
 byId('invite').addEventListener('click', () => current && invite(current));
 document.addEventListener('keydown', (event) => event.key === 'Escape' && showPane('talk'));
 document.addEventListener('visibilitychange', changed);
+window.addEventListener('resize', changed);
 window.addEventListener('hashchange', () => (fragment().has('token') ? location.reload() : show()));
 window.addEventListener('beforeunload', (event) => {
   if ([...rooms.values()].some((room) => [...room.files.uploads].some((upload) => !upload.problem))) event.preventDefault();
@@ -172,4 +195,5 @@ every(1_000, () => refresh(current));
 every(2_000, () => current?.refreshJobs());
 every(10_000, () => current?.refreshMembers());
 every(15_000, relist);
+setInterval(countQuestions, COUNT_MS);
 changed();

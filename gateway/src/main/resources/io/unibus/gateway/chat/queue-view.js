@@ -43,7 +43,7 @@ export function showQueue(room, me) {
   }
   shown = queue;
   phases.value = queue.filter.phase;
-  const problem = [queue.stats, queue.found, queue.chart, queue.schedules].find((poll) => poll.problem)?.problem;
+  const problem = [queue.stats, queue.found, queue.chart, queue.schedules, room.questions.poll].find((poll) => poll.problem)?.problem;
   fill(byId('queue-problem'), problem, () => [problem && `This view is not up to date: ${problem}`]);
   showCounts(queue);
   fill(byId('chart'), queue.chart.value, () => (queue.chart.value ? chart(queue.chart.value.endings) : []));

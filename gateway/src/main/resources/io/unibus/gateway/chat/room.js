@@ -4,6 +4,7 @@ import { Answer, pieceOf } from './content.js';
 import { counted } from './dom.js';
 import { RoomFiles } from './files.js';
 import { GatewayError, pause, RETRY_MS } from './gateway.js';
+import { Questions } from './questions.js';
 import { Queue } from './queue.js';
 
 /** @import { Gateway } from './gateway.js' */
@@ -74,6 +75,7 @@ export class Room {
     this.#changed = changed;
     this.files = new RoomFiles(this, gateway, changed);
     this.queue = new Queue(this, changed);
+    this.questions = new Questions(this, changed);
   }
 
   get isUsable() {

@@ -2,6 +2,7 @@
 
 import { byId, fill, routeLink } from './dom.js';
 import { showJob } from './job-view.js';
+import { showQuestions } from './question-list.js';
 import { showQueue } from './queue-view.js';
 import { showTimeline } from './timeline.js';
 
@@ -22,11 +23,12 @@ export function showStage(room, jobId, me) {
   byId('job').hidden = !showsJobs || !jobId;
   showTabs(room?.isUsable && room.info.queue ? room : undefined);
   showTimeline(showsJobs ? undefined : room, me);
+  showQuestions(showsJobs ? room : undefined, jobId);
   if (!room || !showsJobs) return;
   if (jobId) showJob(room, jobId, me);
   else showQueue(room, me);
   if (jobId !== shownJob) {
-    const origin = [...byId('job-rows').querySelectorAll('a')].find((link) => link.hash.endsWith(`=${shownJob}`));
+    const origin = [...byId('queue').querySelectorAll('a')].find((link) => link.hash.endsWith(`=${shownJob}`));
     (jobId ? byId('job-title') : origin)?.focus();
   }
   shownJob = jobId;

@@ -45,19 +45,34 @@ export function showRooms(rooms, current) {
     subject: room.info.subject,
     isCurrent: room === current,
     badge: badgeOf(room),
+    questions: questionsIn(room),
   }));
   fill(byId('rooms'), entries, () =>
-    entries.map(({ id, subject, isCurrent, badge }) => {
+    entries.map(({ id, subject, isCurrent, badge, questions }) => {
       const link = routeLink({ room: id }, el('span', '', subject), badge && el('span', `pill ${badge[0]}`, badge[1]));
+      if (questions > 0) link.append(questionsPill(questions));
       if (isCurrent) link.ariaCurrent = 'page';
       return el('li', '', link);
     }),
   );
   const alarmed = current?.alarm ? current : rooms.find((room) => room.alarm);
   const unread = rooms.reduce((sum, room) => sum + room.unread, 0);
-  const mark = alarmed ? `⚠ ${alarmed.info.subject} is ${alarmed.alarm?.word} · ` : unread ? `(${unread}) ` : '';
+  const asked = rooms.reduce((sum, room) => sum + questionsIn(room), 0);
+  const news = asked ? counted(asked, 'question') + (unread ? `, ${unread} new` : '') : unread;
+  const mark = alarmed ? `⚠ ${alarmed.info.subject} is ${alarmed.alarm?.word} · ` : news ? `(${news}) ` : '';
   document.title = `${mark}${current && current !== alarmed ? `${current.info.subject} · ` : ''}unibus chat`;
+  const unseen = asked - (current?.showsJobs ? questionsIn(current) : 0);
+  fill(byId('show-rooms'), unseen, () => (unseen ? ['Rooms ', questionsPill(unseen)] : ['Rooms']));
   showAlarm(alarmed, alarmed === current);
+}
+
+/** @param {Room} room */
+const questionsIn = (room) => (room.isUsable ? room.questions.mine : 0);
+
+/** @param {number} count */
+function questionsPill(count) {
+  const words = counted(count, 'question');
+  return Object.assign(el('span', 'pill asking', count.toLocaleString()), { role: 'img', title: words, ariaLabel: words });
 }
 
 /** @param {Room} room */

@@ -16,6 +16,8 @@
  *   parent?: string, children?: ChildInfo[], child_counts?: Record<string, number>, signals?: SignalInfo[], waits_for?: string,
  *   awaited_signal?: string }} Job
  * @typedef {{ name: string, id: string, phase: string, error?: string }} ChildInfo
+ * @typedef {{ id: string, job: string, service: string, name: string, text: string, choices: string[], allow: string[],
+ *   asked_at: string, due_at?: string, may_answer: boolean }} Question
  * @typedef {{ name: string, sender: string }} SignalInfo
  * @typedef {Content & { attempt: number, restarted: boolean, gap: boolean }} OutputPart
  * @typedef {{ attempt: number, failed_at: string, code: string, message: string }} FailedAttempt
