@@ -7,15 +7,16 @@ import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PipeWatcher;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.cli.terminal.TextTable;
-import io.unibus.client.ClientException;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
-import io.unibus.client.internal.runtime.ClientFailures;
+import io.unibus.client.ProblemException;
+import io.unibus.client.UnreachableException;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.OpenQuestion;
 import io.unibus.gateway.view.FlowViews;
 import io.unibus.gateway.view.JsonViews;
+import java.net.HttpURLConnection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,7 +98,7 @@ final class QuestionCommands {
                     }
                 }
                 lastSeen.values().removeIf(seen -> seen < round - REMEMBERED_ROUNDS);
-            } catch (ClientException e) { if (!ClientFailures.isTransient(e)) { throw e; }
+            } catch (UnreachableException | ProblemException e) { if (e instanceof ProblemException problem && problem.status() < HttpURLConnection.HTTP_INTERNAL_ERROR) { throw e; }
                 notices().tell("cannot list the questions, and will try again: " + e.getMessage());
             }
         }
