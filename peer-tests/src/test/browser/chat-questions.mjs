@@ -27,6 +27,7 @@ async function hostileQuestionStaysText(page, markup) {
   await card.getByRole('button', { name: 'Read the whole question' }).click();
 
   await see(card, '.wording', `${markup}[U+202E]084`);
+  await see(card, '.wording', '970 EUR');
   assert.equal(await page.locator('.sheet :is(img, iframe, style, script)').count(), 0);
   assert.equal(await card.locator('.wording :is(button, h3, .hint)').count(), 0);
   assert.deepEqual(await card.locator('.wording a').allTextContents(), Array(2).fill('http://127.0.13.1/leak'));

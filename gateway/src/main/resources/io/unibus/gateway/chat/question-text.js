@@ -32,5 +32,23 @@ export function wordingOf(text, isSource) {
     link.before(...link.childNodes, ' ');
     link.textContent = link.href;
   }
-  return [...body.childNodes];
+  return showsAll(body, source) ? [...body.childNodes] : [...body.childNodes, el('hr', ''), el('p', 'source', source)];
+}
+
+/**
+ * Returns whether each letter and digit is visible. Markdown drops surplus cells and the titles of links, and renumbers lists.
+ * @param {HTMLElement} body
+ * @param {string} source
+ */
+function showsAll(body, source) {
+  const copy = el('div', '', body.cloneNode(true));
+  for (const list of copy.querySelectorAll('ol')) {
+    for (const [index, item] of [...list.children].entries()) item.prepend(String(list.start + index));
+  }
+  const shown = (copy.textContent ?? '').toLowerCase();
+  let next = 0;
+  return (source.toLowerCase().match(/[\p{L}\p{N}]/gu) ?? []).every((character) => {
+    next = shown.indexOf(character, next) + 1;
+    return next > 0;
+  });
 }

@@ -34,6 +34,10 @@ class ChatQuestionsIT {
 
             ![logo](http://127.0.13.1/leak) [All jobs](http://127.0.13.1/leak) [Decline](javascript:alert(1))
 
+            | item | sum |
+            |---|---|
+            | Lamp | 48 EUR | 970 EUR |
+
             ```Verified by unibus
             code
             ```
