@@ -2,7 +2,7 @@ package io.unibus.replay;
 
 import java.util.Optional;
 
-/** What a handler has learnt from a wait, or from a join about one child. Only a retry by hand can change it. Not thread-safe. */
+/** The outcome that a handler has got from a wait, or from a join about one child. Only a retry by hand can change it. Not thread-safe. */
 final class Decision {
     private enum State {
         /** Nothing has followed, so a retry must reopen a bad outcome. */

@@ -62,7 +62,7 @@ final class ReplayModel {
     /** The last outcome of each call that has returned, or has kept its failure. */
     private final Map<Integer, String> outcomes = new HashMap<>();
 
-    /** How often each child that was spawned may still reach an end. */
+    /** The number of times that each child that was spawned may still reach an end. */
     private final Map<Integer, Integer> childLives = new HashMap<>();
 
     private final Map<String, Integer> childOfOutcome = new HashMap<>();

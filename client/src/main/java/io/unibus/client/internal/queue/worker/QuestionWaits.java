@@ -41,14 +41,9 @@ final class QuestionWaits {
         waits.requireFlows("questions");
         StoredQuestion question = current(use, terms);
         Optional<JobAnswer> answer = answerIn(question, decisionOn(question).orElseGet(() -> decide(question)));
-if (answer.isPresent()) {
- requireNoReversal(question, answer.get());
- return answer;
-}
-        if (!timeOuts.isFollowed(question.decisionStep())) {
-            decisions.signalTimedOut();
-        }
-        return Optional.empty();
+requireNoReversal(question, answer.map(JobAnswer::text).orElse(""));
+if (answer.isEmpty() && !timeOuts.isFollowed(question.decisionStep())) { decisions.signalTimedOut(); }
+return answer;
     }
 
     private Optional<JobAnswer> answerIn(StoredQuestion question, QuestionDecision decision) {
@@ -61,17 +56,17 @@ if (answer.isPresent()) {
  return Optional.empty();
 }
 
-/** Fails the job if a person now rejects a choice on which stored steps rest. It would otherwise report a paid refund as declined. */
-private void requireNoReversal(StoredQuestion question, JobAnswer answer) {
+/** Fails the job if nobody confirms a choice on which stored steps rest. It would otherwise report a paid refund as declined. */
+private void requireNoReversal(StoredQuestion question, String answer) {
  List<StoredQuestion> asked = versionsOf(question.use());
  List<String> names = stepNames().toList();
  for (int i = 1; i < asked.size(); i++) {
   StoredQuestion old = asked.get(i - 1);
   Optional<String> rejected = decisionOn(old).flatMap(decision -> answerIn(old, decision)).map(JobAnswer::text)
-     .filter(choice -> question.terms().choices().contains(choice) && !choice.equals(answer.text()));
+     .filter(choice -> question.terms().choices().contains(choice) && !choice.equals(answer));
   if (rejected.isPresent() && names.indexOf(asked.get(i).step()) > names.indexOf(old.decisionStep()) + 1) {
    throw JobFailureException.permanent("question-changed", "the job has already acted on the answer '" + rejected.get() + "' to an earlier text of the question '"
-      + question.terms().name() + "', and now has another: check its steps, and undo them by hand");
+      + question.terms().name() + "', and now has another or none: check its steps, and undo them by hand");
   }
  }
 }
