@@ -4,7 +4,8 @@ unibus room create team.jobs --queue --flows
 python documents.py &
 python documents_web.py &
 unibus job submit team.jobs document "$(cat report.txt)"   # then open http://127.0.0.1:8000/ID
-unibus job signal team.jobs ID approve yes
+unibus job questions team.jobs
+unibus job answer team.jobs ID yes
 """
 
 import asyncio
@@ -54,8 +55,8 @@ async def document(job: unibus.IncomingJob, values: unibus.RoomValues) -> dict[s
         return text
 
     summary = await job.step("summary", write)
-    answer = await job.wait_for_signal("approve", timeout=3 * 86400)
-    if answer is None or answer.text != "yes":
+    answer = await job.ask("approve", f"File this summary?\n\n{summary}", choices=["Yes", "No"], timeout=3 * 86400)
+    if answer is None or answer.text != "Yes":
         raise unibus.PermanentError("declined", "nobody has approved the summary")
     number = await job.step("number", lambda: next_number(values))
     return {"number": number, "summary": summary, "approver": answer.sender_name}

@@ -10,7 +10,7 @@ from collections.abc import Callable
 
 import unibus
 from tests import ROOT
-from tests.harness import LAUNCHER, TIMEOUT, Test, next_line, program, run, script, waiting
+from tests.harness import LAUNCHER, TIMEOUT, Test, next_line, program, run, script
 from unibus.testing import TestBus
 
 DOCUMENTS = 30
@@ -31,6 +31,14 @@ def browse(url: str) -> str:
             if part := json.loads(line.removeprefix(b"data: ")):
                 shown = ("" if part["restarted"] else shown) + part["text"]
     return shown
+
+
+async def approve(job: unibus.Job) -> str:
+    """Waits for the question of a job, answers it, and returns its text."""
+    while not (question := await job.question()):  # noqa: ASYNC110
+        await asyncio.sleep(0.5)
+    await job.answer("yes", question=question.id)
+    return question.text
 
 
 def kill_with_gateway(worker: asyncio.subprocess.Process) -> None:
@@ -54,11 +62,11 @@ class DocumentsTest(Test):
             jobs = await self.queue.submit_all(unibus.JobRequest("document", text(n), lease=10) for n in range(DOCUMENTS))
             await self.until("section", lambda stats: stats.done_total > 0)
             await self.kill_and_replace(workers[0], "bob", restart_node=True)
-            await asyncio.gather(*(job.signal("approve", "yes") for job in jobs[1:]))
+            approvals = asyncio.gather(*map(approve, jobs[1:]))
             await self.until("document", lambda stats: stats.done_total > 0)
             await self.kill_and_replace(workers[1], "carol")
-            await waiting(jobs[0], "approve")
-            await jobs[0].signal("approve", "yes")
+            await approvals
+            self.assertIn(text(0).strip(), await approve(jobs[0]))
             await self.check([(await job.result()).json() for job in jobs])
             await self.check_browser(url)
 
@@ -72,8 +80,8 @@ class DocumentsTest(Test):
 
     async def check_browser(self, url: str) -> None:
         job = await self.queue.submit("document", text(0))
-        await job.signal("approve", "yes")
-        self.assertEqual(await asyncio.to_thread(browse, f"{url}/{job.id}/events"), text(0))
+        shown, _ = await asyncio.gather(asyncio.to_thread(browse, f"{url}/{job.id}/events"), approve(job))
+        self.assertEqual(shown, text(0))
 
     async def create_queue(self) -> None:
         alice = await self.programs.enter_async_context(self.bus.connect("alice"))
