@@ -37,9 +37,14 @@ final class SdkTools {
 
     /** Returns a program of the versions that {@code .ci/run} installs, or skips the test. */
     static Path pinned(String name) {
-        Path program = Path.of(System.getenv().getOrDefault("MCP_TEST_TOOLS", "."), "bin", name)
+        return pinned("MCP_TEST_TOOLS", name);
+    }
+
+    /** Returns a program of the installation that an environment variable names, or skips the test. */
+    static Path pinned(String variable, String name) {
+        Path program = Path.of(System.getenv().getOrDefault(variable, "."), "bin", name)
                 .toAbsolutePath();
-        assumeTrue(Files.isExecutable(program), "this test needs " + name + " in $MCP_TEST_TOOLS/bin");
+        assumeTrue(Files.isExecutable(program), "this test needs " + name + " in $" + variable + "/bin");
         return program;
     }
 
