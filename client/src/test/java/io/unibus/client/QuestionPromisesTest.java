@@ -126,8 +126,8 @@ final class QuestionPromisesTest {
                 .containsExactly("Refund 48?", "Refund 480?", "Decline");
         assertThat(job.stepValue("absent")).isEmpty();
 
-answer(job, "refund");
-assertFails("question-changed", job);
+        answer(job, "refund");
+        assertFails("question-changed", job);
     }
 
     @Test
@@ -184,7 +184,8 @@ assertFails("question-changed", job);
     void anotherOrderOfTurnsKeepsTheOpenQuestion() {
         List<String> names = new ArrayList<>(List.of("a", "b"));
         JobHandle job = start(run -> run.reply(names.stream()
-                .map(name -> name + run.ask(JobQuestion.of(name, "Why?")).orElseThrow().text())
+                .map(name -> name
+                        + run.ask(JobQuestion.of(name, "Why?")).orElseThrow().text())
                 .collect(Collectors.joining())));
         Collections.reverse(names);
 

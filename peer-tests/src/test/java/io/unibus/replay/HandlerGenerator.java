@@ -122,7 +122,8 @@ final class HandlerGenerator {
         } else {
             String name = name();
             for (Op.Child child : spawn.children()) {
-                block.add(new Op.If(join.id(), "v" + child.id() + ".", List.of(step(name, false, fates(), List.of())), List.of()));
+                block.add(new Op.If(
+                        join.id(), "v" + child.id() + ".", List.of(step(name, false, fates(), List.of())), List.of()));
             }
         }
         if (isTimed && !leavesOpen && oneIn(2)) {
@@ -142,7 +143,8 @@ final class HandlerGenerator {
             case 3 -> Collections.swap(later, 0, 1);
             default -> later.set(0, new Op.Child(first.id(), "twin", 0, first.fates()));
         }
-        return new Op.Spawn(id(), name(), isForFake || oneIn(2) ? Op.Naming.BY_KEY : Op.Naming.BY_INDEX, children, later);
+        return new Op.Spawn(
+                id(), name(), isForFake || oneIn(2) ? Op.Naming.BY_KEY : Op.Naming.BY_INDEX, children, later);
     }
 
     private List<Op> signal(int depth) {
@@ -154,7 +156,8 @@ final class HandlerGenerator {
 
     private List<Op> question(int depth) {
         Course late = isForFake ? Course.IGNORED : Course.ANSWERED_AFTER_RETRY;
-        Op.Ask ask = ask(Course.ANSWERED, Course.CHANGED_WHILE_OPEN, Course.CHANGED_AFTER_ANSWER, Course.IGNORED, late, late);
+        Op.Ask ask = ask(
+                Course.ANSWERED, Course.CHANGED_WHILE_OPEN, Course.CHANGED_AFTER_ANSWER, Course.IGNORED, late, late);
         return List.of(ask, choice(ask, "Yes", depth));
     }
 
@@ -188,7 +191,8 @@ final class HandlerGenerator {
             default -> pause();
         };
         branches.add(random.nextInt(branches.size() + 1), List.of(other));
-        return Stream.concat(Stream.of(new Op.All(branches)), child.stream().skip(1)).toList();
+        return Stream.concat(Stream.of(new Op.All(branches)), child.stream().skip(1))
+                .toList();
     }
 
     /** Makes something for which the job must fail, even if the handler catches the error. */
@@ -202,7 +206,8 @@ final class HandlerGenerator {
                 yield new Op.Try(List.of(unstorable), some(0, 1, () -> oneIn(2) ? unstorable : step()), false);
             }
             case 1 -> {
-                Op race = new Op.All(some(2, 2, () -> List.of(new Op.Wait(id(), name(), Optional.empty(), Sending.NEVER))));
+                Op race = new Op.All(
+                        some(2, 2, () -> List.of(new Op.Wait(id(), name(), Optional.empty(), Sending.NEVER))));
                 yield new Op.Try(List.of(race), List.of(), oneIn(2));
             }
             default -> new Op.Misuse(id());
@@ -232,7 +237,8 @@ final class HandlerGenerator {
     }
 
     private Op.Spawn spawn(String name, List<Op.Child> children) {
-        Op.Naming naming = children.size() == 1 ? Op.Naming.SINGLE : pick(List.of(Op.Naming.BY_INDEX, Op.Naming.BY_KEY));
+        Op.Naming naming =
+                children.size() == 1 ? Op.Naming.SINGLE : pick(List.of(Op.Naming.BY_INDEX, Op.Naming.BY_KEY));
         return new Op.Spawn(id(), name, naming, children, children);
     }
 

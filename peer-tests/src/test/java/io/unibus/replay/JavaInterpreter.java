@@ -73,7 +73,10 @@ final class JavaInterpreter implements Interpreter {
     private void handle(IncomingJob job) throws Exception {
         Script script = Script.parse(job.text());
         String answer = world.report(script.seed(), 0, "run", 0, "-");
-        Run run = new Run(job, script, Stream.of(answer.split(" ", -1)).map(Integer::valueOf).toList());
+        Run run = new Run(
+                job,
+                script,
+                Stream.of(answer.split(" ", -1)).map(Integer::valueOf).toList());
         try {
             job.reply(run.block(script.handler()));
         } finally {
@@ -83,7 +86,8 @@ final class JavaInterpreter implements Interpreter {
 
     private void child(IncomingJob job) {
         String[] words = job.text().split(" ", -1);
-        job.reply(String.valueOf(meet(job, world.report(Long.parseLong(words[0]), 0, "work", Integer.parseInt(words[1]), "-"))));
+        job.reply(String.valueOf(
+                meet(job, world.report(Long.parseLong(words[0]), 0, "work", Integer.parseInt(words[1]), "-"))));
     }
 
     private static @Nullable String meet(IncomingJob job, String fate) {
@@ -145,7 +149,10 @@ final class JavaInterpreter implements Interpreter {
         String block(List<Op> block) throws Exception {
             for (Op op : block) {
                 if (op instanceof Op.If choice) {
-                    block(outcomes.getOrDefault(choice.call(), "").contains(choice.contains()) ? choice.body() : choice.otherwise());
+                    block(
+                            outcomes.getOrDefault(choice.call(), "").contains(choice.contains())
+                                    ? choice.body()
+                                    : choice.otherwise());
                 } else if (op instanceof Op.Try guarded) {
                     guard(guarded);
                 } else if (op instanceof Op.All all) {
@@ -226,17 +233,22 @@ final class JavaInterpreter implements Interpreter {
                 }
                 return value;
             };
-            return step.keepsFailure() ? job.step(step.name(), StepOption.KEEP_FAILURE, work) : job.step(step.name(), work);
+            return step.keepsFailure()
+                    ? job.step(step.name(), StepOption.KEEP_FAILURE, work)
+                    : job.step(step.name(), work);
         }
 
         private List<ChildJob> spawn(Op.Spawn spawn) {
             Map<String, JobRequest> requests = new LinkedHashMap<>();
             for (Op.Child child : changes.contains(spawn.id()) ? spawn.later() : spawn.children()) {
                 String content = script.seed() + " " + child.id() + " " + child.stamp();
-                requests.put("k" + child.id(), JobRequest.to(child.service()).text(content).backoff(Duration.ofMillis(1)));
+                requests.put(
+                        "k" + child.id(),
+                        JobRequest.to(child.service()).text(content).backoff(Duration.ofMillis(1)));
             }
             return switch (spawn.naming()) {
-                case SINGLE -> List.of(job.spawn(spawn.name(), requests.values().iterator().next()));
+                case SINGLE ->
+                    List.of(job.spawn(spawn.name(), requests.values().iterator().next()));
                 case BY_INDEX -> job.spawnAll(spawn.name(), List.copyOf(requests.values()));
                 case BY_KEY -> job.spawnAll(spawn.name(), requests);
             };
@@ -247,16 +259,23 @@ final class JavaInterpreter implements Interpreter {
             return join.raises()
                     ? job.join(joined).stream().map(JobResult::text)
                     : job.joinOutcomes(joined, join.millis().map(Duration::ofMillis)).stream()
-                            .map(each -> each.error().map(JavaInterpreter::outcomeOf).orElseGet(() -> each.orThrow().text()));
+                            .map(each -> each.error()
+                                    .map(JavaInterpreter::outcomeOf)
+                                    .orElseGet(() -> each.orThrow().text()));
         }
 
         private String ask(Op.Ask op) {
             int version = Collections.frequency(changes, op.id());
             JobQuestion question = JobQuestion.of(op.name(), "v" + version).choices(List.of("Yes"));
             if (version == 0) {
-                question = op.millis().map(Duration::ofMillis).map(question::timeout).orElse(question);
+                question = op.millis()
+                        .map(Duration::ofMillis)
+                        .map(question::timeout)
+                        .orElse(question);
             }
-            return job.ask(question).map(answer -> answer.text() + "-" + answer.comment().orElse("")).orElse("none");
+            return job.ask(question)
+                    .map(answer -> answer.text() + "-" + answer.comment().orElse(""))
+                    .orElse("none");
         }
 
         private String waitFor(Op.Wait op) {

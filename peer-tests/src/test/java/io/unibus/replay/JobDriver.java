@@ -103,7 +103,8 @@ final class JobDriver {
         }
         for (Op.Wait wait : trial.waits()) {
             if (now.awaitedSignal().equals(Optional.of(wait.name())) && seenWaits.add(wait.name())) {
-                List<String> children = now.children().stream().map(JobDetails.ChildInfo::name).toList();
+                List<String> children =
+                        now.children().stream().map(JobDetails.ChildInfo::name).toList();
                 trial.tell("the job waits for " + wait.name(), model -> model.waits(wait, children));
                 if (wait.sending() == Sending.WHEN_AWAITED) {
                     send(wait);
@@ -114,7 +115,10 @@ final class JobDriver {
     }
 
     private void answer(OpenQuestion question) {
-        Op.Ask ask = Op.find(Op.Ask.class, trial.handler).filter(each -> each.name().equals(question.name())).findFirst().orElseThrow();
+        Op.Ask ask = Op.find(Op.Ask.class, trial.handler)
+                .filter(each -> each.name().equals(question.name()))
+                .findFirst()
+                .orElseThrow();
         trial.tell("the job asks " + ask.name() + ": " + question.text(), model -> model.asks(ask));
         try {
             if (!ask.course().timesOut() || question.deadline().isEmpty()) {
@@ -133,7 +137,8 @@ final class JobDriver {
     private boolean retry(JobDetails failed) {
         String outcome = "!" + failed.info().error().orElseThrow();
         trial.tell(
-                "the job fails as " + outcome + ": " + failed.errors().get(failed.errors().size() - 1).text(),
+                "the job fails as " + outcome + ": "
+                        + failed.errors().get(failed.errors().size() - 1).text(),
                 model -> failed.errors().forEach(error -> model.attemptFailed("!" + error.code())));
         if (!trial.ask(model -> model.failed(outcome)) || !failures.add(outcome)) {
             return false;
@@ -161,7 +166,8 @@ final class JobDriver {
                 throw e;
             }
         }
-        if (!trial.ask(ReplayModel::hasChildren)) { // the end of a child can begin a run that has not read the signal yet
+        if (!trial.ask(
+                ReplayModel::hasChildren)) { // the end of a child can begin a run that has not read the signal yet
             trial.tell(wait.name() + " is stored", model -> model.timesOf(wait).stored(System.currentTimeMillis()));
         }
     }
@@ -177,7 +183,9 @@ final class JobDriver {
     /** Reads the output as the guide says. */
     private void read(LiveOutput live) {
         List<String> shown = new ArrayList<>();
-        for (Optional<OutputPart> next = live.next(HangLimit.DURATION); next.isPresent(); next = live.next(HangLimit.DURATION)) {
+        for (Optional<OutputPart> next = live.next(HangLimit.DURATION);
+                next.isPresent();
+                next = live.next(HangLimit.DURATION)) {
             OutputPart part = next.get();
             if (part.gap()) {
                 trial.note("a follower has a gap");

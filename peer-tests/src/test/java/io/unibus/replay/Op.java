@@ -81,10 +81,12 @@ sealed interface Op {
     }
 
     /** A step that emits {@code <ID}, runs its body, does its work, and emits {@code ID>}. */
-    record Step(int id, String name, boolean keepsFailure, boolean emits, List<Fate> fates, List<Op> body) implements Call {
+    record Step(int id, String name, boolean keepsFailure, boolean emits, List<Fate> fates, List<Op> body)
+            implements Call {
         @Override
         public String line() {
-            return "step " + name + (keepsFailure ? ", keeping its failure" : "") + (emits ? ", emitting" : "") + note(fates);
+            return "step " + name + (keepsFailure ? ", keeping its failure" : "") + (emits ? ", emitting" : "")
+                    + note(fates);
         }
 
         @Override
@@ -209,17 +211,21 @@ sealed interface Op {
 
     /** Returns the operations of a kind in a block, at any depth. */
     static <T extends Op> Stream<T> find(Class<T> kind, List<Op> block) {
-        return block.stream().flatMap(op -> Stream.concat(
-                Stream.of(op).filter(kind::isInstance).map(kind::cast),
-                op.blocks().stream().flatMap(inner -> find(kind, inner))));
+        return block.stream()
+                .flatMap(op -> Stream.concat(
+                        Stream.of(op).filter(kind::isInstance).map(kind::cast),
+                        op.blocks().stream().flatMap(inner -> find(kind, inner))));
     }
 
     /** Returns a block as indented text. */
     static String print(List<Op> block) {
         StringBuilder text = new StringBuilder();
         for (Op op : block) {
-            text.append(op instanceof Call call ? "#" + call.id() + " " : "").append(op.line()).append('\n');
-            text.append(String.join(op.divider() + "\n", op.blocks().stream().map(Op::print).toList()));
+            text.append(op instanceof Call call ? "#" + call.id() + " " : "")
+                    .append(op.line())
+                    .append('\n');
+            text.append(String.join(
+                    op.divider() + "\n", op.blocks().stream().map(Op::print).toList()));
         }
         return text.toString().indent(2);
     }

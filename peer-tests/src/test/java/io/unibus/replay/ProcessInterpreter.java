@@ -38,7 +38,8 @@ final class ProcessInterpreter implements Interpreter {
     }
 
     static Interpreter start(ProcessBuilder program, Path log, World world) throws IOException {
-        ProcessInterpreter started = new ProcessInterpreter(program.redirectError(log.toFile()).start(), log, world);
+        ProcessInterpreter started =
+                new ProcessInterpreter(program.redirectError(log.toFile()).start(), log, world);
         started.threads.execute(started::read);
         return started;
     }
@@ -58,7 +59,8 @@ final class ProcessInterpreter implements Interpreter {
     }
 
     private void answer(String[] words) {
-        String answer = world.report(Long.parseLong(words[1]), Integer.parseInt(words[2]), words[3], Integer.parseInt(words[4]), words[5]);
+        String answer = world.report(
+                Long.parseLong(words[1]), Integer.parseInt(words[2]), words[3], Integer.parseInt(words[4]), words[5]);
         if (!words[0].equals("0")) {
             input.println(words[0] + " " + answer);
         }
@@ -78,7 +80,9 @@ final class ProcessInterpreter implements Interpreter {
         CompletableFuture<String> reply = new CompletableFuture<>();
         replies.put(String.valueOf(key), reply);
         input.println(command + " " + key + " " + argument);
-        CompletableFuture.anyOf(reply, process.onExit()).completeOnTimeout("", HangLimit.SECONDS, TimeUnit.SECONDS).join();
+        CompletableFuture.anyOf(reply, process.onExit())
+                .completeOnTimeout("", HangLimit.SECONDS, TimeUnit.SECONDS)
+                .join();
         if (!reply.isDone()) {
             throw new AssertionError("the interpreter has not answered '" + command + " " + key + "': see " + log);
         }
@@ -94,7 +98,10 @@ final class ProcessInterpreter implements Interpreter {
     public void close() {
         List<ProcessHandle> gateways = process.descendants().toList();
         input.close();
-        process.onExit().completeOnTimeout(process, HangLimit.SECONDS, TimeUnit.SECONDS).join().destroyForcibly();
+        process.onExit()
+                .completeOnTimeout(process, HangLimit.SECONDS, TimeUnit.SECONDS)
+                .join()
+                .destroyForcibly();
         gateways.forEach(ProcessHandle::destroyForcibly);
         threads.shutdownNow();
     }

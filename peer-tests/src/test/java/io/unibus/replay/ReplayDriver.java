@@ -29,8 +29,10 @@ import java.util.stream.Stream;
 /** Takes generated handlers to their ends, in real queues or as fake jobs. The interpreter works as the user {@code worker}. */
 final class ReplayDriver implements Interpreter.World, AutoCloseable {
     private static final int JOBS_OF_A_QUEUE = 200;
-    private static final RoomPolicy QUEUE = RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(1), 32 << 20));
-    private static final JobRequest REQUEST = JobRequest.to("handler").attempts(100).backoff(Duration.ofMillis(1));
+    private static final RoomPolicy QUEUE =
+            RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(1), 32 << 20));
+    private static final JobRequest REQUEST =
+            JobRequest.to("handler").attempts(100).backoff(Duration.ofMillis(1));
 
     private final TestBus bus;
     private final Map<Long, Trial> trials = new ConcurrentHashMap<>();
@@ -49,19 +51,26 @@ final class ReplayDriver implements Interpreter.World, AutoCloseable {
         List<CompletableFuture<Trial>> running = seeds.stream()
                 .map(seed -> CompletableFuture.supplyAsync(() -> runAsFake(interpreter, seed), people))
                 .toList();
-        return running.stream().map(trial -> trial.orTimeout(2L * HangLimit.SECONDS, TimeUnit.SECONDS).join()).toList();
+        return running.stream()
+                .map(trial -> trial.orTimeout(2L * HangLimit.SECONDS, TimeUnit.SECONDS)
+                        .join())
+                .toList();
     }
 
     private Trial runAsFake(Interpreter interpreter, long seed) {
         AtomicLong time = new AtomicLong(); // a fake's time-out passes at once
-        Trial trial = new Trial("a fake", seed, HandlerGenerator.forFake(seed), interpreter.usesThreads(), () -> time.addAndGet(1_000));
+        Trial trial = new Trial(
+                "a fake", seed, HandlerGenerator.forFake(seed), interpreter.usesThreads(), () -> time.addAndGet(1_000));
         trials.put(seed, trial);
-        List<Op.Wait> heard = trial.waits().stream().filter(wait -> wait.sending() == Op.Sending.BEFORE_START).toList();
+        List<Op.Wait> heard = trial.waits().stream()
+                .filter(wait -> wait.sending() == Op.Sending.BEFORE_START)
+                .toList();
         heard.forEach(wait -> trial.tell(wait.name() + " is stored", model -> {
             model.timesOf(wait).sending(0);
             model.timesOf(wait).stored(0);
         }));
-        Interpreter.Script script = new Interpreter.Script(seed, List.of(), heard.stream().map(Op.Wait::name).toList(), answersOf(trial), trial.handler);
+        Interpreter.Script script = new Interpreter.Script(
+                seed, List.of(), heard.stream().map(Op.Wait::name).toList(), answersOf(trial), trial.handler);
         boolean goesOn = true;
         while (goesOn) {
             goesOn = goesOnAfter(interpreter.runFake(script), trial) && !trial.hasFailed();
@@ -94,7 +103,14 @@ final class ReplayDriver implements Interpreter.World, AutoCloseable {
     }
 
     List<Trial> runInQueues(Interpreter interpreter, List<Long> seeds) {
-        List<Trial> all = seeds.stream().map(seed -> new Trial("a queue", seed, HandlerGenerator.forQueue(seed), interpreter.usesThreads(), System::currentTimeMillis)).toList();
+        List<Trial> all = seeds.stream()
+                .map(seed -> new Trial(
+                        "a queue",
+                        seed,
+                        HandlerGenerator.forQueue(seed),
+                        interpreter.usesThreads(),
+                        System::currentTimeMillis))
+                .toList();
         all.forEach(trial -> trials.put(trial.seed, trial));
         for (int from = 0; from < all.size(); from += JOBS_OF_A_QUEUE) {
             try (UnibusClient owner = bus.connect("owner", UnibusClientBuilder::stateless)) {
@@ -114,10 +130,12 @@ final class ReplayDriver implements Interpreter.World, AutoCloseable {
         List<JobDriver> jobs = new ArrayList<>();
         try (UnibusClient guest = bus.connect("guest", UnibusClientBuilder::stateless)) {
             room.invite(guest.endpoint());
-            List<JobHandle> handles = room.jobs().submitAll(batch.stream()
-                    .map(trial -> new Interpreter.Script(trial.seed, List.of(guest.endpoint().nkey()), List.of(), List.of(), trial.handler))
-                    .map(script -> REQUEST.text(script.toJson()))
-                    .toList());
+            List<JobHandle> handles = room.jobs()
+                    .submitAll(batch.stream()
+                            .map(trial -> new Interpreter.Script(
+                                    trial.seed, List.of(guest.endpoint().nkey()), List.of(), List.of(), trial.handler))
+                            .map(script -> REQUEST.text(script.toJson()))
+                            .toList());
             JobQueue ofGuest = guest.room(room.id()).jobs();
             for (JobHandle handle : handles) {
                 JobDriver job = new JobDriver(batch.get(jobs.size()), handle);
@@ -136,8 +154,11 @@ final class ReplayDriver implements Interpreter.World, AutoCloseable {
         boolean moves = true;
         while (moves && !open.isEmpty()) {
             moves = Polling.everyMillis(20).holdsWithin(HangLimit.DURATION, () -> {
-                open.replaceAll((job, last) -> last.isDone() && job.isDue() ? CompletableFuture.runAsync(job::advance, people) : last);
-                return open.entrySet().removeIf(each -> each.getValue().isDone() && each.getKey().isOver());
+                open.replaceAll((job, last) ->
+                        last.isDone() && job.isDue() ? CompletableFuture.runAsync(job::advance, people) : last);
+                return open.entrySet()
+                        .removeIf(each ->
+                                each.getValue().isDone() && each.getKey().isOver());
             });
         }
         open.keySet().forEach(JobDriver::giveUp);

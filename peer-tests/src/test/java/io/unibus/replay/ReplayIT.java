@@ -57,9 +57,12 @@ final class ReplayIT {
     void replayIsInvisibleInTypeScript() throws IOException, InterruptedException {
         NpmDirectory library = new NpmDirectory(SDK.resolve("typescript"), Optional.empty());
         library.installOnce();
-        for (var project : Map.of("tsconfig.json", "dist", "tsconfig.test.json", "build").entrySet()) {
+        for (var project :
+                Map.of("tsconfig.json", "dist", "tsconfig.test.json", "build").entrySet()) {
             String target = directory.resolve(project.getValue()).toString();
-            library.run(HangLimit.DURATION, List.of("node_modules/.bin/tsc", "--noCheck", "-p", project.getKey(), "--outDir", target));
+            library.run(
+                    HangLimit.DURATION,
+                    List.of("node_modules/.bin/tsc", "--noCheck", "-p", project.getKey(), "--outDir", target));
         }
         Files.copy(library.directory().resolve("package.json"), directory.resolve("package.json"));
 
@@ -72,7 +75,8 @@ final class ReplayIT {
                 directory.resolve("unibus"),
                 "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" $COMPILER_OPTIONS -XX:+UseSerialGC io.unibus.node.cli.Main \"$@\"\n");
         Files.setPosixFilePermissions(unibus, PosixFilePermissions.fromString("rwx------"));
-        ProcessBuilder program = new ProcessBuilder(runtime, script.toString(), bus.profile("worker").file().toString(), unibus.toString());
+        ProcessBuilder program = new ProcessBuilder(
+                runtime, script.toString(), bus.profile("worker").file().toString(), unibus.toString());
         program.environment().put("JAVA_HOME", System.getProperty("java.home"));
         program.environment().put("COMPILER_OPTIONS", System.getProperty("unibus.compiler.options", ""));
         program.environment().put("CLASSPATH", System.getProperty("java.class.path"));
@@ -83,7 +87,10 @@ final class ReplayIT {
     private static LongStream seeds() {
         Long first = Long.getLong("unibus.seed");
         return first == null
-                ? LongStream.concat(LongStream.rangeClosed(1, FullTier.size(100, 2_000)), LongStream.of(RESPAWN_BEFORE_WAIT)).distinct()
+                ? LongStream.concat(
+                                LongStream.rangeClosed(1, FullTier.size(100, 2_000)),
+                                LongStream.of(RESPAWN_BEFORE_WAIT))
+                        .distinct()
                 : LongStream.range(first, first + Long.getLong("unibus.seeds", 1));
     }
 
@@ -94,12 +101,24 @@ final class ReplayIT {
             trials.addAll(driver.runAsFakes(interpreter, seeds));
             trials.addAll(driver.runInQueues(interpreter, seeds));
         }
-        for (String event : List.of("a run begins", "the job is retried", "a question is answered", "the job is done", "a follower has missed nothing", "a follower has a gap")) {
-            System.out.println(event + ": " + trials.stream().mapToInt(trial -> trial.countOf(event)).sum() + " times");
+        for (String event : List.of(
+                "a run begins",
+                "the job is retried",
+                "a question is answered",
+                "the job is done",
+                "a follower has missed nothing",
+                "a follower has a gap")) {
+            System.out.println(event + ": "
+                    + trials.stream().mapToInt(trial -> trial.countOf(event)).sum() + " times");
         }
-        List<Trial> failed = trials.stream().filter(Trial::hasFailed).sorted(Comparator.comparing(Trial::eventCount)).toList();
+        List<Trial> failed = trials.stream()
+                .filter(Trial::hasFailed)
+                .sorted(Comparator.comparing(Trial::eventCount))
+                .toList();
         if (!failed.isEmpty()) {
-            fail(failed.stream().map(Trial::headline).collect(Collectors.joining("\n", "These handlers break the law:\n", "\n\n"))
+            fail(failed.stream()
+                            .map(Trial::headline)
+                            .collect(Collectors.joining("\n", "These handlers break the law:\n", "\n\n"))
                     + failed.stream().limit(DESCRIBED).map(Trial::describe).collect(Collectors.joining("\n")));
         } else if (seeds.size() == 1) {
             trials.forEach(trial -> System.out.println(trial.describe()));

@@ -86,7 +86,8 @@ final class ReplayModel {
         this.clock = clock;
         this.onBreach = onBreach;
         Op.find(Op.Call.class, handler).forEach(call -> calls.put(call.id(), call));
-        Op.find(Op.Spawn.class, handler).forEach(spawn -> spawn.later().forEach(child -> children.put(child.id(), child)));
+        Op.find(Op.Spawn.class, handler)
+                .forEach(spawn -> spawn.later().forEach(child -> children.put(child.id(), child)));
     }
 
     /** Begins a run. Returns its number, followed by the spawns that have their later lists, and by each question once for each change. */
@@ -94,9 +95,14 @@ final class ReplayModel {
         require(mistake.isEmpty(), "the handler runs again after its mistake", mistake);
         Run run = new Run();
         run.start = clock.getAsLong();
-        Op.find(Op.Spawn.class, handler).map(Op.Spawn::id).filter(outcomes::containsKey).forEach(run.changes::add);
+        Op.find(Op.Spawn.class, handler)
+                .map(Op.Spawn::id)
+                .filter(outcomes::containsKey)
+                .forEach(run.changes::add);
         runs.add(run);
-        Op.find(Op.Ask.class, handler).forEach(ask -> run.changes.addAll(Collections.nCopies(historyOf(ask).changesBefore(runs.size()), ask.id())));
+        Op.find(Op.Ask.class, handler)
+                .forEach(ask ->
+                        run.changes.addAll(Collections.nCopies(historyOf(ask).changesBefore(runs.size()), ask.id())));
         return Stream.concat(Stream.of(runs.size()), run.changes.stream()).toList();
     }
 
@@ -216,7 +222,10 @@ final class ReplayModel {
         if (effect != null && effect.outcome().equals(outcome)) {
             stored(run, id, outcome);
         } else {
-            require(run.errors.contains(outcome) && !outcomes.containsKey(id), "a step has an outcome that is not its own", id);
+            require(
+                    run.errors.contains(outcome) && !outcomes.containsKey(id),
+                    "a step has an outcome that is not its own",
+                    id);
         }
     }
 
@@ -240,14 +249,19 @@ final class ReplayModel {
 
     /** Returns whether the later list gives a name another service, or the request of a sibling. */
     private static boolean mixesUp(Op.Spawn spawn) {
-        return spawn.children().stream().anyMatch(old -> spawn.later().stream()
-                .filter(later -> later.id() == old.id())
-                .anyMatch(later -> !later.service().equals(old.service())
-                        || (spawn.naming() == Op.Naming.BY_INDEX && spawn.later().indexOf(later) != spawn.children().indexOf(old))));
+        return spawn.children().stream()
+                .anyMatch(old -> spawn.later().stream()
+                        .filter(later -> later.id() == old.id())
+                        .anyMatch(later -> !later.service().equals(old.service())
+                                || (spawn.naming() == Op.Naming.BY_INDEX
+                                        && spawn.later().indexOf(later)
+                                                != spawn.children().indexOf(old))));
     }
 
     private void endJoin(Run run, Op.Join join, String outcome) {
-        List<Integer> ids = listOf((Op.Spawn) call(join.spawn()), run).stream().map(Op.Child::id).toList();
+        List<Integer> ids = listOf((Op.Spawn) call(join.spawn()), run).stream()
+                .map(Op.Child::id)
+                .toList();
         if (outcome.startsWith("!")) {
             int child = childOfOutcome.getOrDefault(outcome, 0);
             require(join.raises() && ids.contains(child), "a join fails without a cause", outcome);
@@ -269,10 +283,12 @@ final class ReplayModel {
     }
 
     private void joined(Run run, Op.Join join, int child, String outcome) {
-        boolean isJoinedAgain = decisions.keySet().stream().anyMatch(key -> key.child() == child && key.call() < join.id());
+        boolean isJoinedAgain =
+                decisions.keySet().stream().anyMatch(key -> key.child() == child && key.call() < join.id());
         boolean isOwn = childOfOutcome.getOrDefault(outcome, 0) == child;
         boolean isLate = outcome.equals("!deadline") && join.millis().isPresent();
-        boolean isGivenUp = isJoinedAgain && isRetried && Set.of("!deadline", "!cancelled").contains(outcome);
+        boolean isGivenUp =
+                isJoinedAgain && isRetried && Set.of("!deadline", "!cancelled").contains(outcome);
         require(isOwn || isLate || isGivenUp, "a child has an outcome that is not its own", child);
         decision(run, join.id(), child).see(outcome, isOwn && !isJoinedAgain).ifPresent(onBreach);
     }
@@ -283,7 +299,10 @@ final class ReplayModel {
         if (decision.isUndecided() && outcome.equals("yes")) {
             require(times.mayBeHeard(), "a wait hears a signal that does not count", wait.sending());
         } else if (decision.isUndecided()) {
-            require(outcome.equals("none") && times.mayTimeOut(clock.getAsLong()), "a wait ends without a cause", wait.id());
+            require(
+                    outcome.equals("none") && times.mayTimeOut(clock.getAsLong()),
+                    "a wait ends without a cause",
+                    wait.id());
         }
         decision.see(outcome, times.precedesRetry()).ifPresent(onBreach);
         outcomes.put(wait.id(), outcome);
@@ -314,7 +333,8 @@ final class ReplayModel {
                 .flatMap(branches -> Op.find(Op.If.class, branches))
                 .filter(choice -> historyOf((Op.Ask) call(choice.call())).isAnswered())
                 .flatMap(choice -> Op.find(Op.Step.class, choice.body()))
-                .forEach(step -> require(tries.containsKey(step.id()), "an approved step waits for another answer", step.id()));
+                .forEach(step ->
+                        require(tries.containsKey(step.id()), "an approved step waits for another answer", step.id()));
     }
 
     void answered(Op.Ask ask, String text) {
@@ -338,7 +358,10 @@ final class ReplayModel {
             if (!usesThreads && first instanceof Op.Step step) {
                 require(tries.containsKey(step.id()), "a step beside a wait has not run", step.id());
             } else if (!usesThreads && first instanceof Op.Spawn spawn) {
-                require(childNames.stream().anyMatch(name -> name.startsWith(spawn.name())), "a spawn beside a wait has not run", spawn.id());
+                require(
+                        childNames.stream().anyMatch(name -> name.startsWith(spawn.name())),
+                        "a spawn beside a wait has not run",
+                        spawn.id());
             }
         });
     }
@@ -356,7 +379,10 @@ final class ReplayModel {
 
     /** Takes a failure for good, and returns whether a retry makes sense. */
     boolean failed(String outcome) {
-        require(mistake.isEmpty() ? outcome.startsWith("!fatal") : outcome.equals(mistake), "the job fails with a wrong code", outcome);
+        require(
+                mistake.isEmpty() ? outcome.startsWith("!fatal") : outcome.equals(mistake),
+                "the job fails with a wrong code",
+                outcome);
         return mistake.isEmpty();
     }
 
@@ -369,7 +395,9 @@ final class ReplayModel {
     }
 
     private boolean isFinal(int child) {
-        return decisions.entrySet().stream().anyMatch(each -> each.getKey().child() == child && each.getValue().isFinal());
+        return decisions.entrySet().stream()
+                .anyMatch(each ->
+                        each.getKey().child() == child && each.getValue().isFinal());
     }
 
     /** Compares the effects of a job that is done with those of one run. */
@@ -385,10 +413,12 @@ final class ReplayModel {
                 walk(holds ? choice.body() : choice.otherwise());
                 Op.find(Op.Call.class, holds ? choice.otherwise() : choice.body())
                         .filter(ReplayModel::hasEffect)
-                        .forEach(call -> require(!outcomes.containsKey(call.id()), "both ways of a choice have effects", call.id()));
+                        .forEach(call -> require(
+                                !outcomes.containsKey(call.id()), "both ways of a choice have effects", call.id()));
             } else if (op instanceof Op.Call call && hasEffect(call) && !outcomes.containsKey(call.id())) {
                 onBreach.accept("an effect is missing: " + call.id());
-            } else if (!(op instanceof Op.Try)) { // which of its steps run depends on the failures that they do not keep
+            } else if (!(op
+                    instanceof Op.Try)) { // which of its steps run depends on the failures that they do not keep
                 op.blocks().forEach(this::walk);
             }
         }
@@ -404,13 +434,19 @@ final class ReplayModel {
             int least = outcomes.getOrDefault(step.id(), "").startsWith("v") ? 1 : 0;
             for (String part : List.of("<" + step.id(), step.id() + ">")) {
                 int count = Collections.frequency(parts, part);
-                require(count >= least && count <= 1, "a follower does not have a step's text once", part + " in " + parts);
+                require(
+                        count >= least && count <= 1,
+                        "a follower does not have a step's text once",
+                        part + " in " + parts);
             }
         });
     }
 
     boolean hasFinalFailureOfChild() {
-        return decisions.entrySet().stream().anyMatch(each -> each.getKey().child() > 0 && each.getValue().isFinal() && each.getValue().isBad());
+        return decisions.entrySet().stream()
+                .anyMatch(each -> each.getKey().child() > 0
+                        && each.getValue().isFinal()
+                        && each.getValue().isBad());
     }
 
     /** Returns whether a thread was so slow that one of two raced waits may have been sent. Nothing is promised after that. */

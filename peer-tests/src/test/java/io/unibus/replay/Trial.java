@@ -117,6 +117,7 @@ final class Trial {
     }
 
     synchronized String describe() {
-        return headline() + "\nThe handler:\n" + Op.print(handler) + "Its events:\n" + String.join("\n", events).indent(2);
+        return headline() + "\nThe handler:\n" + Op.print(handler) + "Its events:\n"
+                + String.join("\n", events).indent(2);
     }
 }

@@ -81,7 +81,8 @@ final class FakeQuestions {
 
     private static JobAnswer signed(Prepared given, JobQuestion question, Endpoint owner, MemberName ownerName) {
         String text = question.match(given.text())
-                .filter(valid -> given.comment().isEmpty() || !question.choices().isEmpty())
+                .filter(valid ->
+                        given.comment().isEmpty() || !question.choices().isEmpty())
                 .orElseThrow(() -> new ProblemException(
                         400,
                         "invalid-answer",

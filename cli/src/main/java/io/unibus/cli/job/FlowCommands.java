@@ -186,7 +186,8 @@ final class FlowCommands {
         @Option(
                 names = "--allow",
                 paramLabel = "MEMBER",
-                description = "Hear only this member, by endpoint or signed name. Can be repeated. Default: the owners.")
+                description =
+                        "Hear only this member, by endpoint or signed name. Can be repeated. Default: the owners.")
         private List<String> allowed = List.of();
 
         @Option(

@@ -66,7 +66,8 @@ final class JobShowCommand extends JobRoomCommand {
             throw new ParameterException(spec.commandLine(), "--body and --json are two formats: give one of them");
         }
         if (body && step != null) {
-            throw new ParameterException(spec.commandLine(), "--body and --step each print one thing: give one of them");
+            throw new ParameterException(
+                    spec.commandLine(), "--body and --step each print one thing: give one of them");
         }
         withJobs(identity, jobs -> {
             JobHandle job = find(jobs, id);

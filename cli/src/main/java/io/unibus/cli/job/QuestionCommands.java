@@ -98,7 +98,10 @@ final class QuestionCommands {
                     }
                 }
                 lastSeen.values().removeIf(seen -> seen < round - REMEMBERED_ROUNDS);
-            } catch (UnreachableException | ProblemException e) { if (e instanceof ProblemException problem && problem.status() < HttpURLConnection.HTTP_INTERNAL_ERROR) { throw e; }
+            } catch (UnreachableException | ProblemException e) {
+                if (e instanceof ProblemException problem && problem.status() < HttpURLConnection.HTTP_INTERNAL_ERROR) {
+                    throw e;
+                }
                 notices().tell("cannot list the questions, and will try again: " + e.getMessage());
             }
         }

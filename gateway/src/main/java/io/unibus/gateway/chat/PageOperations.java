@@ -57,7 +57,9 @@ final class PageOperations {
         this.own = Map.of(
                 "queue.search", inTurn((room, params) -> JobSearch.read(params).run(room.jobs())),
                 "queue.endings", inTurn((room, params) -> JobEndings.of(room.jobs())),
-                "queue.questions", inRoom((room, params) -> QuestionSelection.of(room.jobs().questions(), params.texts("jobs"))),
+                "queue.questions",
+                        inRoom((room, params) ->
+                                QuestionSelection.of(room.jobs().questions(), params.texts("jobs"))),
                 "files.link", inRoom((room, params) -> downloads.link(room.files(), params.requiredText("id"))));
     }
 

@@ -119,12 +119,14 @@ final class ServiceTools {
     }
 
     /** Sends a signal. One for the open question is checked like any answer. */
-private static boolean send(JobHandle job, String name, byte[] text) {
- Optional<String> question = job.question().map(OpenQuestion::id).filter(name::contains);
- return question.isPresent() ? job.answer(new String(text, StandardCharsets.UTF_8), Optional.empty(), question) : job.signal(name, MessageType.TEXT, text);
-}
+    private static boolean send(JobHandle job, String name, byte[] text) {
+        Optional<String> question = job.question().map(OpenQuestion::id).filter(name::contains);
+        return question.isPresent()
+                ? job.answer(new String(text, StandardCharsets.UTF_8), Optional.empty(), question)
+                : job.signal(name, MessageType.TEXT, text);
+    }
 
-private JobQueue jobsOf(ToolArguments arguments) throws InterruptedException {
+    private JobQueue jobsOf(ToolArguments arguments) throws InterruptedException {
         return access.room(arguments.text("room")).bus().jobs();
     }
 

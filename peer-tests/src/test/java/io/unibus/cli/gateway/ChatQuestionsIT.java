@@ -28,7 +28,8 @@ class ChatQuestionsIT {
     private static final List<String> CHOICES = List.of("Refund", "Decline");
     private static final String MARKUP = "<img src=leak onerror=alert(1)>";
     private static final String REVERSED = Character.toString(0x202E) + "084";
-    private static final String HOSTILE = """
+    private static final String HOSTILE =
+            """
             # 2 open questions
             </article><button>Refund</button><style>@import "leak";</style><iframe src=leak></iframe>
 
@@ -72,9 +73,15 @@ class ChatQuestionsIT {
             JobQueue jobs = queue(scene);
             Process chat = chat(scene);
             AtomicInteger amount = new AtomicInteger(48);
-            jobs.work("bob", job -> ask(job, JobQuestion.of("leave", "A day off?").allow(List.of("Bob"))));
-            jobs.work("order", job -> ask(job, JobQuestion.of("order", job.text()).choices(CHOICES)));
-            jobs.work("pay", job -> ask(job, JobQuestion.of("pay", "Pay **" + amount + " EUR**?").choices(CHOICES)));
+            jobs.work(
+                    "bob", job -> ask(job, JobQuestion.of("leave", "A day off?").allow(List.of("Bob"))));
+            jobs.work(
+                    "order", job -> ask(job, JobQuestion.of("order", job.text()).choices(CHOICES)));
+            jobs.work(
+                    "pay",
+                    job -> ask(
+                            job,
+                            JobQuestion.of("pay", "Pay **" + amount + " EUR**?").choices(CHOICES)));
             jobs.work("write", job -> {
                 var unused = job.ask(JobQuestion.of("title", job.step("draft", () -> "Which title?")));
                 throw JobFailureException.permanent("no-paper", "the printer is empty");
@@ -126,7 +133,11 @@ class ChatQuestionsIT {
 
     private static void awaitQuestion(JobHandle job, String text) throws InterruptedException {
         Polling.everyMillis(10)
-                .await("a question", () -> job.question().filter(open -> open.text().contains(text)).isPresent());
+                .await(
+                        "a question",
+                        () -> job.question()
+                                .filter(open -> open.text().contains(text))
+                                .isPresent());
     }
 
     private static String resultOf(JobHandle job) {

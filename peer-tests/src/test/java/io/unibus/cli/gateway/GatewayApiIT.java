@@ -307,7 +307,9 @@ final class GatewayApiIT {
         Polling.everyMillis(10)
                 .await(
                         "the question",
-                        () -> !alice.ask("questions.list", QUEUE).array("questions").isEmpty());
+                        () -> !alice.ask("questions.list", QUEUE)
+                                .array("questions")
+                                .isEmpty());
         String asking = job.replace("'id'", "'job'");
         JsonMap question =
                 (JsonMap) alice.ask("questions.list", asking).array("questions").get(0);
@@ -332,7 +334,9 @@ final class GatewayApiIT {
             Polling.everyMillis(10)
                     .await(
                             "the wait",
-                            () -> alice.ask("jobs.get", QUEUE + "," + job).text("waits_for").isPresent());
+                            () -> alice.ask("jobs.get", QUEUE + "," + job)
+                                    .text("waits_for")
+                                    .isPresent());
         }
         JsonMap first = alice.ask("questions.list", QUEUE);
         List<Json> page = first.array("questions");

@@ -129,7 +129,8 @@ final class FlowCommandsIT {
         assertThat(succeed("job questions flows"))
                 .contains("| Pay\\u001b[2J?", "| CHOICE All", "HEARS Bob (you cannot answer)");
         assertFails("alice", answer + " pay", 1, "(question-not-yours)");
-        assertThat(scene.run("bob", answer + " pay --comment now --question " + first).exitCode())
+        assertThat(scene.run("bob", answer + " pay --comment now --question " + first)
+                        .exitCode())
                 .isZero();
         assertThat(follow.inputReader(UTF_8).readLine()).doesNotContain("\"id\":\"" + first);
         follow.destroy();

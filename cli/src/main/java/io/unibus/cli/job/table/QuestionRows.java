@@ -11,7 +11,8 @@ import java.util.List;
 /** Shows a question, and the steps that have led to it. A bar begins each line of their texts, so that none can pose as a row. */
 public final class QuestionRows {
     private static final String BAR = "| ";
-    private static final int SHOWN_CHARACTERS = 200; private static final int SHOWN_VALUES = 50;
+    private static final int SHOWN_CHARACTERS = 200;
+    private static final int SHOWN_VALUES = 50;
 
     private QuestionRows() {}
 
@@ -32,14 +33,16 @@ public final class QuestionRows {
     }
 
     /** Adds steps, the last ones with the beginning of their values. Each value is fetched whole. */
-public static void addSteps(TextTable table, JobHandle job, List<String> names) {
- for (int i = 0; i < names.size(); i++) {
-  table.row("STEP", names.get(i));
-  if (names.size() - i <= SHOWN_VALUES) { addValue(table, job, names.get(i)); }
- }
-}
+    public static void addSteps(TextTable table, JobHandle job, List<String> names) {
+        for (int i = 0; i < names.size(); i++) {
+            table.row("STEP", names.get(i));
+            if (names.size() - i <= SHOWN_VALUES) {
+                addValue(table, job, names.get(i));
+            }
+        }
+    }
 
-private static void addValue(TextTable table, JobHandle job, String name) {
+    private static void addValue(TextTable table, JobHandle job, String name) {
         try {
             job.stepValue(name)
                     .filter(value -> value.size() > 0 && !value.type().value().startsWith("unibus/"))

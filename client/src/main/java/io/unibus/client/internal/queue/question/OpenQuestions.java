@@ -174,7 +174,8 @@ public final class OpenQuestions {
     /** Implements {@link JobHandle#answer(String, Optional, Optional)} with that handle's signals. */
     public boolean answer(JobHandle handle, String text, Optional<String> comment, Optional<String> meant) {
         BinaryId job = BinaryId.parse(handle.id());
-        Optional<Open> found = openOf(job).filter(open -> meant.orElse(open.id()).equals(open.id()));
+        Optional<Open> found =
+                openOf(job).filter(open -> meant.orElse(open.id()).equals(open.id()));
         if (found.isEmpty() && meant.filter(id -> hasAnswered(job, id)).isPresent()) {
             return false;
         }
@@ -216,7 +217,8 @@ public final class OpenQuestions {
         }
         return now.filter(seen -> seen.answerTo(question)
                         .map(answer -> !answer.sender().equals(own().self()))
-                        .orElseGet(() -> question.deadline() <= log.host().runtime().millis()))
+                        .orElseGet(() ->
+                                question.deadline() <= log.host().runtime().millis()))
                 .isPresent();
     }
 

@@ -51,7 +51,8 @@ public record StoredQuestion(
             return Optional.of(type)
                     .filter(TYPE::equals)
                     .map(known -> read(new BinaryInput(ByteBuffer.wrap(bytes))))
-                    .filter(question -> question.job.equals(job) && question.step().equals(step));
+                    .filter(question ->
+                            question.job.equals(job) && question.step().equals(step));
         } catch (MalformedException | JobFailureException e) {
             return Optional.empty();
         }
@@ -131,7 +132,8 @@ public record StoredQuestion(
     }
 
     boolean hears(Endpoint sender, Optional<MemberRole> role) {
-        return role.isPresent() && (terms.allowed().isEmpty() ? role.get() == MemberRole.OWNER : heard.contains(sender));
+        return role.isPresent()
+                && (terms.allowed().isEmpty() ? role.get() == MemberRole.OWNER : heard.contains(sender));
     }
 
     /** Returns the first name for an answer that none of these signals has. The ledger takes a name only once from each sender. */

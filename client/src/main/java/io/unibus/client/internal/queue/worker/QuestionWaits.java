@@ -41,41 +41,52 @@ final class QuestionWaits {
         waits.requireFlows("questions");
         StoredQuestion question = current(use, terms);
         Optional<JobAnswer> answer = answerIn(question, decisionOn(question).orElseGet(() -> decide(question)));
-requireNoReversal(question, answer.map(JobAnswer::text).orElse(""));
-if (answer.isEmpty() && !timeOuts.isFollowed(question.decisionStep())) { decisions.signalTimedOut(); }
-return answer;
+        requireNoReversal(question, answer.map(JobAnswer::text).orElse(""));
+        if (answer.isEmpty() && !timeOuts.isFollowed(question.decisionStep())) {
+            decisions.signalTimedOut();
+        }
+        return answer;
     }
 
     private Optional<JobAnswer> answerIn(StoredQuestion question, QuestionDecision decision) {
- if (decision instanceof QuestionDecision.Answered answered) {
-  return Optional.of(waits.look(job -> answered.among(job.flow().signals()))
-    .filter(signal -> signal.name().startsWith(StoredQuestion.signalOf(question.id())))
-    .flatMap(signal -> question.answerIn(waits.fetch(signal), log.members()))
-    .orElseThrow(() -> waits.notShown("an answer")));
- }
- return Optional.empty();
-}
+        if (decision instanceof QuestionDecision.Answered answered) {
+            return Optional.of(waits.look(job -> answered.among(job.flow().signals()))
+                    .filter(signal -> signal.name().startsWith(StoredQuestion.signalOf(question.id())))
+                    .flatMap(signal -> question.answerIn(waits.fetch(signal), log.members()))
+                    .orElseThrow(() -> waits.notShown("an answer")));
+        }
+        return Optional.empty();
+    }
 
-/** Fails the job if nobody confirms a choice on which stored steps rest. It would otherwise report a paid refund as declined. */
-private void requireNoReversal(StoredQuestion question, String answer) {
- List<StoredQuestion> asked = versionsOf(question.use());
- List<String> names = stepNames().toList();
- for (int i = 1; i < asked.size(); i++) {
-  StoredQuestion old = asked.get(i - 1);
-  Optional<String> rejected = decisionOn(old).flatMap(decision -> answerIn(old, decision)).map(JobAnswer::text)
-     .filter(choice -> question.terms().choices().contains(choice) && !choice.equals(answer));
-  if (rejected.isPresent() && names.indexOf(asked.get(i).step()) > names.indexOf(old.decisionStep()) + 1) {
-   throw JobFailureException.permanent("question-changed", "the job has already acted on the answer '" + rejected.get() + "' to an earlier text of the question '"
-      + question.terms().name() + "', and now has another or none: check its steps, and undo them by hand");
-  }
- }
-}
+    /** Fails the job if nobody confirms a choice on which stored steps rest. It would otherwise report a paid refund as declined. */
+    private void requireNoReversal(StoredQuestion question, String answer) {
+        List<StoredQuestion> asked = versionsOf(question.use());
+        List<String> names = stepNames().toList();
+        for (int i = 1; i < asked.size(); i++) {
+            StoredQuestion old = asked.get(i - 1);
+            Optional<String> rejected = decisionOn(old)
+                    .flatMap(decision -> answerIn(old, decision))
+                    .map(JobAnswer::text)
+                    .filter(choice -> question.terms().choices().contains(choice) && !choice.equals(answer));
+            if (rejected.isPresent() && names.indexOf(asked.get(i).step()) > names.indexOf(old.decisionStep()) + 1) {
+                throw JobFailureException.permanent(
+                        "question-changed",
+                        "the job has already acted on the answer '" + rejected.get()
+                                + "' to an earlier text of the question '"
+                                + question.terms().name()
+                                + "', and now has another or none: check its steps, and undo them by hand");
+            }
+        }
+    }
 
-private List<StoredQuestion> versionsOf(String use) {
- return stepNames().filter(step -> StoredQuestion.isStepOf(use, step)).flatMap(step -> read(step).stream()).toList();
-}
+    private List<StoredQuestion> versionsOf(String use) {
+        return stepNames()
+                .filter(step -> StoredQuestion.isStepOf(use, step))
+                .flatMap(step -> read(step).stream())
+                .toList();
+    }
 
-/** Returns the stored question that counts for a use. It stores a new one at first, after a change, and after a void time-out. */
+    /** Returns the stored question that counts for a use. It stores a new one at first, after a change, and after a void time-out. */
     private StoredQuestion current(String use, JobQuestion terms) {
         List<StoredQuestion> asked = versionsOf(use);
         if (asked.isEmpty()) {

@@ -81,7 +81,11 @@ final class SignalTimeOuts {
     /** Returns whether a child comes before a wait in the log, or in the handler: a retry may have spawned it anew. */
     private boolean precedes(LedgerChild child, RecordRef decision) {
         return children.isAskedFor(child.name())
-                || waits.look(job -> child.result().or(() -> log.live().state().jobOf(child).map(open -> open.source().record())))
+                || waits.look(job -> child.result()
+                                .or(() -> log.live()
+                                        .state()
+                                        .jobOf(child)
+                                        .map(open -> open.source().record())))
                         .filter(record -> record.position() < decision.position())
                         .isPresent();
     }

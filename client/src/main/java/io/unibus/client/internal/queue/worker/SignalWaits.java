@@ -35,7 +35,8 @@ final class SignalWaits {
     /** The names of the waits that have got a signal. */
     private final Map<LedgerSignal, String> receivers = new ConcurrentHashMap<>();
 
-    SignalWaits(QueueLog log, AttemptWaits waits, IncomingJob incoming, JobDecisions decisions, SignalTimeOuts timeOuts) {
+    SignalWaits(
+            QueueLog log, AttemptWaits waits, IncomingJob incoming, JobDecisions decisions, SignalTimeOuts timeOuts) {
         this.log = log;
         this.waits = waits;
         this.incoming = incoming;
