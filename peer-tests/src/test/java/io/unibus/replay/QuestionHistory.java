@@ -3,7 +3,7 @@ package io.unibus.replay;
 import java.util.HashSet;
 import java.util.Set;
 
-/** What has happened to one question, and how often a deployment has therefore changed it. Not thread-safe. */
+/** The course of one question, which tells how often a deployment has changed it. Not thread-safe. */
 final class QuestionHistory {
     private final Op.Course course;
     private final Set<String> answeredTexts = new HashSet<>();

@@ -675,8 +675,8 @@ paths:
       summary: Show at most 64 KiB to the followers of an incoming job
       parameters:
         - $ref: "#/components/parameters/stream"
-        - {name: step, in: query, description: The stored name of the step that emits., schema: {type: string}}
-        - {name: step_try, in: query, description: A number that differs between the tries of that step., schema: {type: integer, format: int64}}
+        - $ref: "#/components/parameters/step"
+        - $ref: "#/components/parameters/step_try"
       requestBody: {$ref: "#/components/requestBodies/Content"}
       responses:
         "200":
@@ -1038,6 +1038,8 @@ components:
     if_version: {name: if_version, in: query, schema: {type: integer, format: int64}, description: "Fails as `value-changed` unless the name has this version. 0 means that it has no value."}
     prefix: {name: prefix, in: query, schema: {type: string}, description: "Only the names that begin with it."}
     after_name: {name: after, in: query, schema: {type: string}, description: "The last name of a list that had `more`."}
+    step: {name: step, in: query, description: The stored name of the step that emits., schema: {type: string}}
+    step_try: {name: step_try, in: query, description: A number that differs between the tries of that step., schema: {type: integer, format: int64}}
     asking_job: {name: job, in: query, schema: {type: string}, description: "Only the question of this job."}
     after_question: {name: after, in: query, schema: {type: string}, description: "The `next` of the previous response."}
   schemas:

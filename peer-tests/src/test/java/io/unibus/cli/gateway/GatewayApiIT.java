@@ -77,7 +77,7 @@ final class GatewayApiIT {
     }
 
     @Test
-    void failedUpgradeNamesTheQueueThatWasCreated(@TempDir Path directory) throws Exception {
+    void queueWithFlowsIsCreatedInOneChange(@TempDir Path directory) throws Exception {
         Pipe in = Pipe.open();
         Pipe out = Pipe.open();
         try (TestNode node = TestNode.start(directory.resolve("data"), Map.of(NodeOption.USER_MAX_CHANGES, "1"));
@@ -89,16 +89,9 @@ final class GatewayApiIT {
             server.start();
             try (PipeProgram alice =
                     new PipeProgram(Channels.newOutputStream(in.sink()), Channels.newInputStream(out.source()))) {
-                JsonMap error = alice.next(alice.begin("rooms.create", "'flows':true"))
-                        .object("error")
-                        .orElseThrow();
+                JsonMap queue = alice.ask("rooms.create", "'flows':true");
 
-                JsonMap queue =
-                        (JsonMap) alice.ask("rooms.list", "").array("rooms").get(0);
-                assertThat(error.requiredText("message"))
-                        .startsWith("The queue " + queue.requiredText("room_id") + " was created, but its upgrade");
-                assertThat(error.object("data").orElseThrow().requiredInteger("status"))
-                        .isEqualTo(429);
+                assertThat(queue.bool("flows")).contains(true);
             } finally {
                 server.join();
             }

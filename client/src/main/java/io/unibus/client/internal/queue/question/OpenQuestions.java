@@ -187,7 +187,7 @@ public final class OpenQuestions {
                     403,
                     "question-not-yours",
                     "This question hears only " + (allowed.isEmpty() ? "the room's owners" : String.join(", ", allowed))
-                            + ". Ask one of them to answer.");
+                            + ". Pass it on to them.");
         }
         boolean isNew = handle.signal(
                 question.signalAfter(open.seen().heardBy(question)), contentOf(question.terms(), text, comment));
