@@ -1,7 +1,6 @@
 package io.unibus.client.internal.runtime;
 
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -24,14 +23,6 @@ public final class ElasticPool implements Executor {
     private final HandOffQueue waiting = new HandOffQueue();
     private final ThreadPoolExecutor threads;
     private final AtomicBoolean watched = new AtomicBoolean();
-
-    /** Takes a task only for an idle thread, so that the executor starts another thread before it queues. */
-    private static final class HandOffQueue extends LinkedTransferQueue<Runnable> {
-        @Override
-        public boolean offer(Runnable task) {
-            return tryTransfer(task);
-        }
-    }
 
     ElasticPool(String name, int usual, int most, ScheduledThreadPoolExecutor timer) {
         this.usual = usual;

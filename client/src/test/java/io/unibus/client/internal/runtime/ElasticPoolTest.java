@@ -71,6 +71,29 @@ final class ElasticPoolTest {
     }
 
     @Test
+    void aTrickleAfterABurstUsesOneThreadSoThatTheOthersCanEnd() throws InterruptedException {
+        addBlockingTasks(2);
+        begun.acquire(2);
+        mayEnd.release(2);
+        ended.acquire(2);
+        Set<Thread> used = ConcurrentHashMap.newKeySet();
+
+        for (int task = 0; task < 6; task++) {
+            Polling.everyMillis(1)
+                    .await(
+                            "idle threads",
+                            () -> threads.stream().allMatch(one -> one.getState() == Thread.State.TIMED_WAITING));
+            pool.execute(() -> {
+                used.add(Thread.currentThread());
+                ended.release();
+            });
+            ended.acquire();
+        }
+
+        assertThat(used).hasSize(1);
+    }
+
+    @Test
     void blockedThreadsAreDoubledUpToTheSecondLimit() throws InterruptedException {
         addBlockingTasks(20);
         begun.acquire(2);
