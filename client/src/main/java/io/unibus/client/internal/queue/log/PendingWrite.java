@@ -29,6 +29,10 @@ public final class PendingWrite {
     /** True for a value or a signal, which may pin its frame for very long. */
     boolean lasts;
 
+    /** The time that the handler took whose outcome this is; 0 for other writes. */
+    long handlerNanos;
+
+    boolean submits;
     boolean isSent;
 
     public static PendingWrite of(QueueRecord record) {
@@ -57,6 +61,7 @@ public final class PendingWrite {
                 || record instanceof QueueRecord.Step
                 || record instanceof QueueRecord.Schedule
                 || record instanceof QueueRecord.Spawn;
+        submits |= record instanceof QueueRecord.Submit;
         lasts |= record instanceof QueueRecord.Value || record instanceof QueueRecord.Signal;
         return true;
     }
@@ -70,6 +75,12 @@ public final class PendingWrite {
     /** Notes that its frame will be pinned although its records do not show it, as for the result of a child. */
     public PendingWrite pinning() {
         pins = true;
+        return this;
+    }
+
+    /** Notes that it is the outcome of a handler that has taken so long. */
+    public PendingWrite afterHandler(long nanos) {
+        handlerNanos = nanos;
         return this;
     }
 

@@ -37,9 +37,6 @@ public final class QueueWriter implements LedgerObserver {
 
     /** The part that adds takes. It is asked last, so that a take counts the slots that the batch's outcomes free. */
     public interface TakeSource {
-        /** Returns whether further outcomes are so near that the batch should wait for them. */
-        boolean expectsOutcomes();
-
         List<QueueRecord.Take> takes();
     }
 
@@ -66,6 +63,9 @@ public final class QueueWriter implements LedgerObserver {
 
     @GuardedBy("live")
     private final ArrayDeque<PendingWrite> waiting = new ArrayDeque<>();
+
+    @GuardedBy("live")
+    private final BatchLinger linger = new BatchLinger();
 
     @GuardedBy("live")
     private final RetryBackoff backoff;
@@ -117,7 +117,8 @@ public final class QueueWriter implements LedgerObserver {
         synchronized (live) {
             live.requireOpen();
             waiting.add(write);
-            if (flight == null) {
+            linger.written();
+            if (flight == null && !lingers()) {
                 live.wake();
             }
         }
@@ -235,10 +236,7 @@ public final class QueueWriter implements LedgerObserver {
                 close(own.missing("call"));
                 return;
             }
-            if (flight == null
-                    && live.clock().isDue(pausedUntil)
-                    && (waiting.isEmpty()
-                            || takes.filter(TakeSource::expectsOutcomes).isEmpty())) {
+            if (flight == null && live.clock().isDue(pausedUntil) && !lingers()) {
                 List<PendingWrite> writes = draft();
                 if (!writes.isEmpty()) {
                     flight = new Flight(
@@ -255,6 +253,22 @@ public final class QueueWriter implements LedgerObserver {
                 live.defer(() -> send(due, cut));
             }
         }
+    }
+
+    /** Returns whether the waiting writes leave space in their batch, and should wait for further ones. */
+    @GuardedBy("live")
+    private boolean lingers() {
+        if (waiting.isEmpty() || linger.isOver(live.clock())) {
+            return false;
+        }
+        int space = sharedBytes();
+        for (PendingWrite write : waiting) {
+            space -= write.size();
+            if (space < write.size() || linger.isSlow(write.handlerNanos)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @GuardedBy("live")
@@ -345,6 +359,7 @@ public final class QueueWriter implements LedgerObserver {
             renewedAt = sent.begunAt;
             lastBatchNanos = live.clock().now() - sent.begunAt;
             backoff.reset();
+            int writers = BatchLinger.handlersAfter(counted.orElseThrow().records(), effect.verdicts());
             Iterator<RecordVerdict> verdicts = effect.verdicts().iterator();
             for (PendingWrite write : sent.writes) {
                 List<PendingWrite.Effect> effects = new ArrayList<>(write.records.size());
@@ -357,7 +372,9 @@ public final class QueueWriter implements LedgerObserver {
                                     : live.state().job(verdict.jobs().get(0))));
                 }
                 live.defer(() -> write.effects().complete(effects));
+                writers += write.submits ? 1 : 0;
             }
+            linger.expect(writers, live.clock().now(), lastBatchNanos);
         }
     }
 

@@ -206,6 +206,7 @@ final class QueueAttempt {
         }
         if (isEnding && isOver(written) && correctBackoff() && isDueAfterRefusal()) {
             PendingWrite write = PendingWrite.of(outcome.orElseThrow())
+                    .afterHandler(Math.max(0, decidedAt - begunAt))
                     .noting(outcome.orElseThrow() instanceof QueueRecord.Done ? requestNote : Optional.empty());
             written = Optional.of(log.writer().write(job.origin().isPresent() ? write.pinning() : write));
             writtenAt = clock.now();
@@ -347,6 +348,9 @@ final class QueueAttempt {
             }
             if (!(outcome.orElse(null) instanceof QueueRecord.Done)) {
                 log.files().discard(run.result());
+            }
+            if (!live.isClosed() && written.isEmpty() && !review() && written.isPresent()) {
+                return; // the writer asks for one review for its whole batch
             }
         }
         live.wake();

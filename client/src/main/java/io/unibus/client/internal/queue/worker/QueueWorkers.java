@@ -28,9 +28,6 @@ import java.util.Set;
 
 /** The services of this client in a queue. It asks for jobs, and runs those that the ledger says this client holds. Thread-safe. */
 public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSource {
-    /** The time for which a batch waits for handlers that have just begun, so that quick jobs share one frame. */
-    private static final long LINGER = Duration.ofMillis(2).toNanos();
-
     private record AttemptKey(BinaryId job, long token) {}
 
     private final QueueLog log;
@@ -189,18 +186,6 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
     @GuardedBy("live")
     private Set<LedgerJob> held() {
         return live.state().writer(log.writer().id()).held();
-    }
-
-    @Override
-    public boolean expectsOutcomes() {
-        synchronized (live) {
-            long latest = -1;
-            for (QueueAttempt attempt : attempts.values()) {
-                long since = attempt.runningSince();
-                latest = since == LeaseClock.NEVER ? latest : Math.max(latest, since);
-            }
-            return latest >= 0 && !live.clock().isDue(latest + LINGER);
-        }
     }
 
     @Override

@@ -1,0 +1,73 @@
+package io.unibus.client;
+
+import static io.unibus.client.QueueScene.JOB;
+import static io.unibus.client.QueueScene.LONG;
+import static io.unibus.client.QueueScene.MOMENT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.job.JobHandle;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.List;
+import java.util.Queue;
+import org.assertj.core.data.Offset;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests which outcomes share a frame, and how long they wait for that, in simulated time. */
+final class QueueBatchingTest {
+    /** The milliseconds by which the simulated threads delay a job at random. */
+    private static final Offset<Long> JITTER = Offset.offset(5L);
+
+    private final QueueScene scene = new QueueScene();
+    private final Queue<Integer> handlerMillis = new ArrayDeque<>();
+
+    @BeforeEach
+    void startWorker() {
+        scene.world.peers.forEach(peer -> peer.network.latency = Duration.ofMillis(10));
+        SimulatedProcess worker = scene.world.bob.process();
+        scene.work(scene.world.bob, job -> {
+            boolean unused = worker.await(() -> false, Duration.ofMillis(handlerMillis.remove()));
+        });
+        long unused = millisToFirstResult(1); // by which both have read the log
+    }
+
+    @AfterEach
+    void close() {
+        scene.close();
+    }
+
+    @Test
+    void quickHandlersThatBeganTogetherShareOneFrame() {
+        long before = scene.room.history().last();
+        long unused = millisToFirstResult(1, 5, 9, 13);
+
+        assertThat(scene.room.history().last() - before)
+                .as("the submits, a take and the outcomes")
+                .isEqualTo(3);
+    }
+
+    @Test
+    void onlyAQuickHandlerBesideAnotherWaitsAndOnlyBriefly() {
+        assertThat(millisToFirstResult(1, 1_000) - millisToFirstResult(1)).isCloseTo(20, JITTER);
+    }
+
+    @Test
+    void aSlowHandlerWaitsForNoOther() {
+        assertThat(millisToFirstResult(50, 1_000)).isCloseTo(millisToFirstResult(50), JITTER);
+    }
+
+    /** Runs jobs that take so many milliseconds side by side, until all have ended. */
+    private long millisToFirstResult(Integer... lengths) {
+        Collections.addAll(handlerMillis, lengths);
+        SimulatedProcess submitter = scene.world.alice.process();
+        long begin = submitter.nanoTime();
+        List<JobHandle> jobs = scene.jobs(scene.world.alice).submitAll(Collections.nCopies(lengths.length, JOB));
+        jobs.get(0).await(LONG);
+        long nanos = submitter.nanoTime() - begin;
+        scene.world.time.pass(MOMENT);
+        return Duration.ofNanos(nanos).toMillis();
+    }
+}
