@@ -5,11 +5,14 @@ import io.unibus.client.internal.runtime.RequiredLibrary;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.JavaCrypto;
 import io.unibus.protocol.NKeyText;
+import io.unibus.protocol.digest.Sha256Digest;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
@@ -130,6 +133,11 @@ public final class Identity {
     byte[] x25519PublicKey() {
         return Objects.requireNonNull(x25519PublicKey.updateAndGet(
                 known -> known == null ? Curve25519Map.toX25519(endpoint.publicKey()) : known));
+    }
+
+    /** Returns the SHA-256 of the seed's text in hex. By it, a program without Ed25519 can tell whether it has the same seed. */
+    public String seedDigest() {
+        return HexFormat.of().formatHex(Sha256Digest.of(new String(seedText()).getBytes(StandardCharsets.US_ASCII)));
     }
 
     char[] seedText() {

@@ -17,6 +17,7 @@ import io.unibus.client.internal.bus.BusLink;
 import io.unibus.client.internal.presence.AnnouncementCipher;
 import io.unibus.client.internal.presence.CallLock;
 import io.unibus.client.internal.presence.InstanceRoster;
+import io.unibus.client.internal.presence.JobPresence;
 import io.unibus.client.internal.presence.KnownInstance;
 import io.unibus.client.internal.presence.PresenceAnnouncer;
 import io.unibus.client.internal.presence.PresenceClock;
@@ -265,19 +266,14 @@ public final class RoomCalls {
         }
     }
 
-    /** Announces that this client works on the jobs of a service, and returns the action that withdraws this. */
-    public Runnable announceJobs(ServiceOffer offer) {
+    /** Announces that this client works on the jobs of a service. */
+    public JobPresence announceJobs(ServiceOffer offer) {
         Announcement.Service service =
                 new Announcement.Service(offer.name(), offer.description(), offer.concurrency(), true);
         return whileOpen(() -> {
             requireRight(offer, /* takesJobs= */ true);
             announcer.add(service);
-            return () -> {
-                synchronized (lock) {
-                    announcer.remove(service);
-                }
-                flush();
-            };
+            return new JobPresence(lock, announcer, service, this::flush);
         });
     }
 

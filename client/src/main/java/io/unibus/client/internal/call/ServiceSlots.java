@@ -30,7 +30,7 @@ final class ServiceSlots {
     private static final int MAX_TICKETS = 16_384;
 
     private final PresenceClock clock;
-    private final int capacity;
+    private int capacity;
 
     /** The tickets of each calling instance. The first instance gets the next slot, and then becomes the last. */
     private final Map<String, Set<WorkerSide>> waiting = new LinkedHashMap<>();
@@ -76,6 +76,11 @@ final class ServiceSlots {
         boolean isFree = hasFreeSlot();
         handlers += isFree ? 1 : 0;
         return isFree;
+    }
+
+    void resize(int slots) {
+        capacity = slots;
+        reserve();
     }
 
     void release() {

@@ -50,7 +50,7 @@ final class ServiceTable {
     private final class Service implements ServiceHandle {
         final ServiceOffer offer;
         final CallHandler handler;
-        final Announcement.Service announced;
+        Announcement.Service announced;
         final ServiceSlots slots;
         final Optional<ServiceBuffers> buffers;
 
@@ -66,6 +66,18 @@ final class ServiceTable {
         @Override
         public boolean awaitIdle(Duration limit) {
             return clock.runtime().await(this::isIdle, limit);
+        }
+
+        @Override
+        public void setConcurrency(int handlers) {
+            int capacity = MessageLimits.requireCapacity(handlers);
+            synchronized (lock) {
+                if (equals(services.get(offer.name()))) {
+                    announced = announcer.resize(announced, capacity);
+                    slots.resize(capacity);
+                }
+            }
+            flush.run();
         }
 
         private boolean isIdle() {

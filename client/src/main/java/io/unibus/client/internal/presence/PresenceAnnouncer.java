@@ -8,6 +8,7 @@ import io.unibus.protocol.message.Announcement;
 import io.unibus.protocol.message.MessageLimits;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -84,6 +85,15 @@ public final class PresenceAnnouncer {
         services.add(service);
         appear();
         announce();
+    }
+
+    /** Announces another capacity unless the service was removed, and returns the service as it is now. */
+    public Announcement.Service resize(Announcement.Service service, int capacity) {
+        Announcement.Service resized = new Announcement.Service(service.name(), service.description(), capacity, service.takesJobs());
+        if (Collections.replaceAll(services, service, resized)) {
+            announce();
+        }
+        return resized;
     }
 
     public void remove(Announcement.Service service) {

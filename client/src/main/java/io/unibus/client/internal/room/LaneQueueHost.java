@@ -7,6 +7,7 @@ import io.unibus.client.internal.chain.RoomEpochs;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.http.HistoryPages;
 import io.unibus.client.internal.http.QueueStorage;
+import io.unibus.client.internal.presence.JobPresence;
 import io.unibus.client.internal.queue.log.HeldFiles;
 import io.unibus.client.internal.queue.log.QueueHost;
 import io.unibus.client.internal.receive.LaneReports;
@@ -102,7 +103,7 @@ final class LaneQueueHost implements QueueHost {
     }
 
     @Override
-    public Runnable announce(ServiceOffer offer) {
+    public JobPresence announce(ServiceOffer offer) {
         return calls.get().announceJobs(offer);
     }
 

@@ -6,6 +6,7 @@ import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.job.HandlerRun;
 import io.unibus.client.internal.job.LeaseClock;
+import io.unibus.client.internal.presence.JobPresence;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.receive.HistoryFollower;
 import io.unibus.client.internal.runtime.ClientRuntime;
@@ -53,14 +54,14 @@ final class JobWorkers {
     private boolean isLeaving;
 
     private final class Service implements ServiceHandle {
-        final ServiceOffer offer;
+        volatile ServiceOffer offer;
         final JobHandler handler;
-        final Runnable withdrawal;
+        final JobPresence presence;
 
-        Service(ServiceOffer offer, JobHandler handler, Runnable withdrawal) {
+        Service(ServiceOffer offer, JobHandler handler, JobPresence presence) {
             this.offer = offer;
             this.handler = handler;
-            this.withdrawal = withdrawal;
+            this.presence = presence;
         }
 
         boolean takes(JobEntry job) {
@@ -74,13 +75,21 @@ final class JobWorkers {
         }
 
         @Override
+        public void setConcurrency(int handlers) {
+            ServiceOffer resized = offer.concurrency(handlers);
+            offer = resized;
+            presence.resize(handlers);
+            wake();
+        }
+
+        @Override
         public void close() {
             synchronized (ledger) {
                 if (!services.remove(offer.name(), this)) {
                     return;
                 }
             }
-            withdrawal.run();
+            presence.withdraw();
         }
     }
 

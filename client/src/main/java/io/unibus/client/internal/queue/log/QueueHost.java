@@ -8,6 +8,7 @@ import io.unibus.client.internal.chain.RoomEpochs;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.http.HistoryPages;
 import io.unibus.client.internal.http.QueueStorage;
+import io.unibus.client.internal.presence.JobPresence;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.receive.LaneReports;
 import io.unibus.client.internal.runtime.CheckedRuntime;
@@ -50,8 +51,8 @@ public interface QueueHost {
 
     void resumeDelivery();
 
-    /** Tells the members of a worker, and returns the action that withdraws this. */
-    Runnable announce(ServiceOffer offer);
+    /** Tells the members of a worker. */
+    JobPresence announce(ServiceOffer offer);
 
     /** Returns the calls of the room, which begin with the first use. */
     RoomCalls calls();

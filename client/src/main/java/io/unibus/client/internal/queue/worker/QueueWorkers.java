@@ -6,6 +6,7 @@ import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.job.LeaseClock;
+import io.unibus.client.internal.presence.JobPresence;
 import io.unibus.client.internal.queue.ledger.JobSource;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerService;
@@ -47,16 +48,16 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
     private boolean isLeaving;
 
     private final class Service implements ServiceHandle {
-        final ServiceOffer offer;
+        volatile ServiceOffer offer;
         final JobHandler handler;
-        final Runnable withdrawal;
+        final JobPresence presence;
         final QueuedJob.Stores stores;
         final TakeRanks ranks = new TakeRanks(log.writer().id(), live.clock());
 
-        Service(ServiceOffer offer, JobHandler handler, Runnable withdrawal) {
+        Service(ServiceOffer offer, JobHandler handler, JobPresence presence) {
             this.offer = offer;
             this.handler = handler;
-            this.withdrawal = withdrawal;
+            this.presence = presence;
             this.stores = new QueuedJob.Stores(
                     steps, children, new ResultSpace(log, offer, children), output, notes, new OnceWarnings());
         }
@@ -73,9 +74,17 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
         }
 
         @Override
+        public void setConcurrency(int handlers) {
+            ServiceOffer resized = offer.concurrency(handlers);
+            offer = resized;
+            presence.resize(handlers);
+            live.wake();
+        }
+
+        @Override
         public void close() {
             if (remove(this)) {
-                withdrawal.run();
+                presence.withdraw();
             }
         }
     }
