@@ -11,14 +11,13 @@ import io.unibus.gateway.session.GatewaySession;
 import io.unibus.gateway.session.Operation;
 import io.unibus.gateway.session.Outlet;
 import io.unibus.gateway.thread.DaemonThreads;
+import io.unibus.gateway.thread.LimitedExecutor;
 import io.unibus.gateway.view.GatewayException;
 import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -40,8 +39,10 @@ public final class Gateway implements AutoCloseable {
     private static final Duration DRAIN_LIMIT = Duration.ofSeconds(5);
 
     private final GatewayContext context;
-    private final ThreadPoolExecutor threads = pool(0, Integer.MAX_VALUE, new SynchronousQueue<>());
-    private final ThreadPoolExecutor workers = pool(WORKERS, WORKERS, new LinkedBlockingQueue<>());
+    
+    /** Its threads end by themselves, so that a task that comes after the end still frees what it holds. */
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_THREAD_LIFE.toSeconds(), TimeUnit.SECONDS, new SynchronousQueue<>(), DaemonThreads.named("gateway-worker"));
+
     private final Set<GatewaySession> sessions = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<UnibusClient> client = new CompletableFuture<>();
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
@@ -49,7 +50,7 @@ public final class Gateway implements AutoCloseable {
     private final Object closeLock = new Object();
 
     private Gateway(String version) {
-        this.context = new GatewayContext(version, this::client, threads, workers);
+        this.context = new GatewayContext(version, this::client, threads, new LimitedExecutor(threads, WORKERS));
     }
 
     /**
@@ -80,18 +81,7 @@ public final class Gateway implements AutoCloseable {
         return gateway;
     }
 
-    /** Returns a pool whose threads end by themselves, so that a task that comes after the end still frees what it holds. */
-    private static ThreadPoolExecutor pool(int core, int most, BlockingQueue<Runnable> queue) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                core,
-                most,
-                IDLE_THREAD_LIFE.toSeconds(),
-                TimeUnit.SECONDS,
-                queue,
-                DaemonThreads.named("gateway-worker"));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
-    }
+    
 
     private void run(Function<ClientListener, UnibusClient> connect) {
         try (UnibusClient connected = connect.apply(context.events())) {
@@ -151,7 +141,16 @@ public final class Gateway implements AutoCloseable {
 
     /** Opens a session that finds its methods in another table. */
     public GatewaySession open(Outlet outlet, Function<String, Operation> operations) {
-        GatewaySession session = new GatewaySession(context, outlet, operations, sessions::remove);
+        return open(context, outlet, operations);
+    }
+
+    /** Opens the session of one among several programs, which has its own limits and offers. */
+    public GatewaySession openForProgram(Outlet outlet, Function<String, Operation> operations) {
+        return open(context.forProgram(new LimitedExecutor(threads, WORKERS)), outlet, operations);
+    }
+
+    private GatewaySession open(GatewayContext state, Outlet outlet, Function<String, Operation> operations) {
+        GatewaySession session = new GatewaySession(state, outlet, operations, sessions::remove);
         sessions.add(session);
         return session;
     }
@@ -162,6 +161,11 @@ public final class Gateway implements AutoCloseable {
             awaitEnd();
         }
         return join(client);
+    }
+
+    /** Takes no further job, and gives those that run a few seconds to finish. */
+    public void finishJobs() {
+        context.jobs().stop(System.nanoTime() + DRAIN_LIMIT.toNanos());
     }
 
     /** Lets running jobs finish, ends streams and waits, lets the other requests finish, and closes the client, which sends what it has. */
@@ -182,7 +186,7 @@ public final class Gateway implements AutoCloseable {
             }
             sessions.forEach(GatewaySession::close);
             threads.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
-            workers.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+            
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.unibus.cli.gateway;
 
 import io.unibus.cli.options.BaseCommand;
+import io.unibus.cli.options.Peer;
 import io.unibus.cli.options.PeerOptions;
 import io.unibus.cli.peer.RekeyOption;
 import io.unibus.cli.program.FatalException;
@@ -23,8 +24,10 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IExitCodeGenerator;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -35,15 +38,17 @@ import picocli.CommandLine.ParameterException;
         description = {
             "Let a program in any language use rooms, calls and jobs as one identity.",
             "",
-            "The packages for Python and TypeScript start it automatically."
+            "The packages for Python and TypeScript start their own, unless UNIBUS_GATEWAY names a socket."
         },
         footer = {
             "",
             "Examples:",
+"  unibus gateway -- gunicorn -w 8 app:app",
+"  unibus gateway --socket /run/app/unibus.sock",
             "  unibus gateway --stdio --profile bot",
             "  unibus gateway --http 127.0.0.1:8421 --token-file token"
         })
-public final class GatewayCommand extends BaseCommand {
+public final class GatewayCommand extends BaseCommand implements IExitCodeGenerator {
     @Option(names = "--stdio", description = "Speak JSON-RPC on standard input and output, until the input ends.")
     private boolean stdio;
 
@@ -60,22 +65,35 @@ public final class GatewayCommand extends BaseCommand {
     private @Nullable Path tokenFile;
 
     @Mixin
+private final SocketOptions socket = new SocketOptions();
+
+@Mixin
     private final PeerOptions options = new PeerOptions();
 
     @Mixin
     private final RekeyOption rekeys = new RekeyOption();
 
+    private int exitCode;
+
     @Override
     public void run() {
-        if (stdio && http == null && tokenFile == null) {
+        long ways = Stream.of(stdio, http != null, socket.isChosen()).filter(given -> given).count();
+        if (ways != 1 || (http == null) != (tokenFile == null) || socket.hasStrayArgument(spec.commandLine().getParseResult().originalArgs())) {
+            throw new ParameterException(spec.commandLine(),
+                "say how the program reaches the gateway: give --stdio, or else --http with --token-file, or else --socket FILE or -- COMMAND");
+        }
+        if (stdio) {
             serveStdio();
-        } else if (!stdio && http != null && tokenFile != null) {
+        } else if (http != null && tokenFile != null) {
             serveHttp(LoopbackListener.address(http), TokenFile.open(tokenFile));
         } else {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "say how the program reaches the gateway: give --stdio, or else --http with --token-file");
+            exitCode = socket.serve(options::resolve, this::connectAs, out());
         }
+    }
+
+    @Override
+    public int getExitCode() {
+        return exitCode;
     }
 
     private void serveHttp(LoopbackAddress address, Authenticator token) {
@@ -95,7 +113,11 @@ public final class GatewayCommand extends BaseCommand {
     }
 
     private UnibusClient connect(ClientListener listener) {
-        return rekeys.applyTo(options.resolve().bus()).listener(listener).connect();
+        return connectAs(options.resolve(), listener);
+    }
+
+    private UnibusClient connectAs(Peer peer, ClientListener listener) {
+        return rekeys.applyTo(peer.bus()).listener(listener).connect();
     }
 
     /** Connects, and gives a code to what is wrong with the options, since the program reads it as the answer to its request. */

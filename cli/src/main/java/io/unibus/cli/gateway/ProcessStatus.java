@@ -14,8 +14,9 @@ import java.util.concurrent.TimeUnit;
  * @param state the letter that {@code ps} shows
  * @param group the id of its process group
  * @param cpuTime a text that changes when the process has used the processor
+ * @param foreground the process group that gets the signals of its terminal
  */
-record ProcessStatus(char state, String group, String cpuTime) {
+record ProcessStatus(char state, String group, String cpuTime, String foreground) {
     static final boolean HAS_PROC = Files.exists(Path.of("/proc/self/stat"));
 
     private static final int PS_SECONDS = 5;
@@ -25,14 +26,28 @@ record ProcessStatus(char state, String group, String cpuTime) {
         return HAS_PROC ? fromProc(pid) : fromPs(pid);
     }
 
-    /** Reads the fields 3, 5, 14 and 15 of proc_pid_stat(5). The name before them may hold any character. */
+    /** Returns the namespace of process ids in which this process runs; empty on a system without any. */
+    static String ownSpace() {
+        try {
+            return Files.readSymbolicLink(Path.of("/proc/self/ns/pid")).toString();
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    /** Returns whether Ctrl-C in a terminal reaches the group of this process. */
+    static boolean isInForeground() {
+        return of(ProcessHandle.current().pid()).filter(own -> own.group.equals(own.foreground)).isPresent();
+    }
+
+    /** Reads the fields 3, 5, 8, 14 and 15 of proc_pid_stat(5). The name before them may hold any character. */
     static Optional<ProcessStatus> fromProc(long pid) {
         try {
             String line = Files.readString(Path.of("/proc/" + pid + "/stat"), StandardCharsets.ISO_8859_1);
             String[] fields = line.substring(line.lastIndexOf(')') + 1).strip().split(" ", 14);
             return fields.length < 14
                     ? Optional.empty()
-                    : Optional.of(new ProcessStatus(fields[0].charAt(0), fields[2], fields[11] + " " + fields[12]));
+                    : Optional.of(new ProcessStatus(fields[0].charAt(0), fields[2], fields[11] + " " + fields[12], fields[5]));
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -41,17 +56,17 @@ record ProcessStatus(char state, String group, String cpuTime) {
     static Optional<ProcessStatus> fromPs(long pid) {
         try {
             Process ps = ChildPrograms.builder(
-                            "/bin/ps", "-o", "state=", "-o", "pgid=", "-o", "time=", "-p", String.valueOf(pid))
+                            "/bin/ps", "-o", "state=", "-o", "pgid=", "-o", "time=", "-o", "tpgid=", "-p", String.valueOf(pid))
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
             try {
                 String line = ps.waitFor(PS_SECONDS, TimeUnit.SECONDS)
                         ? new String(ps.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1)
                         : "";
-                String[] fields = line.strip().split(" +", 3);
-                return fields.length < 3
+                String[] fields = line.strip().split(" +", 4);
+return fields.length < 4
                         ? Optional.empty()
-                        : Optional.of(new ProcessStatus(fields[0].charAt(0), fields[1], fields[2]));
+                        : Optional.of(new ProcessStatus(fields[0].charAt(0), fields[1], fields[2], fields[3]));
             } finally {
                 ps.destroyForcibly();
             }

@@ -11,6 +11,8 @@ import io.unibus.client.call.OutgoingCall;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.service.ProgramOffer;
+import io.unibus.gateway.service.ServiceSlot;
 import io.unibus.gateway.session.HandlerError;
 import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.session.PartBudget;
@@ -149,16 +151,23 @@ final class CallOperations {
         ServiceOffer offer = Params.offer(params);
         boolean confirmsEnd = params.bool("confirms_end").orElse(false);
         BusRoom room = request.roomUntilItEnds(params);
-        IncomingStream.offer(request, () -> room.serve(offer, call -> handle(request, call, confirmsEnd)));
+        ProgramOffer<IncomingCall> own = new ProgramOffer<>(offer, request.gateway().program(),
+            (terms, handler) -> room.serve(terms, handler::accept),
+            (call, slot) -> handle(request, call, slot, confirmsEnd),
+            reason -> IncomingStream.refuse(request, reason));
+        IncomingStream.offer(request, () -> request.gateway().callServices().add(room.id(), /* isQueued= */ false, own));
     }
 
-    private static void handle(OpenRequest service, IncomingCall call, boolean confirmsEnd) {
+    /** Returns false if the program was not told of the call. */
+    private static boolean handle(OpenRequest service, IncomingCall call, ServiceSlot slot, boolean confirmsEnd) {
         IncomingStream incoming = new IncomingStream(service, confirmsEnd, call);
         try {
-            if (IncomingStream.announce(service, incoming.stream(), describe(call), 0)) {
-                // Another thread reads, since the program may finish while that waits for a part.
-                service.gateway().threads().execute(() -> readParts(call, incoming));
+            if (!IncomingStream.announce(service, incoming.stream(), slot, describe(call), 0)) {
+                return false;
             }
+            slot.onLoss(() -> incoming.abandon(call, slot));
+            // Another thread reads, since the program may finish while that waits for a part.
+            service.gateway().threads().execute(() -> readParts(call, incoming));
             if (!incoming.awaitAnswer(last -> call.reply(last.type(), last.bytes()))) {
                 call.cancel();
             }
@@ -167,6 +176,7 @@ final class CallOperations {
             incoming.awaitEnd();
             Thread.currentThread().interrupt();
         }
+return true;
     }
 
     private static JsonMap describe(IncomingCall call) {

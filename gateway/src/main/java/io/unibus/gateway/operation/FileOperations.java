@@ -29,8 +29,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The methods for stored files, and for the contents of jobs that are files. */
@@ -38,13 +38,7 @@ final class FileOperations {
 
     private static final int PART_BYTES = 256 << 10;
 
-    /** Bounds the memory of uploads and saves. Each ends by itself, so the others can wait. */
-    private static final Semaphore TRANSFERS = new Semaphore(8, true);
-
-    /** Bounds the memory of streams, which last as long as their programs like. */
-    private static final int MAX_READS = 64;
-
-    private static final Semaphore READS = new Semaphore(MAX_READS);
+    
 
     private FileOperations() {}
 
@@ -80,15 +74,15 @@ final class FileOperations {
 
     /** Answers like {@link #answer}, when it is the turn of this transfer. */
     private static void transfer(OpenRequest request, Supplier<JsonMap> work) {
-        answer(request, Optional.empty(), () -> inTurn(work));
+        answer(request, Optional.empty(), () -> inTurn(request, work));
     }
 
-    private static JsonMap inTurn(Supplier<JsonMap> work) throws InterruptedException {
-        TRANSFERS.acquire();
+    private static JsonMap inTurn(OpenRequest request, Supplier<JsonMap> work) throws InterruptedException {
+        Runnable release = request.gateway().limits().awaitTransfer();
         try {
             return work.get();
         } finally {
-            TRANSFERS.release();
+            release.run();
         }
     }
 
@@ -117,7 +111,7 @@ final class FileOperations {
     /** Returns the body or the local file of a request; empty if it has neither. */
     static Optional<JobContent> contentOf(OpenRequest request, JsonMap params) {
         Optional<Content> body = Content.read(params);
-        Optional<Path> path = pathOf(request, params);
+        Optional<Path> path = pathOf(request, params).or(() -> StagedFile.find(request, params));
         if (body.isPresent() && path.isPresent()) {
             throw GatewayException.invalidParams("give a body or a path, not both");
         }
@@ -140,6 +134,11 @@ final class FileOperations {
     }
 
     static void get(OpenRequest request, JsonMap params) {
+        get(request, params, FileViews::file);
+    }
+
+    /** Saves a file, or else answers with a view of it. */
+    static void get(OpenRequest request, JsonMap params, Function<StoredFile, JsonMap> view) {
         Optional<Duration> timeout = Params.duration(params, "timeout_ms").filter(limit -> !limit.isZero());
         RoomFiles files = request.room(params).files();
         String name = params.requiredText("name");
@@ -148,8 +147,8 @@ final class FileOperations {
                 request,
                 timeout,
                 () -> target.isEmpty()
-                        ? FileViews.file(files.find(name))
-                        : inTurn(() -> save(files, name, target.get())));
+                        ? view.apply(files.find(name))
+                        : inTurn(request, () -> save(files, name, target.get())));
     }
 
     private static JsonMap save(RoomFiles files, String name, Path target) {
@@ -159,17 +158,14 @@ final class FileOperations {
     }
 
     static void read(OpenRequest request, JsonMap params) {
-        if (!READS.tryAcquire()) {
-            throw new GatewayException(
-                    "overloaded", MAX_READS + " files are being read as streams: close some, or save them to paths");
-        }
+        Runnable release = request.gateway().limits().admitRead();
         try {
             answer(
                     request,
                     Optional.empty(),
                     () -> passParts(request, request.room(params).files(), params.requiredText("name")));
         } finally {
-            READS.release();
+            release.run();
         }
     }
 

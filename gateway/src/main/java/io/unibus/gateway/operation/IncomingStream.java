@@ -2,9 +2,9 @@ package io.unibus.gateway.operation;
 
 import io.unibus.client.CallException;
 import io.unibus.client.call.IncomingCall;
-import io.unibus.client.call.ServiceHandle;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.service.ServiceSlot;
 import io.unibus.gateway.session.HandlerError;
 import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.session.PartSink;
@@ -62,14 +62,19 @@ final class IncomingStream {
         stream.onCutShort(() -> answer.complete(Optional.empty()));
     }
 
-    /** Offers a service until its request ends. */
-    static void offer(OpenRequest request, Supplier<ServiceHandle> service) {
+    /** Offers a service until its request ends, with an action that returns the withdrawal. */
+    static void offer(OpenRequest request, Supplier<Runnable> add) {
         try {
-            request.onEnd(service.get()::close);
+            request.onEnd(add.get());
+            request.items().openWithoutAcks();
         } catch (IllegalStateException e) {
-            throw new GatewayException("conflict", String.valueOf(e.getMessage()));
+            refuse(request, e);
         }
-        request.items().openWithoutAcks();
+    }
+
+    static void refuse(OpenRequest offer, RuntimeException reason) {
+        offer.abort(reason instanceof IllegalStateException
+            ? new GatewayException("conflict", String.valueOf(reason.getMessage())) : GatewayException.of(reason));
     }
 
     private void answered(Answer given) {
@@ -81,15 +86,16 @@ final class IncomingStream {
         return stream;
     }
 
-    /** Tells the program of an incoming call or job, and returns false if the offer has ended first. */
-    static boolean announce(OpenRequest service, OpenRequest stream, JsonMap fields, int bytes)
+    /** Tells the program of an incoming call or job, and returns false if the offer has ended first, or the slot is lost. */
+    static boolean announce(OpenRequest service, OpenRequest stream, ServiceSlot slot, JsonMap fields, int bytes)
             throws InterruptedException {
-        boolean isTold = false;
+        slot.onLoss(service.items()::pump);
+boolean isTold = false;
         try {
             isTold = !stream.isEnded()
                     && service.items()
                             .put(new Item(
-                                    Json.object().with("stream", stream.id()).withAll(fields), bytes));
+                                    Json.object().with("stream", stream.id()).withAll(fields), bytes), slot::isLost);
         } finally {
             if (isTold) {
                 stream.items().openSilently();
@@ -135,6 +141,16 @@ final class IncomingStream {
             stream.session().outlet().cancelled(stream.id(), GatewayException.of(reason));
         } else {
             stream.abort(GatewayException.of(reason));
+        }
+    }
+
+    /** Ends the call for its caller, since the program is frozen. */
+    void abandon(IncomingCall call, ServiceSlot slot) {
+        if (!answer.isDone()) {
+            stream.onEnd(slot.block());
+            lost(new CallException(CallException.CANCELLED, "the call was cancelled while this program was frozen"));
+call.cancel();
+            answer.complete(Optional.empty());
         }
     }
 

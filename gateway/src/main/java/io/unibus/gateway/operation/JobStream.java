@@ -5,6 +5,7 @@ import io.unibus.client.CallException;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.service.ServiceSlot;
 import io.unibus.gateway.session.HandlerError;
 import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.session.PartSink;
@@ -23,6 +24,7 @@ final class JobStream implements PartSink {
     private final IncomingJob job;
     private final OpenRequest service;
     private final OpenRequest stream;
+private final ServiceSlot slot;
     private final Optional<StartWatch> starts;
     private final JoinPager joins = new JoinPager();
     private final CompletableFuture<Boolean> started = new CompletableFuture<>();
@@ -37,7 +39,8 @@ final class JobStream implements PartSink {
      * @param service the request of {@code work}
      * @param starts is present if the program reports the start of each handler
      */
-    JobStream(OpenRequest service, IncomingJob job, Optional<StartWatch> starts) {
+    JobStream(OpenRequest service, IncomingJob job, ServiceSlot slot, Optional<StartWatch> starts) {
+this.slot = slot;
         this.starts = starts;
         this.job = job;
         this.service = service;
@@ -45,18 +48,18 @@ final class JobStream implements PartSink {
     }
 
     /**
-     * Passes the job to the program, and returns or throws as its handler does.
+     * Passes the job to the program, and returns or throws as its handler does. Returns false if the program was not told.
      *
-     * @param withdraw closes the service
      * @param timeout the time for which a cancelled attempt waits for the end of the program's handler
      */
-    void run(Item item, Runnable withdraw, Duration timeout) {
-        stream.onCutShort(() -> outcome.complete(unfinished(withdraw)));
+    boolean run(Item item, Duration timeout) {
+        stream.onCutShort(() -> outcome.complete(unfinished()));
         try {
-            if (!IncomingStream.announce(service, stream, item.value(), item.bytes())) {
-                withdraw.run();
-                job.handBack();
-            } else if (starts.isEmpty() || awaitStart(starts.get())) {
+            if (!IncomingStream.announce(service, stream, slot, item.value(), item.bytes())) {
+                return false;
+            }
+            slot.onLoss(() -> abandon(timeout));
+            if (starts.isEmpty() || awaitStart(starts.get())) {
                 outcome.get().run();
             } else {
                 GatewayException.LOG.log(
@@ -71,8 +74,24 @@ final class JobStream implements PartSink {
             job.giveUp();
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
-            throw new IllegalStateException(e);
+            throw new IllegalStateException(e); }
+        return true;
+    }
+
+    /** Lets the job go on elsewhere, since the program is frozen. */
+    private void abandon(Duration timeout) {
+        if (!outcome.isDone()) {
+            stream.onEnd(slot.block());
+            tellCancellation();
+            outcome.complete(isUnstarted() ? job::handBack : job::giveUp);
+            if (!timeout.equals(Params.LONGEST)) { // the program will not report the end of its handler
+                stream.cancel();
+            }
         }
+    }
+
+    private boolean isUnstarted() {
+        return starts.isPresent() && !started.isDone();
     }
 
     /** Returns false if the program is stuck. */
@@ -99,14 +118,14 @@ final class JobStream implements PartSink {
     }
 
     /** Decides what becomes of a job without an answer. A service that ends is closed first, or it would take the job again. */
-    private Runnable unfinished(Runnable withdraw) {
+    private Runnable unfinished() {
         boolean isOrderly = service.isCancelled() || service.gateway().jobs().isStopping();
         if (!isOrderly && stream.isCancelled()) {
             return job::giveUp;
         }
         return () -> {
-            withdraw.run();
-            if (isOrderly || (starts.isPresent() && !started.isDone())) {
+            slot.withdraw();
+            if (isOrderly || isUnstarted()) {
                 job.handBack();
             } else {
                 job.giveUp();

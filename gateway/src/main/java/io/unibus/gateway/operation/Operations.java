@@ -132,7 +132,7 @@ public final class Operations {
         return operation;
     }
 
-    private static JsonMap hello(OpenRequest request, JsonMap params) {
+    static JsonMap hello(OpenRequest request, JsonMap params) {
         return Json.object()
                 .with("protocol", PROTOCOL)
                 .with("version", request.gateway().version())

@@ -1,6 +1,6 @@
 package io.unibus.gateway.operation;
 
-import io.unibus.client.call.ServiceHandle;
+import io.unibus.client.BusRoom;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobContent;
@@ -8,6 +8,8 @@ import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobSleepException;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.service.ProgramOffer;
+import io.unibus.gateway.session.GatewaySession;
 import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.session.RunningJobs;
 import io.unibus.gateway.view.Content;
@@ -17,7 +19,6 @@ import io.unibus.gateway.view.JobViews;
 import io.unibus.gateway.view.JsonViews;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
@@ -32,26 +33,26 @@ final class WorkOperations {
         ServiceOffer offer = JobParams.offer(params);
         boolean confirmsEnd = params.bool("confirms_end").orElse(false);
         boolean takesFiles = JobParams.takesFiles(params);
-        JobQueue jobs = request.roomUntilItEnds(params).jobs();
+        BusRoom room = request.roomUntilItEnds(params);
+JobQueue jobs = room.jobs();
         Duration unconfirmed = jobs.isQueue() ? UNCONFIRMED_STOP : Duration.ZERO;
         Duration timeout = confirmsEnd ? Params.LONGEST : unconfirmed;
         Optional<StartWatch> starts = params.bool("confirms_start").orElse(false) && jobs.isQueue()
                 ? Optional.of(new StartWatch(StartWatch.PATIENCE))
                 : Optional.empty();
         RunningJobs running = request.gateway().jobs();
-        CompletableFuture<ServiceHandle> offered = new CompletableFuture<>(); // a handler may begin before work returns
-        Runnable withdraw = () -> offered.join().close();
+        ProgramOffer<IncomingJob> own = new ProgramOffer<>(offer, request.gateway().program(),
+            (terms, handler) -> jobs.work(terms, handler::accept),
+            (job, slot) -> running.run(() -> {
+                Item item = JobViews.incoming(job, takesFiles);
+                return new JobStream(request, job, slot, starts).run(item, timeout);
+            }),
+            reason -> IncomingStream.refuse(request, reason));
         IncomingStream.offer(request, () -> {
-            ServiceHandle service = jobs.work(
-                    offer,
-                    job -> running.run(() -> {
-                        Item item = JobViews.incoming(job, takesFiles);
-                        new JobStream(request, job, starts).run(item, withdraw, timeout);
-                    }));
-            offered.complete(service);
-            running.add(service);
-            request.onEnd(() -> running.remove(service));
-            return service;
+            Runnable withdrawal = request.gateway().jobServices().add(room.id(), jobs.isQueue(), own);
+            running.add(withdrawal);
+            request.onEnd(() -> running.remove(withdrawal));
+            return withdrawal;
         });
     }
 
@@ -61,7 +62,7 @@ final class WorkOperations {
     }
 
     static JobStream streamOf(OpenRequest request, JsonMap params) {
-        if (request.session().findIncoming(params).orElse(null) instanceof JobStream stream) {
+        if (request.session().findSink(GatewaySession.streamOf(params)).orElse(null) instanceof JobStream stream) {
             return stream;
         }
         throw new GatewayException("unknown-stream", "this stream is no job, or its attempt has ended");

@@ -1,6 +1,10 @@
 package io.unibus.gateway.session;
 
 import io.unibus.client.UnibusClient;
+import io.unibus.client.call.IncomingCall;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.gateway.service.ProgramState;
+import io.unibus.gateway.service.SharedServices;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -8,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * The state that all sessions of one gateway share. Thread-safe.
+ * The state of a gateway as one program sees it. All sessions of HTTP count as one program. Thread-safe.
  *
  * @param client returns the client once it is connected, or throws why it is not, or no longer
  * @param threads runs tasks that may wait for long, and makes as many threads as it needs
@@ -21,7 +25,7 @@ public record GatewayContext(
         Executor threads,
         Executor workers,
         KeyedExecutor queues,
-        GatewayLimits limits,
+        GatewayLimits limits, ProgramState program, SharedServices<IncomingCall> callServices, SharedServices<IncomingJob> jobServices,
         ClientEvents events,
         RoomNames rooms,
         RunningJobs jobs,
@@ -35,11 +39,17 @@ public record GatewayContext(
                 threads,
                 workers,
                 new KeyedExecutor(threads),
-                new GatewayLimits(),
+                new GatewayLimits(), new ProgramState(), new SharedServices<>(IncomingCall::cancel), new SharedServices<>(IncomingJob::handBack),
                 new ClientEvents(),
                 new RoomNames(),
                 new RunningJobs(),
                 ConcurrentHashMap.newKeySet(),
                 new AtomicBoolean());
+    }
+
+    /** Returns the state for a further program. It has its own limits and queues of tasks, so that it holds up no other. */
+    public GatewayContext forProgram(Executor ownWorkers) {
+        return new GatewayContext(version, client, threads, ownWorkers, new KeyedExecutor(threads), new GatewayLimits(PartBudget.ofOneAmongMany()),
+            new ProgramState(), callServices, jobServices, events, rooms, jobs, savedPositions, isClosed);
     }
 }

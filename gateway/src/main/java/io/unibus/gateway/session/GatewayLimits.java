@@ -8,7 +8,7 @@ import io.unibus.gateway.view.GatewayException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The limits that {@code hello} states, and what one gateway has in use of them. Thread-safe. */
+/** The limits that {@code hello} states, and what one program has in use of them. Thread-safe. */
 public final class GatewayLimits {
     static final int REQUESTS = 4096;
     static final long REQUEST_BYTES = 32L << 20;
@@ -26,10 +26,21 @@ public final class GatewayLimits {
     /** The size of the items that wait behind the windows of all streams together. */
     private static final long BACKLOG_BYTES = 64L << 20;
 
+    private static final int STAGES = 16_384;
+
+    /** Bounds the memory of uploads and saves. Each ends by itself, so the others can wait. */
+    private static final int TRANSFERS = 8;
+
+    /** Bounds the memory of the streams of files, which last as long as their programs like. */
+    private static final int READS = 64;
+
     private final AtomicLong backlogBytes = new AtomicLong();
     private final Semaphore resultWaits = new Semaphore(WAITING_RESULTS);
     private final Semaphore follows = new Semaphore(FOLLOWS);
-    private final PartBudget parts = new PartBudget();
+    private final Semaphore stages = new Semaphore(STAGES);
+    private final Semaphore transfers = new Semaphore(TRANSFERS, true);
+    private final Semaphore reads = new Semaphore(READS);
+    private final PartBudget parts;
 
     @GuardedBy("this")
     private int requests;
@@ -46,7 +57,13 @@ public final class GatewayLimits {
     @GuardedBy("this")
     private long waitingBytes;
 
-    GatewayLimits() {}
+    GatewayLimits() {
+        this(new PartBudget());
+    }
+
+    GatewayLimits(PartBudget parts) {
+        this.parts = parts;
+    }
 
     public static JsonMap toJson() {
         return Json.object()
@@ -102,23 +119,33 @@ public final class GatewayLimits {
 
     /** Counts a wait for the result of a job like {@link #admit}, but apart, so that such waits keep no other request out. */
     Runnable admitResultWait() {
-        if (!resultWaits.tryAcquire()) {
-            throw new GatewayException(
-                    "overloaded",
-                    "the gateway waits for " + WAITING_RESULTS
-                            + " results, and takes no more: wait for the others in turns");
-        }
-        return resultWaits::release;
+        return take(resultWaits, "the gateway waits for " + WAITING_RESULTS + " results, and takes no more: wait for the others in turns");
     }
 
     /** Counts a stream of output or of values like {@link #admit}, but apart, so that such streams keep no other request out. */
     Runnable admitFollow() {
-        if (!follows.tryAcquire()) {
-            throw new GatewayException(
-                    "overloaded",
-                    "the gateway has " + FOLLOWS + " streams of output or values, and takes no more: close some");
+        return take(follows, "the gateway has " + FOLLOWS + " streams of output or values, and takes no more: close some");
+    }
+
+    Runnable admitStage() {
+        return take(stages, "the gateway has " + STAGES + " staged files, and takes no more: cancel those that were used");
+    }
+
+    public Runnable admitRead() {
+        return take(reads, READS + " files are being read as streams: close some, or save them to paths");
+    }
+
+    /** Waits for the turn of an upload or a save, and returns the action that ends it. */
+    public Runnable awaitTransfer() throws InterruptedException {
+        transfers.acquire();
+        return transfers::release;
+    }
+
+    private static Runnable take(Semaphore places, String refusal) {
+        if (!places.tryAcquire()) {
+            throw new GatewayException("overloaded", refusal);
         }
-        return follows::release;
+        return places::release;
     }
 
     public PartBudget parts() {

@@ -33,6 +33,7 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
             new AtomicLong(ThreadLocalRandom.current().nextLong(1L << 48));
 
     private volatile boolean isClosed;
+private volatile boolean isDraining;
 
     /** The number of requests whose code waits or runs, and that the end of the gateway waits for. */
     @GuardedBy("this")
@@ -99,7 +100,7 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
         }
     }
 
-    private static Json streamOf(JsonMap params) {
+    public static Json streamOf(JsonMap params) {
         return params.get("stream").orElseThrow(() -> GatewayException.invalidParams("the field stream is missing"));
     }
 
@@ -118,7 +119,7 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
         }
         Executor place = switch (operation.place()) {
             case AT_ONCE -> Runnable::run;
-            case WORKER -> gateway.workers();
+            case WORKER, STAGES -> gateway.workers();
             case OWN_THREAD, FOLLOWS -> gateway.threads();
             case IN_ORDER -> gateway.queues().forKey(new QueueKey(this, method, params.requiredText("room")));
             case CALLS -> gateway.queues().forKey(new QueueKey(this, "calls", params.requiredText("room")));
@@ -135,7 +136,7 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
         Runnable release = admit(operation, params, bytes);
         Executor cleaner = switch (operation.place()) {
             case REGISTRY -> place;
-            case CALLS, RESULTS -> gateway.queues().forKey(operation.place()); // thousands may end at once
+            case CALLS, RESULTS, STAGES -> gateway.queues().forKey(operation.place()); // thousands may end at once
             default -> gateway.threads();
         };
         OpenRequest request = add(new OpenRequest(this, id, origin, operation.kind(), cleaner, release));
@@ -163,6 +164,9 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
         }
         if (operation.place() == Operation.Place.FOLLOWS && bytes <= GatewayLimits.RESULT_WAIT_BYTES) {
             return gateway.limits().admitFollow();
+        }
+        if (operation.place() == Operation.Place.STAGES && bytes <= GatewayLimits.RESULT_WAIT_BYTES) {
+            return gateway.limits().admitStage();
         }
         return operation.place() == Operation.Place.CALLS && params.bool("wait").orElse(false)
                 ? gateway.limits().admitWaiting(bytes)
@@ -244,10 +248,7 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
     }
 
     @Override
-    public Optional<PartSink> findIncoming(JsonMap params) {
-        return Optional.ofNullable(open.get(streamOf(params)))
-                .filter(OpenRequest::isIncoming)
-                .map(OpenRequest::awaitSink);
+    public Optional<PartSink> findSink(Json stream) { return Optional.ofNullable(open.get(stream)).flatMap(OpenRequest::findSink);
     }
 
     /** Keeps new work, and so its answer, from adding to what a program does not read. */
@@ -307,6 +308,20 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
     @Override
     public void ended(OpenRequest request) {
         open.remove(request.id(), request);
+        if (isDraining) {
+            synchronized (this) {
+                notifyAll();
+            }
+        }
+    }
+
+    /** Waits until all requests are answered, or until a time of {@link System#nanoTime}. */
+    public synchronized void awaitAnswers(long deadline) {
+        isDraining = true;
+        long left = deadline - System.nanoTime();
+        while (!open.isEmpty() && left > 0 && waitFor(left)) {
+            left = deadline - System.nanoTime();
+        }
     }
 
     /** Ends the requests that would not end by themselves. An incoming one that the program has finished sends its parts first. */

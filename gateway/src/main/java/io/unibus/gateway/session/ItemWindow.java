@@ -6,6 +6,7 @@ import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.Item;
 import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -109,14 +110,20 @@ public final class ItemWindow {
     }
 
     /** Waits for room in the window, and sends an item. Returns false if the stream has ended instead. */
-    public synchronized boolean put(Item item) throws InterruptedException {
-        while (!isClosed && !hasRoom()) {
+    public boolean put(Item item) throws InterruptedException {
+        return put(item, () -> false);
+    }
+
+    /** Sends an item like {@link #put(Item)}, unless it becomes void first. Whoever makes it so calls {@link #pump}. */
+    public synchronized boolean put(Item item, BooleanSupplier isVoid) throws InterruptedException {
+        while (!isClosed && !isVoid.getAsBoolean()) {
+            if (hasRoom()) {
+                send(item);
+                return true;
+            }
             wait(LONGEST_WAIT_MILLIS);
         }
-        if (!isClosed) {
-            send(item);
-        }
-        return !isClosed;
+        return false;
     }
 
     /** Tells the program that an incoming stream has no further item. */
@@ -180,7 +187,7 @@ public final class ItemWindow {
     }
 
     /** Sends what may be sent, and wakes the source. */
-    void pump() {
+    public void pump() {
         Optional<GatewayException> due;
         Runnable resume = () -> {};
         synchronized (this) {

@@ -42,8 +42,8 @@ public final class OpenRequest {
         /** Opens a stream for an incoming call or job. */
         OpenRequest incoming(PartSink sink);
 
-        /** Returns the other side of the incoming stream that the params name; empty if that has ended. */
-        Optional<PartSink> findIncoming(JsonMap params);
+        /** Returns the other side of a stream; empty if that has ended, or has none yet. */
+        Optional<PartSink> findSink(Json stream);
 
         /** Frees the id of a request. */
         void ended(OpenRequest request);
@@ -167,7 +167,7 @@ public final class OpenRequest {
         cancel.run();
     }
 
-    void expectParts() {
+    public void expectParts() {
         takesParts = true;
     }
 
@@ -186,6 +186,10 @@ public final class OpenRequest {
     /** Returns the other side once the stream is in effect, or throws why it never was. */
     PartSink awaitSink() {
         return sink.join();
+    }
+
+    Optional<PartSink> findSink() {
+        return sink.isDone() && !sink.isCompletedExceptionally() ? Optional.of(sink.join()) : Optional.empty();
     }
 
     /** Answers with the outcome of a future. */

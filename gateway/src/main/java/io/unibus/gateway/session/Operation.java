@@ -26,6 +26,8 @@ public record Operation(
         OWN_THREAD,
         /** On its own thread, and counted apart, since it follows a job or values for as long as the program likes. */
         FOLLOWS,
+        /** Like a short task, and counted apart, since one request may need thousands of staged files. */
+        STAGES,
         /** After the session's earlier requests of this method in this room. */
         IN_ORDER,
         /** After the beginnings of the session's earlier calls in this room, whatever their method. */

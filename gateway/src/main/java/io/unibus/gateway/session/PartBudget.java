@@ -14,10 +14,27 @@ public final class PartBudget {
     public static final int ORDINARY_BYTES = 1 << 20;
 
     /** On its way into JSON a part takes about eight times its length. The longest fits with the launcher's heap. */
-    private final long mostBytes = Runtime.getRuntime().maxMemory() / 12;
+    private static final long HEAP_SHARE = Runtime.getRuntime().maxMemory() / 12;
+
+    private static final long PROGRAM_BYTES = 20L << 20;
+
+    private final long mostBytes;
 
     @GuardedBy("this")
     private long heldBytes;
+
+    PartBudget() {
+        this(HEAP_SHARE);
+    }
+
+    private PartBudget(long mostBytes) {
+        this.mostBytes = mostBytes;
+    }
+
+    /** Returns the budget of a program that shares the heap with others. */
+    static PartBudget ofOneAmongMany() {
+        return new PartBudget(Math.min(HEAP_SHARE, PROGRAM_BYTES));
+    }
 
     /** The share of one part or reply. */
     public final class Share {

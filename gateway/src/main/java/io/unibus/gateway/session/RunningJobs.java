@@ -1,35 +1,36 @@
 package io.unibus.gateway.session;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.unibus.client.call.ServiceHandle;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** The services for jobs and the running handlers of one gateway, which its end gives time to finish. Thread-safe. */
 public final class RunningJobs {
-    private final Set<ServiceHandle> services = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> withdrawals = ConcurrentHashMap.newKeySet();
     private volatile boolean isStopping;
 
     @GuardedBy("this")
     private int handlers;
 
-    public void add(ServiceHandle service) {
-        services.add(service);
+    /** Adds the action that withdraws an offer. */
+    public void add(Runnable withdrawal) {
+        withdrawals.add(withdrawal);
         if (isStopping) {
-            service.close();
+            withdrawal.run();
         }
     }
 
-    public void remove(ServiceHandle service) {
-        services.remove(service);
+    public void remove(Runnable withdrawal) {
+        withdrawals.remove(withdrawal);
     }
 
-    /** Runs a handler on this thread. */
-    public void run(Runnable handler) {
+    /** Runs a handler on this thread, and returns its result. */
+public boolean run(BooleanSupplier handler) {
         count(1);
         try {
-            handler.run();
+            return handler.getAsBoolean();
         } finally {
             count(-1);
         }
@@ -47,7 +48,7 @@ public final class RunningJobs {
     /** Closes the services, and waits until no handler runs, or until a time of {@link System#nanoTime}. */
     public void stop(long deadline) {
         isStopping = true;
-        services.forEach(ServiceHandle::close);
+        withdrawals.forEach(Runnable::run);
         try {
             synchronized (this) {
                 while (handlers > 0 && deadline - System.nanoTime() > 0) {

@@ -25,15 +25,15 @@ final class LineOutlet extends QueuedOutlet<byte[]> {
     private static final Duration IDLE_WAIT = Duration.ofMinutes(1);
 
     private final OutputStream output;
+private final boolean mayNamePaths;
 
-    LineOutlet(OutputStream output) {
-        super(CONGESTED_BYTES, CONGESTED_BYTES);
+    LineOutlet(OutputStream output, boolean mayNamePaths) { super(CONGESTED_BYTES, CONGESTED_BYTES); this.mayNamePaths = mayNamePaths;
         this.output = new BufferedOutputStream(output, BUFFER_BYTES);
     }
 
     @Override
     public boolean mayNamePaths() {
-        return true;
+        return mayNamePaths;
     }
 
     @Override

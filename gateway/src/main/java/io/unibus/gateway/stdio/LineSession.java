@@ -2,12 +2,12 @@ package io.unibus.gateway.stdio;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.unibus.gateway.Gateway;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.json.JsonRpc;
 import io.unibus.gateway.json.LineInput;
 import io.unibus.gateway.session.GatewaySession;
+import io.unibus.gateway.session.Outlet;
 import io.unibus.gateway.thread.DaemonThreads;
 import io.unibus.gateway.view.Content;
 import io.unibus.gateway.view.GatewayException;
@@ -18,14 +18,16 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Serves one program through its pipes. One thread reads, and waits for nothing but the next line; another one writes.
- * Thread-safe. Its creator closes it, and with it the gateway.
+ * Serves one program in lines of JSON-RPC. One thread reads, and waits for nothing but the next line; another one writes.
+ * Thread-safe. Its creator closes it.
  */
-public final class StdioServer implements AutoCloseable {
+public final class LineSession implements AutoCloseable {
     private static final int MAX_ID_CHARACTERS = 256;
     private static final int ID_SEARCH_BYTES = 256;
     private static final Pattern LEADING_ID = Pattern.compile(
@@ -34,21 +36,30 @@ public final class StdioServer implements AutoCloseable {
     /** The time that a program gets to read the last answers. */
     private static final Duration WRITE_LIMIT = Duration.ofSeconds(2);
 
-    private final Gateway gateway;
+    private final AtomicBoolean hasSpoken = new AtomicBoolean();
     private final LineInput input;
     private final LineOutlet outlet;
     private final GatewaySession session;
     private final CountDownLatch pipeEnded = new CountDownLatch(1);
     private final CountDownLatch written = new CountDownLatch(1);
 
-    public StdioServer(Gateway gateway, InputStream input, OutputStream output) {
-        this.gateway = gateway;
+    /** Takes the function that opens the session, and whether the program may name the gateway's local files. */
+    public LineSession(Function<Outlet, GatewaySession> open, InputStream input, OutputStream output, boolean mayNamePaths) {
         this.input = new LineInput(input, Content.LINE_BYTES);
-        this.outlet = new LineOutlet(output);
-        this.session = gateway.open(outlet);
+        this.outlet = new LineOutlet(output, mayNamePaths);
+        this.session = open.apply(outlet);
     }
 
-    /** Serves until the input ends or the output fails, and closes this server. */
+    public GatewaySession session() {
+        return session;
+    }
+
+    /** Returns whether a line has come since the last call. */
+    public boolean hasSpoken() {
+        return hasSpoken.getAndSet(false);
+    }
+
+    /** Serves until the input ends or the output fails, and then ends the streams and waits. */
     public void run() {
         DaemonThreads.start("gateway-reader", this::read);
         DaemonThreads.start("gateway-writer", this::write);
@@ -57,9 +68,7 @@ public final class StdioServer implements AutoCloseable {
             session.endWaiting(); // nobody is left to finish its jobs
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } finally {
-            close();
-        }
+        } 
     }
 
     /** Lets {@link #run} end as at the end of the input, which a forked child of a dead program may hold open. */
@@ -70,7 +79,8 @@ public final class StdioServer implements AutoCloseable {
     private void read() {
         try {
             while (JsonRpc.serveNext(input, this::handle, this::refuse)) {
-                outlet.awaitFewLines();
+                hasSpoken.set(true);
+outlet.awaitFewLines();
             }
         } catch (IOException | InterruptedException e) {
             // The program is gone, as at the end of the input.
@@ -102,7 +112,7 @@ public final class StdioServer implements AutoCloseable {
 
     private void handle(Json value, int bytes) {
         JsonMap message = value instanceof JsonMap object ? object : Json.object();
-        Optional<Json> id = message.get("id").filter(StdioServer::isValidId);
+        Optional<Json> id = message.get("id").filter(LineSession::isValidId);
         Json params =
                 message.get("params").filter(given -> !given.equals(Json.NULL)).orElse(Json.object());
         Optional<String> method = JsonRpc.methodOf(message, given -> given.equals(Json.NULL) || isValidId(given));
@@ -124,10 +134,10 @@ public final class StdioServer implements AutoCloseable {
                 : id instanceof Json.Decimal number && number.asLong().isPresent();
     }
 
-    /** Closes the gateway, and writes the last answers. */
+    /** Closes the session, and writes the last answers. */
     @Override
     public void close() {
-        gateway.close();
+        session.close();
         outlet.finish();
         try {
             boolean unused = written.await(WRITE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 final class LineOutletTest {
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
-    private final LineOutlet outlet = new LineOutlet(output);
+    private final LineOutlet outlet = new LineOutlet(output, /* mayNamePaths= */ true);
 
     @Test
     void writesAllThatWaitsInOrder() throws Exception {
@@ -46,7 +46,7 @@ final class LineOutletTest {
     void brokenPipeFreesAllThatWaits() throws Exception {
         OutputStream closed = OutputStream.nullOutputStream();
         closed.close();
-        LineOutlet broken = new LineOutlet(closed);
+        LineOutlet broken = new LineOutlet(closed, /* mayNamePaths= */ true);
         broken.result(Json.of(1), Json.object().with("text", "x".repeat(8 << 20)));
         CompletableFuture<Boolean> first = broken.written();
         broken.open(Json.of(2));

@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 final class GatewayLayersTest {
     /** The packages below the root, which is the empty name. Each may use only those in the layers before its own. */
     private static final List<List<String>> GATEWAY = List.of(
-            List.of(".json", ".thread"),
+            List.of(".json", ".thread", ".service"),
             List.of(".view", ".loopback", ".forward"),
             List.of(".session", ".port"),
             List.of(".operation", ".port.http"),
             List.of("", ".port.a2a"),
-            List.of(".stdio", ".http", ".chat"));
+            List.of(".stdio", ".http", ".chat"), List.of(".socket"));
 
     private static final List<List<String>> MCP = List.of(List.of(""), List.of(".stdio", ".http", ".rooms"));
 

@@ -129,6 +129,25 @@ final class GatewayProgramIT {
     }
 
     @Test
+    void commandGetsTheSocketAndTheSignalsAndGivesItsExitCode() throws Exception {
+        ProcessBuilder builder = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "io.unibus.node.cli.Main", "gateway", "--url=" + node.http(), "--identity=" + seed, "--", "sh", "-c",
+            "trap 'echo USR1' USR1; trap 'test -S $UNIBUS_GATEWAY && exit 7' TERM; echo $UNIBUS_GATEWAY; while sleep 0.1; do :; done");
+        builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+        Process gateway = builder.redirectError(Path.of(seed + ".log").toFile()).start();
+        processes.add(gateway.toHandle());
+        Path socket = Path.of(gateway.inputReader().readLine());
+        gateway.children().forEach(processes::add);
+
+        signal("USR1", gateway.pid());
+        assertThat(gateway.inputReader().readLine()).isEqualTo("USR1");
+        signal("TERM", gateway.pid());
+
+        assertThat(gateway.waitFor()).isEqualTo(7);
+        assertThat(socket.getParent()).doesNotExist();
+    }
+
+    @Test
     void frozenProgramLosesItsJobsAndCallsAndIsBackWhenItThaws() throws Exception {
         start(true);
         List<JobHandle> jobs = new ArrayList<>();

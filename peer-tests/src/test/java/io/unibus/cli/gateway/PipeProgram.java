@@ -8,6 +8,7 @@ import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.json.LineInput;
 import io.unibus.gateway.view.Content;
 import io.unibus.testsupport.HangLimit;
+import java.nio.channels.ClosedChannelException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -43,7 +44,9 @@ final class PipeProgram implements AutoCloseable {
                                 .orElseThrow())
                         .add(message);
             }
-        } catch (IOException e) {
+        } catch (ClosedChannelException e) {
+// The test has closed its socket.
+} catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }

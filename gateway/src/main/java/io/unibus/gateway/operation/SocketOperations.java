@@ -1,0 +1,38 @@
+package io.unibus.gateway.operation;
+
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.session.OpenRequest;
+import io.unibus.gateway.session.Operation;
+import io.unibus.gateway.view.FileViews;
+import java.util.function.UnaryOperator;
+
+/** The methods of a program at a socket, which may have other files than the gateway, and may be invisible to it. */
+public final class SocketOperations {
+    private final UnaryOperator<JsonMap> onHello;
+
+    /** Takes a function from the params of {@code hello} to the further fields of its result. */
+    public SocketOperations(UnaryOperator<JsonMap> onHello) {
+        this.onHello = onHello;
+    }
+
+    /** Returns a method, or throws {@code unknown-method}. */
+    public Operation find(String name) {
+        return switch (name) {
+            case "hello" -> new Operation(OpenRequest.Kind.SHORT, Operation.Place.WORKER, this::hello);
+            case "pulse" -> new Operation(OpenRequest.Kind.SHORT, Operation.Place.AT_ONCE, (request, params) -> request.succeed(Json.object()));
+            case "stage" -> new Operation(OpenRequest.Kind.STREAM, Operation.Place.STAGES,
+                (request, params) -> StagedFile.open(request), (request, params) -> request.expectParts());
+            case "files.get" -> new Operation(OpenRequest.Kind.WAITING, Operation.Place.OWN_THREAD, SocketOperations::describeFile);
+            default -> Operations.find(name);
+        };
+    }
+
+    private void hello(OpenRequest request, JsonMap params) {
+        request.succeed(Operations.hello(request, params).with("stages", true).withAll(onHello.apply(params)));
+    }
+
+    private static void describeFile(OpenRequest request, JsonMap params) {
+        FileOperations.get(request, params, file -> FileViews.file(file).with("safe_name", file.safeName()));
+    }
+}

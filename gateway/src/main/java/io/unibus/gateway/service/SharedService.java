@@ -1,0 +1,248 @@
+package io.unibus.gateway.service;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.call.ServiceHandle;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One service of the client, whose slots are those of all programs that offer it. Each call or job goes to the program with the most free
+ * slots. Thread-safe.
+ */
+final class SharedService<T> {
+    private static final int MAX_SLOTS = 1_024;
+    private static final long LONGEST_WAIT_MILLIS = 60_000;
+
+    private final boolean isQueued;
+    private final Consumer<T> refuse;
+    private final Runnable onRetired;
+
+    /** The seat that has waited longest for work is the first. */
+    @GuardedBy("this")
+    private final List<Seat> seats = new ArrayList<>();
+
+    @GuardedBy("this")
+    private @Nullable ServiceHandle handle;
+
+    @GuardedBy("this")
+    private int capacity;
+
+    /** The most jobs that a queue may still bring for slots that are gone. */
+    @GuardedBy("this")
+    private int surplus;
+
+    @GuardedBy("this")
+    private boolean isRetired;
+
+    /** An offer, until it is withdrawn and its handlers have ended. Guarded by the service. */
+    private final class Seat {
+        final ProgramOffer<T> offer;
+        final Set<ServiceSlot> running = new HashSet<>();
+        Runnable unwatch = () -> {};
+        boolean isWithdrawn;
+        int blocked;
+
+        /** Whether the client counts these handlers. Only a queue counts those of a service that was closed in between. */
+        boolean isCounted;
+
+        Seat(ProgramOffer<T> offer) {
+            this.offer = offer;
+        }
+
+        int slots() {
+            return isWithdrawn || offer.program().isFrozen() ? 0 : Math.max(0, offer.terms().concurrency() - blocked);
+        }
+
+        int free() {
+            return slots() - running.size();
+        }
+    }
+
+    SharedService(boolean isQueued, Consumer<T> refuse, Runnable onRetired) {
+        this.isQueued = isQueued;
+        this.refuse = refuse;
+        this.onRetired = onRetired;
+    }
+
+    /** Adds an offer, and returns the action that withdraws it; empty if this service has lost its last seat, and needs a successor. */
+    synchronized Optional<Runnable> add(ProgramOffer<T> offer) {
+        if (isRetired) {
+            return Optional.empty();
+        }
+        String name = offer.terms().name();
+        if (isOfferedBy(offer.program())) {
+            throw new IllegalStateException("this program offers " + name + " in the room already: close that first");
+        }
+        if (seats.stream().anyMatch(other -> !other.isWithdrawn && !other.offer.agreesWith(offer))) {
+            throw new IllegalStateException("another program of this gateway offers " + name + " with other options: only the"
+                    + " concurrency and the description may differ, so give both the same, or stop that program first");
+        }
+        Seat seat = new Seat(offer);
+        seat.unwatch = offer.program().watch(() -> followProgram(seat));
+        change(() -> seats.add(seat));
+        return Optional.of(() -> withdraw(seat));
+    }
+
+    @GuardedBy("this")
+    private boolean isOfferedBy(ProgramState program) {
+        return seats.stream().anyMatch(seat -> !seat.isWithdrawn && seat.offer.program().equals(program));
+    }
+
+    private void withdraw(Seat seat) {
+        change(() -> seat.isWithdrawn = true);
+    }
+
+    private void followProgram(Seat seat) {
+        List<ServiceSlot> lost = new ArrayList<>();
+        change(() -> lost.addAll(seat.offer.program().isFrozen() ? seat.running : Set.of()));
+        lost.forEach(ServiceSlot::lose);
+    }
+
+    private Runnable block(Seat seat) {
+        change(() -> seat.blocked++);
+        return () -> change(() -> seat.blocked--);
+    }
+
+    /** Changes the seats, and lets the client's service follow. */
+    private synchronized void change(Runnable action) {
+        action.run();
+        resize();
+        for (Iterator<Seat> all = seats.iterator(); all.hasNext(); ) {
+            Seat seat = all.next();
+            if (seat.isWithdrawn && seat.running.isEmpty()) {
+                seat.unwatch.run();
+                all.remove();
+            }
+        }
+        if (seats.isEmpty() && !isRetired) {
+            isRetired = true;
+            onRetired.run();
+        }
+        notifyAll();
+    }
+
+    @GuardedBy("this")
+    private void resize() {
+        Seat any = emptiest();
+        int wanted = any == null ? 0 : wantedCapacity();
+        if (wanted == capacity) {
+            return;
+        }
+        surplus = Math.max(0, surplus + capacity - wanted);
+        capacity = wanted;
+        if (handle == null) {
+            open(Objects.requireNonNull(any).offer);
+        } else if (wanted > 0) {
+            handle.setConcurrency(wanted);
+        } else {
+            handle.close();
+            handle = null;
+            seats.forEach(seat -> seat.isCounted = isQueued);
+        }
+    }
+
+    /** Adds the last handlers of a program that drains, so that they take no slot from another program. */
+    @GuardedBy("this")
+    private int wantedCapacity() {
+        int sum = 0;
+        for (Seat seat : seats) {
+            boolean drains = seat.isWithdrawn && seat.isCounted && !isOfferedBy(seat.offer.program());
+            sum += drains ? seat.running.size() : seat.slots();
+        }
+        return Math.min(MAX_SLOTS, sum);
+    }
+
+    @GuardedBy("this")
+    private void open(ProgramOffer<T> offer) {
+        try {
+            handle = offer.open().apply(offer.terms().concurrency(capacity), this::handle);
+        } catch (RuntimeException e) {
+            capacity = 0;
+            List<Seat> refused = List.copyOf(seats);
+            refused.forEach(seat -> seat.isWithdrawn = true);
+            refused.forEach(seat -> seat.offer.onFailure().accept(e));
+        }
+    }
+
+    @GuardedBy("this")
+    private @Nullable Seat emptiest() {
+        Seat best = null;
+        for (Seat seat : seats) {
+            if (seat.slots() > 0 && (best == null || seat.free() > best.free())) {
+                best = seat;
+            }
+        }
+        return best;
+    }
+
+    private void handle(T work) {
+        boolean isHandled = false;
+        while (!isHandled) {
+            Seat seat;
+            ServiceSlot slot;
+            synchronized (this) {
+                seat = awaitSeat().orElse(null);
+                if (seat == null) {
+                    break;
+                }
+                slot = take(seat);
+            }
+            isHandled = pass(work, seat, slot);
+        }
+        if (!isHandled) {
+            refuse.accept(work);
+        }
+    }
+
+    /**
+     * Returns a seat with a free slot. If its slot has just gone, a job returns to its queue, and other work waits for the next one.
+     * A full queue also brings a job beyond all slots on purpose, when all running ones wait for its space.
+     */
+    @GuardedBy("this")
+    private Optional<Seat> awaitSeat() {
+        Seat seat = emptiest();
+        try {
+            while (seat != null && seat.free() <= 0 && !isQueued) {
+                wait(LONGEST_WAIT_MILLIS);
+                seat = emptiest();
+            }
+        } catch (InterruptedException e) { // the work has ended
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+        if (seat != null && seat.free() <= 0 && surplus > 0) {
+            surplus--;
+            return Optional.empty();
+        }
+        return Optional.ofNullable(seat);
+    }
+
+    @GuardedBy("this")
+    private ServiceSlot take(Seat seat) {
+        ServiceSlot slot = new ServiceSlot(() -> withdraw(seat), () -> block(seat));
+        seat.running.add(slot);
+        seat.isCounted = true;
+        seats.remove(seat);
+        seats.add(seat);
+        return slot;
+    }
+
+    private boolean pass(T work, Seat seat, ServiceSlot slot) {
+        try {
+            boolean isHandled = seat.offer.handler().test(work, slot);
+            if (!isHandled && !slot.isLost()) {
+                withdraw(seat);
+            }
+            return isHandled;
+        } finally {
+            change(() -> seat.running.remove(slot));
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.unibus.gateway.socket;
+
+import io.unibus.gateway.Gateway;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.operation.SocketOperations;
+import io.unibus.gateway.session.Operation;
+import io.unibus.gateway.stdio.LineSession;
+import io.unibus.gateway.thread.DaemonThreads;
+import io.unibus.gateway.view.GatewayException;
+import java.io.IOException;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** One connection to the socket. It owns the thread that watches its program. Thread-safe. */
+final class SocketProgram {
+    /** The time that the accepted requests get after the end of the input. */
+    private static final Duration DRAIN_LIMIT = Duration.ofSeconds(10);
+
+    private static final int PULSES_UNTIL_FROZEN = 10;
+
+    private final SocketChannel channel;
+    private final SocketSettings settings;
+    private final LineSession lines;
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    private final AtomicBoolean isWatched = new AtomicBoolean();
+
+    SocketProgram(Gateway gateway, SocketChannel channel, SocketSettings settings, boolean isAdmitted) {
+        this.channel = channel;
+        this.settings = settings;
+        Function<String, Operation> operations = isAdmitted ? new SocketOperations(this::greet)::find : method -> refuse();
+        this.lines = new LineSession(outlet -> gateway.openForProgram(outlet, operations),
+            ChannelStreams.input(channel), ChannelStreams.output(channel), /* mayNamePaths= */ false);
+    }
+
+    private static Operation refuse() {
+        throw new GatewayException("overloaded", "the gateway has as many connections as it takes: connect once in each process, or start another gateway");
+    }
+
+    /** Serves the program until it has gone, and closes the connection. */
+    void run() {
+        try (lines) {
+            lines.run();
+            lines.session().awaitAnswers(System.nanoTime() + DRAIN_LIMIT.toNanos());
+        } finally {
+            cut();
+            ended.complete(true);
+        }
+    }
+
+    /** Ends the connection after the last answers, and returns that event. */
+    CompletableFuture<Boolean> end() {
+        lines.programEnded();
+        return ended;
+    }
+
+    /** Ends the connection without a word, so that the program keeps its offers for the next gateway. */
+    void cut() {
+        try {
+            channel.close();
+        } catch (IOException e) {
+            GatewayException.LOG.log(System.Logger.Level.DEBUG, "a connection was not closed cleanly", e);
+        }
+    }
+
+    private JsonMap greet(JsonMap params) {
+        JsonMap fields = Json.object().with("seed_sha256", settings.seedDigest().get());
+        String space = params.text("pid_space").orElse("");
+        Optional<Long> pid = params.integer("pid");
+        Consumer<Boolean> setFrozen = frozen -> setFrozen(pid.map(String::valueOf).orElse("unknown"), frozen);
+        Optional<Runnable> watch = pid.flatMap(id -> settings.processes().watch(id, space, setFrozen, lines::programEnded));
+        if (watch.isEmpty() && params.bool("pulses").orElse(false)) {
+            long millis = settings.frozenAfter().toMillis() / PULSES_UNTIL_FROZEN;
+            watch = Optional.of(() -> watchPulse(millis, setFrozen));
+            fields = fields.with("pulse_ms", millis);
+        }
+        if (watch.isPresent() && !isWatched.getAndSet(true)) {
+            var unused = ended.thenRun(DaemonThreads.start("program-watch", watch.get())::interrupt);
+        }
+        return fields;
+    }
+
+    /** Counts looks and not time, so that a pause of the gateway itself freezes nobody. */
+    private void watchPulse(long millis, Consumer<Boolean> setFrozen) {
+        try {
+            long missed = 0;
+            while (!ended.isDone()) {
+                Thread.sleep(millis);
+                missed = lines.hasSpoken() ? 0 : missed + 1;
+                setFrozen.accept(missed >= PULSES_UNTIL_FROZEN);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void setFrozen(String pid, boolean isFrozen) {
+        if (lines.session().gateway().program().setFrozen(isFrozen) && isFrozen) {
+            GatewayException.LOG.log(System.Logger.Level.WARNING,
+                "the program with the process id {0} is frozen: its calls fail, and its jobs go to other workers", pid);
+        }
+    }
+}

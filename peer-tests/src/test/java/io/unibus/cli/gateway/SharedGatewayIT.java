@@ -1,0 +1,259 @@
+package io.unibus.cli.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.unibus.client.BusRoom;
+import io.unibus.client.Identity;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.call.CallReply;
+import io.unibus.client.call.CallRequest;
+import io.unibus.client.call.ServiceInfo;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobRequest;
+import io.unibus.gateway.Gateway;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.socket.ChannelStreams;
+import io.unibus.gateway.socket.SocketFile;
+import io.unibus.gateway.socket.SocketServer;
+import io.unibus.gateway.socket.SocketSettings;
+import io.unibus.node.TestNode;
+import io.unibus.testsupport.HangLimit;
+import io.unibus.testsupport.Polling;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Speaks with Alice's gateway as several programs. The test stands in for the system's view of their processes. Bob uses the library. */
+@Timeout(value = 5 * HangLimit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@SuppressWarnings("NullAway.Init")
+final class SharedGatewayIT {
+    private static final BlockingQueue<Consumer<Boolean>> FREEZERS = new LinkedBlockingQueue<>();
+
+    private static Path socket;
+    private static Path seed;
+    private static TestNode node;
+    private static UnibusClient bob;
+    private static SocketServer server;
+
+    private final List<SocketChannel> channels = new ArrayList<>();
+    private PipeProgram first;
+    private PipeProgram second;
+    private BusRoom room;
+    private String target;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        node = TestNode.start(directory.resolve("data"), Map.of());
+        bob = UnibusClient.builder(node.http()).identity(Identity.create(directory.resolve("bob.seed"))).stateless().connect();
+        seed = directory.resolve("alice.seed");
+        socket = directory.resolve("socket");
+        SocketSettings settings = new SocketSettings(Identity.create(seed)::seedDigest,
+            (pid, space, setFrozen, onEnd) -> Optional.of(() -> FREEZERS.add(setFrozen)), Duration.ofSeconds(1));
+        Gateway gateway = Gateway.start("test", listener -> UnibusClient.builder(node.http()).identity(seed).listener(listener).connect());
+        server = SocketServer.start(gateway, SocketFile.bind(socket, Optional.empty()), settings);
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        server.close();
+        bob.close();
+        node.close();
+    }
+
+    @BeforeEach
+    void connect() throws Exception {
+        first = program();
+        second = program();
+        String id = first.ask("rooms.create", "'queue':true").requiredText("room_id");
+        target = "'room':'" + id + "','service':'sum','confirms_end':true";
+        first.ask("members.invite", target + ",'endpoint':'" + bob.endpoint().nkey() + "'");
+        room = bob.room(id);
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        for (SocketChannel channel : channels) {
+            channel.close();
+        }
+    }
+
+    private SocketChannel channel() throws IOException {
+        SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
+        channels.add(channel);
+        return channel;
+    }
+
+    private PipeProgram program() throws IOException {
+        SocketChannel channel = channel();
+        return new PipeProgram(ChannelStreams.output(channel), ChannelStreams.input(channel));
+    }
+
+    private Json offer(PipeProgram program, String method, int slots) throws Exception {
+        return program.open(method, target + ",'concurrency':" + slots);
+    }
+
+    private static Json take(PipeProgram program, Json service) throws InterruptedException {
+        return program.item(service).get("stream").orElseThrow();
+    }
+
+    private JobHandle submit() {
+        return room.jobs().submit(JobRequest.to("sum").lease(Duration.ofHours(1)));
+    }
+
+    private CompletableFuture<CallReply> call() {
+        return room.requestAsync(CallRequest.to("sum").waitForWorker(true).timeout(HangLimit.DURATION));
+    }
+
+    private void awaitSlots(int slots) throws Exception {
+        Polling.everyMillis(10).await(slots + " slots", () -> room.present().stream().flatMap(one -> one.services().stream())
+            .mapToInt(ServiceInfo::capacity).sum() == slots);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"work", "serve"})
+    void slotsAddUpAndAProgramThatDrainsTakesNoneFromAnother(String method) throws Exception {
+        Json small = offer(first, method, 1);
+        Json large = offer(second, method, 2);
+        awaitSlots(3);
+        for (int i = 0; i < 6; i++) {
+            Object unused = method.equals("work") ? submit() : call();
+        }
+        Json last = take(first, small);
+        Json running = take(second, large);
+        take(second, large);
+
+        first.tell("cancel", small, "");
+        assertThat(first.errorCode(small)).isEqualTo("cancelled");
+        second.tell("finish", running, "");
+        take(second, large);
+        first.tell("finish", last, "");
+
+        awaitSlots(2);
+        second.ask("hello", "");
+        assertThat(second.of(large)).isEmpty();
+    }
+
+    @Test
+    void jobOfADeadProgramGoesToAnotherWhoseOwnJobGoesOn() throws Exception {
+        JobHandle orphan = submit();
+        take(first, offer(first, "work", 1));
+        JobHandle own = submit();
+        Json work = offer(second, "work", 2);
+        Json running = take(second, work);
+
+        first.close();
+        second.tell("finish", take(second, work), "'text':'adopted'");
+        second.tell("finish", running, "'text':'own'");
+
+        assertThat(orphan.await(HangLimit.DURATION).text()).isEqualTo("adopted");
+        assertThat(own.await(HangLimit.DURATION).attempt()).isOne();
+    }
+
+    @Test
+    void frozenProgramLosesItsWorkAndGetsEachSlotBackWhenItsHandlerHasEnded() throws Exception {
+        first.ask("hello", "'pid':1");
+        Consumer<Boolean> setFrozen = FREEZERS.take();
+        Json work = offer(first, "work", 2);
+        JobHandle job = submit();
+        Json attempt = take(first, work);
+        CompletableFuture<CallReply> reply = call();
+        Json handler = take(first, offer(first, "serve", 1));
+
+        setFrozen.accept(true);
+        first.notification(attempt, "cancelled");
+        assertThatThrownBy(reply::join).cause().hasFieldOrPropertyWithValue("code", "cancelled");
+        awaitSlots(0);
+        Json other = take(second, offer(second, "work", 1));
+        setFrozen.accept(false);
+        awaitSlots(2);
+        first.ask("finish", "'text':'late','stream':" + attempt);
+        first.tell("cancel", handler, "");
+        awaitSlots(4);
+        second.tell("finish", other, "'text':'second'");
+
+        assertThat(job.await(HangLimit.DURATION).text()).isEqualTo("second");
+    }
+
+    @Test
+    void programThatCannotBeSeenIsFrozenWithoutItsPulse() throws Exception {
+        submit();
+        Json attempt = take(first, offer(first, "work", 1));
+
+        assertThat(first.ask("hello", "'pulses':true").integer("pulse_ms")).contains(100L);
+
+        first.notification(attempt, "cancelled");
+    }
+
+    @Test
+    void offersThatContradictAreRefused() throws Exception {
+        offer(first, "work", 1);
+
+        assertThat(first.errorCode(first.begin("work", target))).isEqualTo("conflict");
+        for (String option : List.of("'rate_starts':1,'rate_period_ms':1000", "'drop_old_results':true", "'inline_limit':65536",
+                "'allow':['" + bob.endpoint().nkey() + "']")) {
+            assertThat(second.errorCode(second.begin("work", target + "," + option))).as(option).isEqualTo("conflict");
+        }
+    }
+
+    @Test
+    void programThatFloodsAndNeverReadsHoldsUpNoOther() throws Exception {
+        String job = room.jobs().submit(JobRequest.to("sum").text("x".repeat(500_000))).id();
+        PipeProgram deaf = new PipeProgram(ChannelStreams.output(channel()), InputStream.nullInputStream());
+        for (int i = 0; i < 5_000; i++) {
+            deaf.begin("jobs.content", target + ",'id':'" + job + "'");
+            deaf.begin("subscribe", target);
+        }
+
+        second.tell("finish", take(second, offer(second, "work", 1)), "'text':'done'");
+
+        assertThat(second.ask("jobs.wait", target + ",'id':'" + job + "'").text("text")).contains("done");
+    }
+
+    @Test
+    void programNamesNoFileOfTheGatewayAndStagesItsOwn() throws Exception {
+        String file = target + ",'name':'a.txt'";
+        for (String method : List.of("files.put", "files.get", "jobs.submit")) {
+            assertThat(first.errorCode(first.begin(method, file + ",'path':'" + seed + "'"))).isEqualTo("invalid-params");
+        }
+        Json staged = first.open("stage", "");
+        first.ask("send", "'text':'one','stream':" + staged);
+        first.ask("send", "'text':'two','stream':" + staged);
+
+        assertThat(second.errorCode(second.begin("files.put", file + ",'staged':" + staged))).isEqualTo("invalid-params");
+        first.ask("files.put", file + ",'staged':" + staged);
+
+        assertThat(room.files().open("a.txt")).hasContent("onetwo");
+        assertThat(first.ask("files.get", file).text("safe_name")).contains("a.txt");
+    }
+
+    @Test
+    void messageIsStoredAlthoughItsProgramLeavesAtOnce() throws Exception {
+        String id = first.ask("rooms.create", "'history':true").requiredText("room_id");
+        Json last = first.begin("publish", "'room':'" + id + "','text':'bye'");
+
+        first.close();
+
+        assertThat(first.result(last).bool("stored")).contains(true);
+    }
+}
