@@ -1,12 +1,17 @@
 import process from 'node:process';
-import { GatewayError } from './errors.js';
+import { GatewayError, UnibusError } from './errors.js';
 import { Gateway, type Hello } from './gateway.js';
 import type { Hook } from './hook.js';
-import { withPipedProfile } from './pipe.js';
+import { namedIdentity } from './identity.js';
+import { type Environment, withPipedProfile } from './pipe.js';
+import { GatewayProcess } from './process.js';
 import { keepRunning } from './restarts.js';
 import { type Policy, Room } from './room.js';
 import { type ErrorListener, Services } from './services.js';
+import { GatewaySocket, SharedGateway } from './socket.js';
 import { RequestedStream, type Stream } from './streams.js';
+import { Transfers } from './transfers.js';
+import type { Transport } from './transport.js';
 import type { Abortable, BusEvent, CreateRoomOptions, Invitation, InvitationString, InvitationStringOptions, RoomInfo } from './types.js';
 import { deferred, onAbort } from './waiting.js';
 
@@ -29,7 +34,7 @@ export interface ConnectOptions extends Abortable {
   executable?: string | undefined;
   /** Further options of `unibus gateway`. */
   args?: readonly string[] | undefined;
-  /** The gateway's whole environment; by default that of this program. */
+  /** The gateway's whole environment, in which `UNIBUS_GATEWAY` is looked up too; by default that of this program. */
   env?: Record<string, string | undefined> | undefined;
   /** Gets each line of the gateway's log and each warning of this package, which by default go to standard error. */
   log?: ((line: string) => void) | undefined;
@@ -45,34 +50,60 @@ export interface ConnectOptions extends Abortable {
   restartGateway?: boolean | undefined;
 }
 
-/** Starts `unibus gateway`, and resolves when it has connected. The bus keeps the program running until it is closed. */
+/**
+ * Starts `unibus gateway`, and resolves when it has connected. The bus keeps the program running until it is closed.
+ *
+ * If `UNIBUS_GATEWAY` names a socket and the options name no identity, it uses the shared gateway there instead.
+ * Then `url`, `ca`, `state` and `args` fail as `bad-options`, and `restartGateway` is always on.
+ */
 export async function connect(options: ConnectOptions = {}): Promise<Bus> {
-  const { signal, executable = 'unibus', args = [], env, log = logLine, onError = logError, wait = false, hook } = options;
+  const { signal, log = logLine, onError = logError, wait = false, hook } = options;
   signal?.throwIfAborted();
   const { waitForNodeMs = 0, restartGateway } = options;
   if (!(Number.isFinite(waitForNodeMs) && waitForNodeMs >= 0)) {
     throw new RangeError(`The option waitForNodeMs must be a finite number of milliseconds from 0 on, not ${waitForNodeMs}`);
   }
-  const environment = { ...(env ?? process.env) };
-  const piped = await withPipedProfile(environment, options);
-  const given = piped ? { ...options, profile: undefined } : options;
-  const named = (['profile', 'identity', 'url', 'ca', 'state'] as const).filter((name) => given[name] !== undefined);
-  const launch = { executable, args: [...named.map((name) => `--${name}=${given[name]}`), ...args], env: piped ?? environment, log };
-  const patience = waitForNodeMs > 0 ? [`--wait-for-node=${Math.ceil(waitForNodeMs / 1000)}s`] : [];
-  const gateway = new Gateway(log);
+  const env = { ...(options.env ?? process.env) };
+  const shared = await sharedGateway(options, env);
+  const gateway = new Gateway(shared ?? (await privateGateway(options, env, log)), log);
+  if (shared) gateway.translator = new Transfers(gateway);
   try {
-    const hello = await gateway.launch({ ...launch, args: [...launch.args, ...patience] }, { signal });
+    const hello = await gateway.launch({ signal }, waitForNodeMs);
     if (restartGateway && !hello.limits.waitingResults) {
       // Older gateways give their streams the same names.
       throw new GatewayError('gateway-incompatible', 'This command unibus cannot follow a lost gateway: install version 0.4 or newer');
     }
-    if (restartGateway) keepRunning(gateway, launch);
+    if (restartGateway || shared) keepRunning(gateway);
     if (wait) gateway.checkWaiting();
     return new Bus(gateway, hello, { wait, hook, onError });
   } catch (error) {
     await gateway.close(signal?.aborted ? 0 : UNCONNECTED_EXIT_MS);
     throw error;
   }
+}
+
+/** Returns nothing if the options lead to a private gateway. */
+async function sharedGateway(options: ConnectOptions, env: Environment): Promise<(() => Transport) | undefined> {
+  const flags = flagsOf(options);
+  if (!env.UNIBUS_GATEWAY || flags.some((flag) => /^--(profile|identity)(=|$)/.test(flag))) return undefined;
+  if (flags.length > 0) {
+    const advice = "give that to 'unibus gateway', or name a profile to get a private gateway";
+    throw new UnibusError('bad-options', `Cannot set ${flags[0]?.split('=')[0]} for the shared gateway in UNIBUS_GATEWAY: ${advice}`);
+  }
+  const shared = new SharedGateway(env.UNIBUS_GATEWAY, await namedIdentity(env, options.signal));
+  return () => new GatewaySocket(shared);
+}
+
+async function privateGateway(options: ConnectOptions, env: Environment, log: (line: string) => void): Promise<() => Transport> {
+  const piped = await withPipedProfile(env, options);
+  const args = flagsOf(piped ? { ...options, profile: undefined } : options);
+  const launch = { executable: options.executable ?? 'unibus', args, env: piped ?? env, log };
+  return () => new GatewayProcess(launch);
+}
+
+function flagsOf(options: ConnectOptions): string[] {
+  const named = (['profile', 'identity', 'url', 'ca', 'state'] as const).filter((name) => options[name] !== undefined);
+  return [...named.map((name) => `--${name}=${options[name]}`), ...(options.args ?? [])];
 }
 
 function logLine(line: string): void {

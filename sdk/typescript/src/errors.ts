@@ -63,7 +63,10 @@ export class BulkSubmitError extends UnibusError {
   }
 }
 
-/** The gateway is not there: `gateway-missing`, `gateway-lost`, `gateway-incompatible`, `closed`, or `outcome-unknown` at a restart. */
+/**
+ * The gateway is not there: `gateway-missing`, `gateway-lost`, `gateway-incompatible`, `closed`, or `outcome-unknown` at a restart.
+ * A shared gateway with another identity than the expected one gives `identity-mismatch`.
+ */
 export class GatewayError extends UnibusError {
   override name = 'GatewayError';
 }

@@ -46,7 +46,10 @@ export function filesOf(gateway: Gateway, room: string): Files {
       const params = { signal: options?.signal, room, name };
       for await (const part of new RequestedStream<Content>(gateway, 'files.read', params, 'stream')) yield part.data;
     },
-    find: (name, options) => request('files.get', { signal: options?.signal, name }),
+    async find(name, options) {
+      const { safeName: _, ...file } = await request<StoredFile & { safeName?: string }>('files.get', { signal: options?.signal, name });
+      return file;
+    },
     list: async (options) => (await request<{ files: StoredFile[] }>('files.list', { ...options })).files,
     delete: async (name, options) => {
       await request('files.delete', { ...options, name });

@@ -2,9 +2,9 @@ import { Buffer } from 'node:buffer';
 import { LineBatch } from './batch.js';
 import { Budget } from './budget.js';
 import { GatewayError, UnibusError } from './errors.js';
-import { GatewayProcess, type Launch } from './process.js';
 import { ResultWaits } from './results.js';
 import { WaitingShares } from './shares.js';
+import type { Greeting, Transport } from './transport.js';
 import type { Abortable } from './types.js';
 import { deferred, ignore, onAbort, settled } from './waiting.js';
 import { decode, decodeError, encode, type Fields, isObject, type WireError } from './wire.js';
@@ -35,14 +35,13 @@ export interface Receiver {
  * The budget that a request waits for. Parts have their own, so that open requests cannot hold up the answers that they wait for.
  * Endless streams wait for none: it could be for ever, and the gateway's refusal says more. Nor does a handler's answer, which
  * the gateway always takes. Calls that wait for a worker have their own, so that they keep nothing else out.
- * Waits for results are limited by {@link ResultWaits}. The output of jobs shares their lane, since the gateway counts it apart too.
+ * Waits for results are limited by {@link ResultWaits}. Output and staged files share their lane, since they count apart too.
  */
 export type Lane = 'request' | 'part' | 'stream' | 'endless' | 'answer' | 'waiting' | 'result';
 
-export interface Hello {
+export interface Hello extends Greeting {
   protocol: number;
   version: string;
-  endpoint: string;
   queues?: boolean;
   waits?: boolean;
   ports?: boolean;
@@ -81,13 +80,16 @@ interface Line {
 export class Gateway {
   /** Is called when an endless stream has ended. */
   onListenerEnd: () => void = ignore;
-  /** If it is set, a lost process is not the end: requests wait for the next {@link launch}. */
-  onLost: ((reason: GatewayError, next: GatewayProcess) => void) | undefined;
+  /** If it is set, a lost gateway is not the end: requests wait for the next {@link launch}. */
+  onLost: ((reason: GatewayError, next: Transport) => void) | undefined;
   /** The endpoints whose invitations are accepted. */
   readonly inviters = new Set<string>();
-  #process = this.#nextProcess();
-  readonly #lines = new LineBatch((lines) => this.#process.write(lines));
-  readonly log: Launch['log'];
+  /** If it is set, it may carry out a request by means of others. */
+  translator: { translate(method: string, params: Abortable & Fields, lane: Lane): Promise<unknown> | undefined } | undefined;
+  readonly #newTransport: () => Transport;
+  #transport: Transport;
+  readonly #lines = new LineBatch((lines) => this.#transport.write(lines));
+  readonly log: (line: string) => void;
   readonly #exchanges = new Map<StreamId, Exchange>();
   readonly #ended = deferred();
   #budgets: Partial<Record<Lane, Budget>> = {};
@@ -102,7 +104,9 @@ export class Gateway {
   #lastId = 0;
   #refusal: GatewayError | undefined;
 
-  constructor(log: Launch['log']) {
+  constructor(newTransport: () => Transport, log: (line: string) => void) {
+    this.#newTransport = newTransport;
+    this.#transport = this.#nextTransport();
     this.log = log;
   }
 
@@ -120,14 +124,16 @@ export class Gateway {
     return [...this.#exchanges.values()].some(({ lane }) => lane === 'endless');
   }
 
-  /** Starts the process, waits until it has connected, and gives it the services of a lost one. */
-  async launch(launch: Launch, options: Abortable): Promise<Hello> {
-    this.#process.start(launch, (line) => this.#receive(line));
-    const hello = await this.request<Hello>('hello', { ...options }, 'answer');
+  /** Reaches a gateway, waits until it has connected, and gives it the services of a lost one. */
+  async launch(options: Abortable, waitForNodeMs = 0): Promise<Hello> {
+    const transport = this.#transport;
+    transport.start((line) => this.#receive(line), waitForNodeMs);
+    const hello = await this.request<Hello>('hello', { ...options, ...transport.helloParams }, 'answer');
     if (hello.protocol !== PROTOCOL) {
       const message = `unibus ${hello.version} speaks protocol ${hello.protocol}, and this package ${PROTOCOL}: install the package of that version`;
       throw new GatewayError('gateway-incompatible', message);
     }
+    transport.admit?.(hello);
     if (!this.onLost) this.#adoptLimits(hello);
     for (const exchange of this.#exchanges.values()) {
       if (!exchange.offer || exchange.isWritten) continue;
@@ -154,8 +160,8 @@ export class Gateway {
     if (waitingResults) this.#results = new ResultWaits(waitingResults, (params) => this.request('jobs.wait', params, 'result'));
   }
 
-  #nextProcess(): GatewayProcess {
-    const next = new GatewayProcess();
+  #nextTransport(): Transport {
+    const next = this.#newTransport();
     void next.ended.then((reason) => (this.onLost && !this.#refusal ? this.#interrupt(reason) : this.#end(reason)));
     return next;
   }
@@ -167,7 +173,7 @@ export class Gateway {
     for (const id of this.#exchanges.keys()) this.forget(id)?.fail(this.#refusal);
   }
 
-  /** Keeps the services for the next process, and fails all else. */
+  /** Keeps the services for the next gateway, and fails all else. */
   #interrupt(lost: GatewayError): void {
     const unknown = new GatewayError('outcome-unknown', `The operation may or may not have taken effect. ${lost.message}`);
     const failures = new Map<StreamId, GatewayError>();
@@ -175,12 +181,12 @@ export class Gateway {
       if (exchange.offer) exchange.isWritten = false;
       else failures.set(id, exchange.isWritten && exchange.lane && exchange.lane !== 'endless' ? unknown : lost);
     }
-    // Freed budgets write the lines that waited, which must not reach the next process. What receivers then write must reach it.
+    // Freed budgets write the lines that waited, which must not reach the next gateway. What receivers then write must reach it.
     const receivers = [...failures].map(([id, error]) => ({ receiver: this.forget(id), error }));
     this.#lines.flush();
-    this.#process = this.#nextProcess();
+    this.#transport = this.#nextTransport();
     for (const { receiver, error } of receivers) receiver?.fail(error);
-    this.onLost?.(lost, this.#process);
+    this.onLost?.(lost, this.#transport);
   }
 
   /** Waits for the result of a job. */
@@ -224,6 +230,8 @@ export class Gateway {
   }
 
   async request<T>(method: string, params: Abortable & Fields, lane: Lane = 'request'): Promise<T> {
+    const translated = this.translator?.translate(method, params, lane);
+    if (translated) return (await translated) as T;
     const { promise, resolve, reject } = deferred<Fields>();
     const id = this.start(method, params, lane, { end: resolve, fail: reject });
     const stopListening = onAbort(params.signal, (reason) => {
@@ -262,7 +270,8 @@ export class Gateway {
     const exchange = { receiver, lane, isWritten: false, offer: OFFERS.has(method) ? line : undefined, release: ignore };
     const start = (remainingMs?: number) => {
       exchange.isWritten = true;
-      this.#lines.add(remainingMs ? withTimeout(line, remainingMs) : line, !BATCHED_METHODS.has(method));
+      if (method === 'hello') this.#transport.writeHello(line);
+      else this.#lines.add(remainingMs ? withTimeout(line, remainingMs) : line, !BATCHED_METHODS.has(method));
       line = '';
     };
     this.#exchanges.set(id, exchange);
@@ -316,7 +325,7 @@ export class Gateway {
     }
     await settled(Promise.all([this.#budgets.request?.drained(), this.#budgets.part?.drained()]), DRAIN_MS);
     this.#lines.flush();
-    await this.#process.stop(timeoutMs);
+    await this.#transport.stop(timeoutMs);
   }
 
   #notify(method: string, params: Fields): void {

@@ -10,7 +10,7 @@ const TIMEOUT_MS = 30_000;
 /** Linux allows a variable 128 KiB. */
 const MAX_BYTES = 100_000;
 
-type Environment = Record<string, string | undefined>;
+export type Environment = Record<string, string | undefined>;
 
 /** Gives the environment that holds the chosen profile, if that comes from a pipe. */
 export async function withPipedProfile(
@@ -19,7 +19,7 @@ export async function withPipedProfile(
 ): Promise<Environment | undefined> {
   const chosen = profile ?? (env.UNIBUS_IDENTITY ? undefined : env.UNIBUS_PROFILE);
   if (identity !== undefined || !chosen || !isPipe(chosen)) return undefined;
-  const secret = await read(chosen, signal).catch(({ message }: Error) => {
+  const secret = await readPipe(chosen, signal).catch(({ message }: Error) => {
     signal?.throwIfAborted();
     throw new UnibusError('no-identity', `Cannot use the profile ${chosen}: ${message}`);
   });
@@ -29,13 +29,13 @@ export async function withPipedProfile(
 }
 
 /** Leaves it to the gateway to refuse a pipe into which all users can write. */
-function isPipe(profile: string): boolean {
+export function isPipe(profile: string): boolean {
   if (!/[/.]/.test(profile) || !existsSync(profile)) return false;
   const status = statSync(profile);
   return status.isFIFO() && !(status.mode & constants.S_IWOTH);
 }
 
-async function read(path: string, signal: AbortSignal | undefined): Promise<string> {
+export async function readPipe(path: string, signal: AbortSignal | undefined): Promise<string> {
   const pipe = new Socket({ fd: openSync(path, constants.O_RDONLY | constants.O_NONBLOCK), readable: true, writable: false });
   const giveUp = () => pipe.destroy(new Error(`no program has written and closed the pipe within ${TIMEOUT_MS / 1000} s`));
   const timer = setTimeout(giveUp, TIMEOUT_MS);

@@ -1,12 +1,10 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { GatewayError } from './errors.js';
+import { EXIT_MS, readLines, type Transport } from './transport.js';
 import { deferred, ignore, settled } from './waiting.js';
 
-/** The gateway promises to end within 10 s of the end of its input. */
-const EXIT_MS = 12_000;
 /** How long last words may take after an exit, since another process may hold the pipes open. */
 const LAST_WORDS_MS = 200;
 const QUOTED_LOG_LINES = 10;
@@ -27,16 +25,23 @@ export function locate(executable: string): string {
 }
 
 /** The child process, as lines in and out. It ends with its input, and so with this program, however that ends. */
-export class GatewayProcess {
+export class GatewayProcess implements Transport {
+  readonly recovery = 'starting another gateway';
+  readonly #launch: Launch;
   readonly #ended = deferred<GatewayError>();
   readonly #lastLog: string[] = [];
   readonly #earlyLines: string[] = [];
   #child: ChildProcessWithoutNullStreams | undefined;
 
-  /** Starts the process, which gets the lines that were written before too. */
-  start({ executable, args, env, log }: Launch, onLine: (line: string) => void): void {
+  constructor(launch: Launch) {
+    this.#launch = launch;
+  }
+
+  start(onLine: (line: string) => void, waitForNodeMs: number): void {
+    const { executable, args, env, log } = this.#launch;
+    const patience = waitForNodeMs > 0 ? [`--wait-for-node=${Math.ceil(waitForNodeMs / 1000)}s`] : [];
     // Detached, so that Ctrl-C reaches only the program, which may still want the bus while it shuts down.
-    const child = spawn(locate(executable), ['gateway', '--stdio', ...args], {
+    const child = spawn(locate(executable), ['gateway', '--stdio', ...args, ...patience], {
       env: { ...env, GATEWAY_IGNORE_SIGNALS: '1' },
       detached: true,
     });
@@ -60,9 +65,12 @@ export class GatewayProcess {
     });
   }
 
-  /** Resolves with the reason when the process is gone. */
   get ended(): Promise<GatewayError> {
     return this.#ended.promise;
+  }
+
+  writeHello(line: string): void {
+    this.write(line);
   }
 
   write(line: string): void {
@@ -70,7 +78,6 @@ export class GatewayProcess {
     else if (this.#child.pid !== undefined && this.#child.stdin.writable) this.#child.stdin.write(`${line}\n`);
   }
 
-  /** Ends the input, and kills a gateway that outstays its time. */
   async stop(timeoutMs = EXIT_MS): Promise<void> {
     if (!this.#child) {
       this.#ended.resolve(new GatewayError('gateway-lost', 'The unibus gateway did not start'));
@@ -87,18 +94,4 @@ function missing(executable: string, cause: Error): GatewayError {
   const advice =
     "Install unibus 0.2 or newer (docs/operation/install.md in its source, or bin/unibus of a checkout), and put it on the PATH or name it: connect({ executable: '/path/to/unibus' })";
   return new GatewayError('gateway-missing', `Cannot start '${executable}' (${cause.message}). ${advice}`, { cause });
-}
-
-/** Splits at line feeds only, and keeps characters whole across chunks. */
-function readLines(input: Readable, onLine: (line: string) => void): void {
-  let rest = '';
-  input.setEncoding('utf8');
-  input.on('error', ignore);
-  input.on('end', () => rest && onLine(rest));
-  input.on('data', (chunk: string) => {
-    const lines = chunk.split('\n');
-    lines[0] = rest + lines[0];
-    rest = lines.pop() ?? '';
-    for (const line of lines) onLine(line);
-  });
 }

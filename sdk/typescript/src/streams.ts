@@ -1,5 +1,5 @@
 import { CallError } from './errors.js';
-import type { Gateway, Lane } from './gateway.js';
+import type { Gateway, Lane, StreamId } from './gateway.js';
 import type { Around } from './hook.js';
 import { Inbox } from './inbox.js';
 import type { WithJson } from './json.js';
@@ -95,6 +95,15 @@ export class RequestedStream<T> implements Stream<T> {
     };
     if (around) around((headers) => start({ headers })).catch(receiver.fail);
     else void start();
+  }
+
+  get id(): StreamId {
+    return this.#inbox.id;
+  }
+
+  /** Throws if the stream has failed. */
+  check(): void {
+    if (this.#failure) throw this.#failure.error;
   }
 
   /** Resolves when the stream is in effect. */

@@ -15,6 +15,7 @@ from ._launch import Launch
 from ._room import Room
 from ._services import GRACE_SECONDS
 from ._sigterm import on_sigterm
+from ._socket import SharedGateway
 from ._streams import Stream
 from ._values import Event, Invitation, InvitationString, Retention, RoomInfo
 from ._wire import Json
@@ -39,6 +40,9 @@ def connect(
 ) -> Connecting:
     """Starts ``unibus gateway --stdio`` and connects. Use it with ``async with``, or await it and call `Bus.aclose` later.
 
+    If ``UNIBUS_GATEWAY`` names a socket and the arguments name no identity, it uses the shared gateway there instead.
+    Then `url`, `ca`, `state` and `options` fail as ``bad-options``, and `restart_gateway` is always on.
+
     Args:
         profile: The name, file or pipe of a profile; by default that of ``UNIBUS_PROFILE`` or ``UNIBUS_PROFILE_SECRET``,
             or the one that ``unibus join`` made.
@@ -55,9 +59,11 @@ def connect(
         restart_gateway: Whether another gateway follows a lost one, with its services. What was under way fails as ``outcome-unknown``.
     """
     named = {"profile": profile, "identity": identity, "url": url, "ca": ca, "state": state}
-    launch = Launch(os.fspath(executable), {name: os.fspath(value) for name, value in named.items() if value is not None}, list(options))
+    given = {name: os.fspath(value) for name, value in named.items() if value is not None}
+    shared = SharedGateway.chosen(given, options := list(options))
+    source = shared or Launch(os.fspath(executable), given, options)
     _wire.millis(wait_for_node)  # refuses what is no duration
-    return Connecting(Settings(launch, timeout, wait, hook, wait_for_node or 0, restart_gateway))
+    return Connecting(Settings(source, timeout, wait, hook, wait_for_node or 0, restart_gateway or shared is not None))
 
 
 class Connecting:
@@ -192,7 +198,7 @@ class Bus:
             await self._link.until_closed()
 
     async def aclose(self, grace: float = GRACE_SECONDS) -> None:
-        """Gives running handlers `grace` seconds, hands their jobs back, lets what was published go out, and ends the gateway."""
+        """Gives running handlers `grace` seconds, hands their jobs back, lets what was published go out, and ends a private gateway."""
         await self._link.close(grace)
 
     def _room(self, wire: Json) -> Room:

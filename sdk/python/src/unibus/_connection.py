@@ -14,6 +14,8 @@ from ._launch import Launch
 from ._restarts import Restarts
 from ._results import ResultWaits
 from ._services import Service
+from ._socket import SharedGateway
+from ._transfers import Transfers
 from ._wire import Json
 
 _T = TypeVar("_T")
@@ -21,7 +23,7 @@ _T = TypeVar("_T")
 
 @dataclass(frozen=True, slots=True)
 class Settings:
-    launch: Launch
+    source: Launch | SharedGateway
     timeout: float | None
     wait: bool
     hook: Hook | None
@@ -65,24 +67,26 @@ class Connection:
         limits = hello["limits"]
         if settings.restart_gateway and "waiting_results" not in limits:  # older gateways give their streams the same names
             raise GatewayError("gateway-version", "this command `unibus` cannot follow a lost gateway: install version 0.4 or newer")
-        self._restarts = Restarts(gateway, settings.launch, settings.timeout) if settings.restart_gateway else None
+        self._restarts = Restarts(gateway, settings.timeout) if settings.restart_gateway else None
         self._results = ResultWaits(gateway, limits.get("waiting_results", limits["requests"] // 2))
+        if isinstance(settings.source, SharedGateway):
+            gateway.translate = Transfers(gateway).translate
         self._closed = False
         self._draining: asyncio.Task[None] | None = None
 
     @staticmethod
     async def start(settings: Settings) -> Connection:
-        command, environment = await settings.launch.prepare(settings.wait_for_node)
         timeout = None if settings.timeout is None else settings.timeout + settings.wait_for_node
-        gateway = Gateway()
+        gateway = Gateway(settings.source)
         try:
-            return Connection(settings, gateway, await asyncio.wait_for(gateway.start(command, environment), timeout))
+            return Connection(settings, gateway, await asyncio.wait_for(gateway.start(settings.wait_for_node), timeout))
         except BaseException as error:
-            gateway.process.kill()  # it has nothing to deliver
+            gateway.transport.kill()  # it has nothing to deliver
             await gateway.close()
             if isinstance(error, asyncio.TimeoutError):
                 advice = "try `unibus status`, or give connect() a longer timeout"
-                raise GatewayError("gateway-timeout", f"the gateway did not connect within {timeout} s: {advice}") from None
+                late = GatewayError("gateway-timeout", f"the gateway did not connect within {timeout} s: {advice}")
+                raise gateway.transport.missing or late from None
             raise
 
     def request(self, method: str, params: Json) -> Awaitable[Json]:

@@ -58,6 +58,7 @@ class JobSleep(BaseException):
 class GatewayError(UnibusError):
     """The gateway cannot be used: ``gateway-missing``, ``gateway-lost``, ``gateway-timeout``, ``gateway-version`` or ``closed``.
 
+    A shared gateway with another identity than the expected one gives ``identity-mismatch``.
     What was under way may have taken effect. With `restart_gateway`, it fails as ``outcome-unknown``, and the bus goes on.
     """
 

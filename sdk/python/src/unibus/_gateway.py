@@ -9,12 +9,15 @@ import itertools
 import json
 import logging
 from collections import deque
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable
 
 from . import _wire
 from ._errors import GatewayError, UnibusError, error_of
 from ._exchange import Exchange, Home
+from ._launch import Launch
 from ._process import GatewayProcess
+from ._socket import GatewaySocket, SharedGateway
+from ._transport import Transport
 from ._waiting import WaitingCalls
 from ._wire import Json
 
@@ -26,25 +29,28 @@ _HANDOVER_SECONDS = 10.0
 _CANCEL_SECONDS = 5.0
 _LISTENERS = frozenset({"subscribe", "presence", "events", "serve", "work", "values.watch"})
 _STREAMS = (_LISTENERS - {"values.watch"}) | {"history", "call", "files.read"}  # the gateway counts watches and output apart
-_PARTS = frozenset({"hello", "send", "finish", "started", "progress", "steps.find", "steps.store", "sleep", "reply", "files.get"})
-_PARTS |= {"emit", "children.spawn", "children.join", "signals.wait", "questions.ask"}
+_PARTS = frozenset({"send", "finish", "started", "progress", "steps.find", "steps.store", "sleep", "reply", "files.get"})
+_PARTS |= {"files.read", "emit", "children.spawn", "children.join", "signals.wait", "questions.ask"}
 # Results and acknowledgements go out at once, since the next handler may hold the loop for long.
 _BATCHED = frozenset({"request", "publish"})
 
 
 class Gateway:
-    """One gateway process at a time, and its open exchanges.
+    """One gateway at a time, and its open exchanges.
 
     Its output is always read, since the gateway sends only a window ahead of the acknowledgements. Requests wait here, in order, while the
     gateway has as many as it takes. They also wait for an earlier listener that the program did not await, so that it sees what they cause.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, source: Launch | SharedGateway) -> None:
+        self._source = source
         self.home = Home()
         self.ended: asyncio.Future[None] = self.home.loop.create_future()
-        self.process = GatewayProcess(self._receive, self._on_end)
-        self.on_lost: Callable[[GatewayProcess, str], None] | None = None
-        """If it is set, a lost process is not the end: requests wait for the next `start`."""
+        self.transport = self._next_transport()
+        self.on_lost: Callable[[Transport, str], None] | None = None
+        """If it is set, a lost gateway is not the end: requests wait for the next `start`."""
+        self.translate: Callable[[str, Json], Awaitable[Json] | None] | None = None
+        """If it is set, it may carry out a request by means of others."""
         self._kept_offers: list[Exchange] = []
         self._ids = itertools.count(1)
         self._open: dict[int | str, Exchange] = {}
@@ -65,15 +71,22 @@ class Gateway:
         self._run_may_end = asyncio.Event()
         self._failure: GatewayError | None = None
 
-    async def start(self, command: Sequence[str], environment: Mapping[str, str]) -> Json:
-        """Starts the process, gives it the services of a lost one, and returns its answer to ``hello``."""
-        greeting = self.begin("hello", {})
-        await self.process.start(command, environment)
+    def _next_transport(self) -> Transport:
+        if isinstance(self._source, SharedGateway):
+            return GatewaySocket(self._source, self._receive, self._on_end)
+        return GatewayProcess(self._source, self._receive, self._on_end)
+
+    async def start(self, wait_for_node: float = 0) -> Json:
+        """Reaches a gateway, gives it the services of a lost one, and returns its answer to ``hello``."""
+        transport = self.transport
+        greeting = self.begin("hello", transport.hello_params())
+        await transport.start(wait_for_node)
         await greeting.until()
         greeting.check()
         hello = greeting.result or {}
         if hello["protocol"] != _PROTOCOL:
             raise GatewayError("gateway-version", f"unibus {hello['version']} speaks another protocol: install the package of that release")
+        transport.admit(hello)
         if not self.on_lost:
             limits = self._limits = hello["limits"]
             self.has_half_close = bool(hello.get("ports"))
@@ -84,13 +97,13 @@ class Gateway:
         return hello
 
     async def close(self, reason: GatewayError | None = None) -> None:
-        """Hands over the publishes that wait here, and ends the process, which still answers what it can."""
+        """Hands over the publishes that wait here, and ends the input of the gateway, which still answers what it can."""
         self._failure = self._failure or reason or GatewayError("closed", "the bus is closed")
         try:
             if last := next((each for each in reversed(self._requests) if each.method == "publish"), None):
                 await last.at_most(_HANDOVER_SECONDS, lambda: not last.unwritten)
         finally:
-            await self.process.stop()
+            await self.transport.stop()
 
     async def until_closed(self) -> None:
         """Also raises the error that has ended the last service, once no handler runs and nothing else listens."""
@@ -104,6 +117,8 @@ class Gateway:
             raise copy.copy(self._failure)
 
     async def request(self, method: str, params: Json) -> Json:
+        if self.translate and (translated := self.translate(method, params)):
+            return await translated
         exchange = self.begin(method, params)
         try:
             await exchange.until()
@@ -168,14 +183,14 @@ class Gateway:
             self._run_may_end.set()
 
     def acknowledge(self, exchange: Exchange, seq: int) -> None:
-        self.process.write(_wire.line({"method": "ack", "params": {"stream": exchange.id, "seq": seq}}))
+        self.transport.write(_wire.line({"method": "ack", "params": {"stream": exchange.id, "seq": seq}}))
 
     def cancel(self, exchange: Exchange) -> None:
         if exchange.cancelled:
             return
         exchange.cancelled = True
         if exchange.id in self._open or exchange.id in self._incoming:
-            self.process.write(_wire.line({"method": "cancel", "params": {"stream": exchange.id}}))
+            self.transport.write(_wire.line({"method": "cancel", "params": {"stream": exchange.id}}))
         elif exchange in self._kept_offers:
             self._kept_offers.remove(exchange)
             exchange.fail(UnibusError("cancelled", "cancelled while there was no gateway"))
@@ -200,8 +215,8 @@ class Gateway:
         return any(each.method in _LISTENERS for each in itertools.chain(self._open.values(), self._requests, self._kept_offers))
 
     def _is_uncounted(self, exchange: Exchange) -> bool:
-        """Returns whether the gateway counts a request apart, and `ResultWaits` keeps to that limit."""
-        return exchange.method == "jobs.wait" and "waiting_results" in self._limits
+        """Returns whether a request waits for no other. `ResultWaits` and `Transfers` keep to limits of their own."""
+        return exchange.method in ("hello", "stage") or (exchange.method == "jobs.wait" and "waiting_results" in self._limits)
 
     def _queue_of(self, exchange: Exchange) -> deque[Exchange]:
         return self._parts if exchange.method in _PARTS else self._calls if exchange.method == "call" else self._requests
@@ -236,8 +251,12 @@ class Gateway:
 
     def _write(self, exchange: Exchange) -> None:
         self._open[exchange.id] = exchange
-        write = self.process.write_soon if exchange.method in _BATCHED else self.process.write
-        write(exchange.unwritten)
+        if exchange.method in _BATCHED:
+            self.transport.write_soon(exchange.unwritten)
+        elif exchange.method == "hello":
+            self.transport.write_hello(exchange.unwritten)
+        else:
+            self.transport.write(exchange.unwritten)
         exchange.unwritten = b""
         exchange.wake()
 
@@ -250,8 +269,8 @@ class Gateway:
                 else:
                     self._on_response(message)
         except (ValueError, KeyError, TypeError, AttributeError) as error:
-            self.process.kill()
-            self.process.give_up(f"wrote a line that is not of its protocol ({type(error).__name__})")
+            self.transport.kill()
+            self.transport.give_up(f"wrote a line that is not of its protocol ({type(error).__name__})")
         self._write_waiting()
 
     def _on_notification(self, method: str, params: Json) -> None:
@@ -299,9 +318,9 @@ class Gateway:
 
     def _on_end(self, how: str) -> None:
         lost = GatewayError("gateway-lost", f"the gateway {how}")
-        if self.on_lost and not self._failure:
-            self.on_lost(self.process, how)
-            self.process = GatewayProcess(self._receive, self._on_end)
+        if self.on_lost and not (self._failure or self.home.forked):
+            self.on_lost(self.transport, how)
+            self.transport = self._next_transport()
             self._interrupt(lost)
             return
         self._failure = self._failure or lost
@@ -312,7 +331,7 @@ class Gateway:
         self._run_may_end.set()
 
     def _interrupt(self, lost: GatewayError) -> None:
-        """Keeps the services for the next process, and fails all else."""
+        """Keeps the services for the next gateway, and fails all else."""
         unknown = GatewayError("outcome-unknown", f"the operation may or may not have taken effect, since {lost.message}")
         under_way = {each for each in self._open.values() if each.method not in _LISTENERS}
         for exchange in self._remove_all():

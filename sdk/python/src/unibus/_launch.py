@@ -28,8 +28,8 @@ class Launch:
     async def prepare(self, wait_for_node: float = 0) -> tuple[list[str], dict[str, str]]:
         named, environment = dict(self._named), {**os.environ, "GATEWAY_IGNORE_SIGNALS": "1"}
         chosen = named.get("profile", "" if environment.get("UNIBUS_IDENTITY") else environment.get("UNIBUS_PROFILE", ""))
-        if not self._piped and "identity" not in named and _is_pipe(chosen):
-            self._piped = await _read(chosen)
+        if not self._piped and "identity" not in named and is_pipe(chosen):
+            self._piped = await read_pipe(chosen)
         if self._piped:
             environment |= {SECRET_VARIABLE: self._piped, "UNIBUS_PROFILE": ""}
             if named.pop("profile", None):  # as an option, it counts for more than these variables
@@ -42,13 +42,13 @@ class Launch:
         return [self._executable, "gateway", "--stdio", *given, *self._options], environment
 
 
-def _is_pipe(profile: str) -> bool:
+def is_pipe(profile: str) -> bool:
     """Leaves it to the gateway to refuse a pipe into which all users can write."""
     mode = os.stat(profile).st_mode if ("/" in profile or "." in profile) and os.path.exists(profile) else 0
     return stat.S_ISFIFO(mode) and not mode & stat.S_IWOTH
 
 
-async def _read(path: str) -> str:
+async def read_pipe(path: str) -> str:
     try:
         content = await asyncio.wait_for(_read_to_end(path), _PIPE_SECONDS)
     except asyncio.TimeoutError:

@@ -10,32 +10,18 @@ import os
 import signal
 import subprocess
 from collections import deque
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable
 from typing import cast
 
 from ._errors import GatewayError
+from ._launch import Launch
+from ._transport import EXIT_SECONDS, Transport, keep_from_children, whole_lines
 
 _log = logging.getLogger("unibus.gateway")
 
-_EXIT_SECONDS = 15.0  # the gateway promises 10
 _LAST_WORDS_SECONDS = 0.2
-_BATCH_LINES = 32  # the gateway works on these while the program makes more
 _STDOUT, _STDERR = 1, 2
 _BUNDLED = os.path.abspath(os.path.join(__file__, "../../unibus_bundle/bin/unibus"))
-
-_inputs: set[io.FileIO] = set()
-
-
-def _disown_inputs() -> None:
-    """Takes the pipes from a forked child, which would keep the gateways alive after this process has died."""
-    with open(os.devnull, "wb") as nowhere:
-        for pipe in _inputs:
-            if not pipe.closed:
-                os.dup2(nowhere.fileno(), pipe.fileno(), inheritable=False)
-    _inputs.clear()
-
-
-os.register_at_fork(after_in_child=_disown_inputs)
 
 
 def locate(executable: str) -> str:
@@ -43,29 +29,24 @@ def locate(executable: str) -> str:
     return _BUNDLED if executable == "unibus" and os.path.exists(_BUNDLED) else executable
 
 
-class GatewayProcess(asyncio.SubprocessProtocol):
-    """Calls `on_lines` with the JSON lines of each read, and `on_end` with a description of the end. All other output is logged."""
+class GatewayProcess(Transport, asyncio.SubprocessProtocol):
+    """A private gateway. Its output that is not JSON is logged."""
 
-    def __init__(self, on_lines: Callable[[list[bytes]], None], on_end: Callable[[str], None]) -> None:
-        self._on_lines = on_lines
-        self._on_end = on_end
-        self._loop = asyncio.get_running_loop()
+    def __init__(self, launch: Launch, on_lines: Callable[[list[bytes]], None], on_end: Callable[[str], None]) -> None:
+        super().__init__(on_lines, on_end)
+        self._launch = launch
         self._child: asyncio.SubprocessTransport | None = None
-        self._input: asyncio.WriteTransport | None = None
-        self._batch: list[bytes] = []
-        self._batching = False
         self._partial = {_STDOUT: bytearray(), _STDERR: bytearray()}
         self._last_words: deque[str] = deque(maxlen=10)
         self._exited = asyncio.Event()
         self._ended = asyncio.Event()
 
-    async def start(self, command: Sequence[str], environment: Mapping[str, str]) -> None:
-        """Starts the process, which gets the lines that were written before too."""
+    async def start(self, wait_for_node: float) -> None:
+        command, environment = await self._launch.prepare(wait_for_node)
         command = [locate(command[0]), *command[1:]]
         theirs, ours = os.pipe()
         pipe = io.FileIO(ours, "w")
-        _inputs.difference_update([old for old in list(_inputs) if old.closed])
-        _inputs.add(pipe)
+        keep_from_children(pipe)
         try:
             self._input, _ = await self._loop.connect_write_pipe(asyncio.Protocol, pipe)
             # In a session of its own the gateway gets no Ctrl-C from the terminal, so the program can still use it while it ends.
@@ -89,47 +70,16 @@ class GatewayProcess(asyncio.SubprocessProtocol):
         finally:
             os.close(theirs)
 
-    def write(self, line: bytes) -> None:
-        self._batch.append(line)
-        self._flush()
-
-    def write_soon(self, line: bytes) -> None:
-        """Writes the first line of a turn of the loop at once, and the further ones together."""
-        self._batch.append(line)
-        if not self._batching:
-            self._batching = True
-            self._loop.call_soon(self._end_batch)
-            self._flush()
-        elif len(self._batch) >= _BATCH_LINES:
-            self._flush()
-
-    def _end_batch(self) -> None:
-        self._batching = False
-        self._flush()
-
-    def _flush(self) -> None:
-        if self._input is None:
-            return
-        lines, self._batch = self._batch, []
-        if lines and not self._input.is_closing():
-            self._input.write(b"".join(lines))
-
     async def stop(self) -> None:
-        """Closes the input after what was written, and waits for the end. Kills a gateway that takes too long."""
         self._flush()
         if self._input:
             self._input.close()
         if self._child:
-            overdue = self._loop.call_later(_EXIT_SECONDS, self.kill)
+            overdue = self._loop.call_later(EXIT_SECONDS, self.kill)
             await self._ended.wait()
             overdue.cancel()
         else:
             self.give_up("did not start")
-
-    def give_up(self, how: str) -> None:
-        """Reports the end, once, and no line after it."""
-        on_end, self._on_end, self._on_lines = self._on_end, lambda _: None, lambda _: None
-        on_end(how)
 
     def kill(self) -> None:
         if self._child and not self._exited.is_set():
@@ -140,14 +90,8 @@ class GatewayProcess(asyncio.SubprocessProtocol):
         self._child = cast("asyncio.SubprocessTransport", transport)
 
     def pipe_data_received(self, fd: int, data: bytes) -> None:
-        *lines, rest = data.split(b"\n")
-        partial = self._partial[fd]
-        if lines and partial:
-            lines[0] = b"".join((partial, lines[0]))
-            partial.clear()
-        partial += rest
         messages = []
-        for line in lines:
+        for line in whole_lines(self._partial[fd], data):
             if fd == _STDOUT and line.startswith(b"{"):
                 messages.append(line)
             else:

@@ -1,4 +1,4 @@
-"""Starts a gateway in place of each lost one."""
+"""Starts a private gateway in place of each lost one, or connects again to the shared one."""
 
 from __future__ import annotations
 
@@ -8,8 +8,7 @@ import time
 
 from ._errors import GatewayError, UnibusError
 from ._gateway import Gateway
-from ._launch import Launch
-from ._process import GatewayProcess
+from ._transport import Transport
 
 _log = logging.getLogger("unibus")
 
@@ -20,11 +19,10 @@ _STEADY_SECONDS = 30  # after a gateway that has lived so long, the next starts 
 class Restarts:
     """Owns the task that does so, until `close`."""
 
-    def __init__(self, gateway: Gateway, launch: Launch, timeout: float | None) -> None:
+    def __init__(self, gateway: Gateway, timeout: float | None) -> None:
         self.inviters: set[str] = set()
         """The endpoints whose invitations each gateway accepts."""
         self._gateway = gateway
-        self._launch = launch
         self._timeout = timeout
         self._lost = asyncio.Event()
         self._task = asyncio.create_task(self._run(), name="unibus restarts")
@@ -34,9 +32,9 @@ class Restarts:
         self._gateway.on_lost = None
         self._task.cancel()
 
-    def _on_lost(self, process: GatewayProcess, how: str) -> None:
-        _log.warning("starting another gateway, since the last one %s", how)
-        process.kill()
+    def _on_lost(self, transport: Transport, how: str) -> None:
+        _log.warning("%s, since the last one %s", transport.recovery, how)
+        transport.kill()
         self._lost.set()
 
     async def _run(self) -> None:
@@ -52,16 +50,18 @@ class Restarts:
             await self._start()
 
     async def _start(self) -> None:
-        process = self._gateway.process
+        transport = self._gateway.transport
         try:
-            await asyncio.wait_for(self._gateway.start(*await self._launch.prepare()), self._timeout)
+            await asyncio.wait_for(self._gateway.start(), self._timeout)
             if self.inviters:
                 self._gateway.begin("invitations.accept", {"from": sorted(self.inviters)})
         except asyncio.TimeoutError:
-            process.give_up(f"did not connect within {self._timeout} s")
+            transport.give_up(f"did not connect within {self._timeout} s")
         except (UnibusError, OSError) as error:
             if isinstance(error, UnibusError) and error.code == "revoked":
                 await self._gateway.close(GatewayError("gateway-lost", f"no gateway can connect any more: {error}"))
+            elif isinstance(error, GatewayError) and error.code == "identity-mismatch":
+                await self._gateway.close(error)
             else:
                 _log.warning("the new gateway has failed: %s", error)
-                await process.stop()  # which lets it answer the other requests with its reason
+                await transport.stop()  # which lets it answer the other requests with its reason

@@ -213,7 +213,7 @@ class Room(_Twinned[_room.Room]):
 
 
 class Bus(_Twinned[_bus.Bus]):
-    """One identity on the bus, for all threads. A forked process starts a gateway of its own when it first uses the bus."""
+    """One identity on the bus, for all threads. A forked process connects anew when it first uses the bus."""
 
     def __init__(self, connecting: _bus.Connecting) -> None:
         self._twin = _bus.Bus(BlockingLink(connecting._settings))

@@ -1,4 +1,4 @@
-"""Gives each process that uses a blocking bus a gateway of its own."""
+"""Gives each process that uses a blocking bus a connection of its own."""
 
 from __future__ import annotations
 

@@ -14,7 +14,8 @@ from typing import cast
 
 from .._errors import UnibusError
 from .._launch import SECRET_VARIABLE
-from .._process import _inputs, locate
+from .._process import locate
+from .._transport import keep_from_children
 
 _ANSWER_SECONDS = 300  # in a checkout, the first start builds the jar
 _EXIT_SECONDS = 20
@@ -45,7 +46,7 @@ class _Node:
             raise UnibusError("test-node", f"cannot run {executable!r}: {error.strerror}. {advice}") from None
         self._input = cast("io.FileIO", self._process.stdin)
         self._output = cast("io.FileIO", self._process.stdout)
-        _inputs.add(self._input)
+        keep_from_children(self._input)
         atexit.register(self._stop)
         try:
             self._read_result()

@@ -11,6 +11,7 @@ from .. import _wire, sync
 from .._errors import UnibusError, ValueChangedError
 from .._exchange import Exchange
 from .._gateway import Gateway
+from .._launch import Launch
 from .._room_values import RoomValues
 from .._streams import Stream
 from .._values import ValueChange
@@ -24,7 +25,7 @@ class _Watch(Gateway):
     """Feeds one stream, and starts no process."""
 
     def __init__(self, prefix: str) -> None:
-        super().__init__()
+        super().__init__(Launch("", {}, ()))
         self.prefix = prefix
         self.exchange = Exchange(self.home, 1)
         self.exchange.opened = True

@@ -1,0 +1,64 @@
+"""Finds the seed of the identity that the environment names, which a shared gateway must have too."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import os
+import re
+import zlib
+from collections.abc import Mapping
+from pathlib import Path
+
+from ._errors import UnibusError
+from ._launch import SECRET_VARIABLE, is_pipe, read_pipe
+
+_MAX_BYTES = 1 << 20
+_SEED = re.compile(r"^[^#\n]*?\b(SU[A-Z2-7]{56})\b", re.MULTILINE)
+_EXPORTED = re.compile(r"\W*unibus-profile-([\w-]+)\W*")
+
+
+def naming_variable(environment: Mapping[str, str]) -> str | None:
+    return next((name for name in ("UNIBUS_IDENTITY", "UNIBUS_PROFILE", SECRET_VARIABLE) if environment.get(name)), None)
+
+
+async def seed_digest(variable: str, environment: Mapping[str, str]) -> str:
+    """Returns the SHA-256 of the seed. A failure does not repeat the variable's value, which may be a misplaced secret."""
+    try:
+        text = _plain(await _content(variable, environment))
+        if exported := _EXPORTED.fullmatch("".join(text.split())):
+            text = _plain(zlib.decompressobj().decompress(base64.urlsafe_b64decode(f"{exported[1]}=="), _MAX_BYTES))
+        if seed := _SEED.search(text):
+            return hashlib.sha256(seed[1].encode()).hexdigest()
+        reason = "it holds no seed"
+    except OSError as error:
+        reason = str(error.strerror)
+    except (ValueError, zlib.error):
+        reason = "its line is damaged or incomplete"
+    raise UnibusError("no-identity", f"cannot read the identity of {variable} ({reason}): correct it, or unset it to use the gateway's")
+
+
+async def _content(variable: str, environment: Mapping[str, str]) -> bytes:
+    value = environment[variable]
+    if variable == SECRET_VARIABLE:
+        return os.fsencode(value)
+    home = Path(environment.get("HOME") or "~")
+    path = re.sub(r"""^(["'])(.*)\1$""", r"\2", value)
+    if variable == "UNIBUS_PROFILE" and re.fullmatch(r"[\w-]+", path):
+        config = Path(environment.get("XDG_CONFIG_HOME", ""))
+        path = str((config if config.is_absolute() else home / ".config") / "unibus" / path)
+    path = _expanded(path)
+    if is_pipe(path):
+        return os.fsencode(await read_pipe(path))
+    with os.fdopen(os.open(path, os.O_RDONLY | os.O_NONBLOCK), "rb") as file:
+        return file.read(_MAX_BYTES) or b""
+
+
+def _expanded(path: str) -> str:
+    """Expands the home directory, since no shell has seen a value in a unit or an env file."""
+    return os.path.expanduser(re.sub(r"^\$(HOME|\{HOME\})/", "~/", path))
+
+
+def _plain(content: bytes) -> str:
+    """Keeps the ASCII characters of a text in UTF-8 or UTF-16."""
+    return content.decode("ascii", errors="ignore").replace("\0", "").replace("\r", "\n")

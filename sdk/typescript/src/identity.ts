@@ -1,0 +1,61 @@
+// Finds the seed of the identity that the environment names, which a shared gateway must have too.
+import { Buffer } from 'node:buffer';
+import { createHash } from 'node:crypto';
+import { constants, open } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { isAbsolute, join } from 'node:path';
+import { inflateSync } from 'node:zlib';
+import { UnibusError } from './errors.js';
+import { type Environment, isPipe, readPipe } from './pipe.js';
+
+const MAX_BYTES = 1 << 20;
+const SECRET = 'UNIBUS_PROFILE_SECRET';
+
+export interface NamedIdentity {
+  variable: string;
+  seedSha256: string;
+}
+
+/** A failure does not repeat the variable's value, which may be a misplaced secret. */
+export async function namedIdentity(env: Environment, signal: AbortSignal | undefined): Promise<NamedIdentity | undefined> {
+  const variable = ['UNIBUS_IDENTITY', 'UNIBUS_PROFILE', SECRET].find((name) => env[name]);
+  if (!variable) return undefined;
+  try {
+    const seed = seedIn(variable === SECRET ? String(env[SECRET]) : await read(fileOf(variable, env), signal));
+    return { variable, seedSha256: createHash('sha256').update(seed).digest('hex') };
+  } catch (error) {
+    signal?.throwIfAborted();
+    const { code, message, path } = error as NodeJS.ErrnoException;
+    const advice = "correct it, or unset it to use the gateway's";
+    throw new UnibusError('no-identity', `Cannot read the identity of ${variable} (${path ? code : message}): ${advice}`);
+  }
+}
+
+/** Reads quotes and the home directory, since no shell has seen a value in a unit or an env file. */
+function fileOf(variable: string, env: Environment): string {
+  const home = () => env.HOME || homedir();
+  const value = String(env[variable]).replace(/^(["'])(.*)\1$/, '$2');
+  if (variable !== 'UNIBUS_PROFILE' || !/^[\p{L}\p{N}_-]+$/u.test(value)) return value.replace(/^(~|\$HOME|\$\{HOME\})(?=\/)/, home);
+  const config = env.XDG_CONFIG_HOME ?? '';
+  return join(isAbsolute(config) ? config : join(home(), '.config'), 'unibus', value);
+}
+
+async function read(path: string, signal: AbortSignal | undefined): Promise<string> {
+  if (isPipe(path)) return await readPipe(path, signal);
+  const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  try {
+    const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(MAX_BYTES) });
+    return buffer.toString('latin1', 0, bytesRead);
+  } finally {
+    await file.close();
+  }
+}
+
+function seedIn(content: string): string {
+  const ascii = content.replace(/[^\s!-~]/g, ''); // of UTF-8 or UTF-16
+  const exported = /^\W*unibus-profile-([\w-]+)\W*$/.exec(ascii.replace(/\s/g, ''))?.[1];
+  const text = exported ? inflateSync(Buffer.from(exported, 'base64url'), { maxOutputLength: MAX_BYTES }).toString() : ascii;
+  const seed = /^[^#\r\n]*?\b(SU[A-Z2-7]{56})\b/m.exec(text)?.[1];
+  if (!seed) throw new Error('it holds no seed');
+  return seed;
+}
