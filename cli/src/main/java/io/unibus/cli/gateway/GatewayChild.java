@@ -4,6 +4,7 @@ import io.unibus.cli.program.ChildPrograms;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.ProcessSignals;
+import io.unibus.cli.terminal.UserLocale;
 import io.unibus.gateway.Gateway;
 import io.unibus.gateway.thread.DaemonThreads;
 import java.io.IOException;
@@ -28,7 +29,8 @@ final class GatewayChild {
 
     static GatewayChild start(List<String> command, Path socket) {
         ProcessBuilder builder = ChildPrograms.builder(command).inheritIO();
-        builder.environment().put("UNIBUS_GATEWAY", socket.toAbsolutePath().toString());
+        UserLocale.restoreIn(builder.environment());
+builder.environment().put("UNIBUS_GATEWAY", socket.toAbsolutePath().toString());
         CompletableFuture<GatewayChild> child = new CompletableFuture<>();
         SIGNALS.forEach(name -> ProcessSignals.handle(name, () -> child.join().pass(name)));
         try {

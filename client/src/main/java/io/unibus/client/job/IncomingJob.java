@@ -25,6 +25,11 @@ public interface IncomingJob {
     /** Returns the number of this attempt, from 1. */
     int attempt();
 
+    /** Returns the time for which a worker may be silent before it loses this job. */
+    default Duration lease() {
+        return JobRequest.to(service()).lease();
+    }
+
     /** Returns the member that has signed the job. */
     Endpoint submitter();
 

@@ -21,12 +21,16 @@ import io.unibus.gateway.view.Content;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.Item;
 import io.unibus.gateway.view.JsonViews;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /** The methods for calls and presence. */
 final class CallOperations {
+    /** The time after which the calls of a frozen program end, as they do with any silent peer. */
+    private static final Duration FROZEN_LIMIT = Duration.ofSeconds(30);
+
     private CallOperations() {}
 
     private static CallRequest target(JsonMap params) {
@@ -69,6 +73,7 @@ final class CallOperations {
         BusRoom room = request.room(params);
         OutgoingCall call = isTwoWay ? room.call(target) : room.stream(target);
         request.onCutShort(call::cancel);
+request.whenFrozenFor(FROZEN_LIMIT, call::cancel); // or it would keep the slot of its worker
         request.sendTo(sinkOf(call));
         request.items().open();
         call.whenReadable(() -> {
@@ -165,7 +170,7 @@ final class CallOperations {
             if (!IncomingStream.announce(service, incoming.stream(), slot, describe(call), 0)) {
                 return false;
             }
-            slot.onLoss(() -> incoming.abandon(call, slot));
+            incoming.stream().whenFrozenFor(FROZEN_LIMIT, () -> incoming.abandon(call, slot));
             // Another thread reads, since the program may finish while that waits for a part.
             service.gateway().threads().execute(() -> readParts(call, incoming));
             if (!incoming.awaitAnswer(last -> call.reply(last.type(), last.bytes()))) {

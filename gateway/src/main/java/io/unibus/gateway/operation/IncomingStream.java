@@ -66,6 +66,7 @@ final class IncomingStream {
     static void offer(OpenRequest request, Supplier<Runnable> add) {
         try {
             request.onEnd(add.get());
+request.onEnd(request.gateway().program().watch(request.items()::pump));
             request.items().openWithoutAcks();
         } catch (IllegalStateException e) {
             refuse(request, e);
@@ -86,21 +87,24 @@ final class IncomingStream {
         return stream;
     }
 
-    /** Tells the program of an incoming call or job, and returns false if the offer has ended first, or the slot is lost. */
+    /** Tells the program of an incoming call or job, and returns false if the offer has ended first, or the program is frozen. */
     static boolean announce(OpenRequest service, OpenRequest stream, ServiceSlot slot, JsonMap fields, int bytes)
             throws InterruptedException {
-        slot.onLoss(service.items()::pump);
+        
 boolean isTold = false;
         try {
             isTold = !stream.isEnded()
                     && service.items()
                             .put(new Item(
-                                    Json.object().with("stream", stream.id()).withAll(fields), bytes), slot::isLost);
+                                    Json.object().with("stream", stream.id()).withAll(fields), bytes), service.gateway().program()::isFrozen);
         } finally {
             if (isTold) {
                 stream.items().openSilently();
             } else {
-                stream.cancel();
+if (service.isEnded() || stream.isEnded()) {
+slot.withdraw();
+}
+stream.cancel();
             }
         }
         return isTold;

@@ -58,7 +58,12 @@ this.slot = slot;
             if (!IncomingStream.announce(service, stream, slot, item.value(), item.bytes())) {
                 return false;
             }
-            slot.onLoss(() -> abandon(timeout));
+            stream.whenFrozenFor(job.lease(), () -> abandon(timeout));
+            stream.whenFrozenFor(Duration.ZERO, () -> {
+                if (isUnstarted()) {
+                    abandon(timeout);
+                }
+            });
             if (starts.isEmpty() || awaitStart(starts.get())) {
                 outcome.get().run();
             } else {
@@ -67,7 +72,7 @@ this.slot = slot;
                         "job {0} is handed back, since the program does not start its handler: something blocks its event loop",
                         job.id());
                 job.handBack();
-                awaitStop(timeout);
+abandon(timeout);
             }
         } catch (InterruptedException e) {
             awaitStop(timeout);
@@ -78,7 +83,7 @@ this.slot = slot;
         return true;
     }
 
-    /** Lets the job go on elsewhere, since the program is frozen. */
+    /** Lets the job go on elsewhere, since the program is frozen or stuck. */
     private void abandon(Duration timeout) {
         if (!outcome.isDone()) {
             stream.onEnd(slot.block());

@@ -17,7 +17,7 @@ import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.JsonViews;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.message.JobRecordCodec;
-import java.util.Set;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -41,9 +41,13 @@ final class MessageOperations {
         From start = Params.start(params, From.now());
         BusRoom room = request.roomUntilItEnds(params);
         if (room.info().policy().history().isPresent()) {
-            params.text("saved").ifPresent(name -> reserve(request, room, name));
-            tellStart(request, params, () -> startPosition(room, start));
-            followHistory(request, room, start);
+            Optional<Runnable> free = params.text("saved").map(name -> request.gateway().savedPositions().reserve(room.id(), name, request::isEnded));
+            try {
+                tellStart(request, params, () -> startPosition(room, start));
+                followHistory(request, room, start);
+            } finally {
+                free.ifPresent(request::onEnd); // after the subscription has saved its position
+            }
         } else {
             failWhenOverrun(request, room.id());
             RoomSubscription subscription = room.subscribe(
@@ -84,16 +88,7 @@ final class MessageOperations {
         request.items().connect(confirmations::acknowledge, subscription::resume);
     }
 
-    private static void reserve(OpenRequest request, BusRoom room, String name) {
-        Set<String> used = request.gateway().savedPositions();
-        String key = room.id() + " " + name;
-        if (!used.add(key)) {
-            throw new GatewayException(
-                    "state-in-use",
-                    "another subscription uses the saved position " + name + ": cancel it, or choose another name");
-        }
-        request.onEnd(() -> used.remove(key));
-    }
+    
 
     private static void failWhenOverrun(OpenRequest request, RoomId watched) {
         request.watch(new ClientEvents.Watcher() {

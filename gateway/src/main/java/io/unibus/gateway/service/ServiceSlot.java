@@ -1,11 +1,10 @@
 package io.unibus.gateway.service;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** The place of one call or job at one program. Thread-safe. */
 public final class ServiceSlot {
-    private final CompletableFuture<Boolean> lost = new CompletableFuture<>();
+    
     private final Runnable withdraw;
     private final Supplier<Runnable> block;
 
@@ -19,22 +18,12 @@ public final class ServiceSlot {
         withdraw.run();
     }
 
-    /** Returns whether the program has frozen since this slot was taken. */
-    public boolean isLost() {
-        return lost.isDone();
-    }
-
-    /** Runs an action when the program freezes, or here if it has. */
-    public void onLoss(Runnable action) {
-        var unused = lost.thenRun(action);
-    }
+    
 
     /** Keeps one slot of the program empty, and returns the action that ends this. A handler may outlive its lost work. */
     public Runnable block() {
         return block.get();
     }
 
-    void lose() {
-        lost.complete(true);
-    }
+    
 }

@@ -85,7 +85,7 @@ final class SharedService<T> {
                     + " concurrency and the description may differ, so give both the same, or stop that program first");
         }
         Seat seat = new Seat(offer);
-        seat.unwatch = offer.program().watch(() -> followProgram(seat));
+        seat.unwatch = offer.program().watch(() -> change(() -> {}));
         change(() -> seats.add(seat));
         return Optional.of(() -> withdraw(seat));
     }
@@ -99,11 +99,7 @@ final class SharedService<T> {
         change(() -> seat.isWithdrawn = true);
     }
 
-    private void followProgram(Seat seat) {
-        List<ServiceSlot> lost = new ArrayList<>();
-        change(() -> lost.addAll(seat.offer.program().isFrozen() ? seat.running : Set.of()));
-        lost.forEach(ServiceSlot::lose);
-    }
+    
 
     private Runnable block(Seat seat) {
         change(() -> seat.blocked++);
@@ -113,7 +109,11 @@ final class SharedService<T> {
     /** Changes the seats, and lets the client's service follow. */
     private synchronized void change(Runnable action) {
         action.run();
+        boolean wasInterrupted = Thread.interrupted(); // as a cancelled handler is, which would fail the announcement
         resize();
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
         for (Iterator<Seat> all = seats.iterator(); all.hasNext(); ) {
             Seat seat = all.next();
             if (seat.isWithdrawn && seat.running.isEmpty()) {
@@ -148,13 +148,13 @@ final class SharedService<T> {
         }
     }
 
-    /** Adds the last handlers of a program that drains, so that they take no slot from another program. */
+    /** Adds the last handlers of a program that drains or is frozen, so that they take no slot from another program. */
     @GuardedBy("this")
     private int wantedCapacity() {
         int sum = 0;
         for (Seat seat : seats) {
-            boolean drains = seat.isWithdrawn && seat.isCounted && !isOfferedBy(seat.offer.program());
-            sum += drains ? seat.running.size() : seat.slots();
+            boolean isReplaced = seat.isWithdrawn && isOfferedBy(seat.offer.program());
+            sum += seat.slots() == 0 && seat.isCounted && !isReplaced ? seat.running.size() : seat.slots();
         }
         return Math.min(MAX_SLOTS, sum);
     }
@@ -236,11 +236,7 @@ final class SharedService<T> {
 
     private boolean pass(T work, Seat seat, ServiceSlot slot) {
         try {
-            boolean isHandled = seat.offer.handler().test(work, slot);
-            if (!isHandled && !slot.isLost()) {
-                withdraw(seat);
-            }
-            return isHandled;
+            return seat.offer.handler().test(work, slot);
         } finally {
             change(() -> seat.running.remove(slot));
         }

@@ -5,8 +5,6 @@ import io.unibus.client.call.IncomingCall;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.gateway.service.ProgramState;
 import io.unibus.gateway.service.SharedServices;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -17,7 +15,6 @@ import java.util.function.Supplier;
  * @param client returns the client once it is connected, or throws why it is not, or no longer
  * @param threads runs tasks that may wait for long, and makes as many threads as it needs
  * @param workers runs short tasks
- * @param savedPositions those that subscriptions use. The client keeps only other clients from using them too
  */
 public record GatewayContext(
         String version,
@@ -29,7 +26,7 @@ public record GatewayContext(
         ClientEvents events,
         RoomNames rooms,
         RunningJobs jobs,
-        Set<String> savedPositions,
+        SavedPositions savedPositions,
         AtomicBoolean isClosed) {
     /** Creates the state of a gateway without requests. */
     public GatewayContext(String version, Supplier<UnibusClient> client, Executor threads, Executor workers) {
@@ -43,13 +40,13 @@ public record GatewayContext(
                 new ClientEvents(),
                 new RoomNames(),
                 new RunningJobs(),
-                ConcurrentHashMap.newKeySet(),
+                new SavedPositions(),
                 new AtomicBoolean());
     }
 
     /** Returns the state for a further program. It has its own limits and queues of tasks, so that it holds up no other. */
     public GatewayContext forProgram(Executor ownWorkers) {
-        return new GatewayContext(version, client, threads, ownWorkers, new KeyedExecutor(threads), new GatewayLimits(PartBudget.ofOneAmongMany()),
+        return new GatewayContext(version, client, threads, ownWorkers, new KeyedExecutor(threads), limits.forProgram(),
             new ProgramState(), callServices, jobServices, events, rooms, jobs, savedPositions, isClosed);
     }
 }

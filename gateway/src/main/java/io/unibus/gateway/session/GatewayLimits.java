@@ -41,6 +41,7 @@ public final class GatewayLimits {
     private final Semaphore transfers = new Semaphore(TRANSFERS, true);
     private final Semaphore reads = new Semaphore(READS);
     private final PartBudget parts;
+private final HeapShare heap;
 
     @GuardedBy("this")
     private int requests;
@@ -58,11 +59,17 @@ public final class GatewayLimits {
     private long waitingBytes;
 
     GatewayLimits() {
-        this(new PartBudget());
+        this(new PartBudget(), new HeapShare(Runtime.getRuntime().maxMemory() / 5));
     }
 
-    GatewayLimits(PartBudget parts) {
+    private GatewayLimits(PartBudget parts, HeapShare heap) {
         this.parts = parts;
+        this.heap = heap;
+    }
+
+    /** Returns the limits of a further program in the same heap. */
+    GatewayLimits forProgram() {
+        return new GatewayLimits(parts.forProgram(), heap.another());
     }
 
     public static JsonMap toJson() {
@@ -84,7 +91,7 @@ public final class GatewayLimits {
      * @throws GatewayException {@code overloaded}
      */
     synchronized Runnable admit(int bytes, boolean isStream) {
-        if (requests >= REQUESTS || requestBytes + bytes > REQUEST_BYTES || (isStream && streams >= STREAMS)) {
+        if (requests >= REQUESTS || requestBytes + bytes > REQUEST_BYTES || (bytes > RESULT_WAIT_BYTES && !heap.fits(bytes)) || (isStream && streams >= STREAMS)) {
             throw new GatewayException(
                     "overloaded",
                     "the gateway has " + requests + " open requests of " + requestBytes + " bytes, " + streams
@@ -96,13 +103,14 @@ public final class GatewayLimits {
 
     private synchronized void count(int sign, int bytes, boolean isStream) {
         requests += sign;
+heap.add((long) sign * bytes);
         requestBytes += (long) sign * bytes;
         streams += isStream ? sign : 0;
     }
 
     /** Counts a call with {@code wait} like {@link #admit}, but apart, so that such calls keep no other request out. */
     synchronized Runnable admitWaiting(int bytes) {
-        if (waitingCalls >= WAITING_CALLS || waitingBytes + bytes > WAITING_BYTES) {
+        if (waitingCalls >= WAITING_CALLS || waitingBytes + bytes > WAITING_BYTES || !heap.fits(bytes)) {
             throw new GatewayException(
                     "overloaded",
                     "the gateway has " + waitingCalls + " waiting calls of " + waitingBytes
@@ -114,6 +122,7 @@ public final class GatewayLimits {
 
     private synchronized void countWaiting(int sign, int bytes) {
         waitingCalls += sign;
+heap.add((long) sign * bytes);
         waitingBytes += (long) sign * bytes;
     }
 
@@ -154,9 +163,10 @@ public final class GatewayLimits {
 
     void addBacklog(long bytes) {
         backlogBytes.addAndGet(bytes);
+heap.add(bytes);
     }
 
     boolean isBacklogFull() {
-        return backlogBytes.get() > BACKLOG_BYTES;
+        return backlogBytes.get() > BACKLOG_BYTES || !heap.fits(0);
     }
 }

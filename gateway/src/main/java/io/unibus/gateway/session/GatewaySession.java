@@ -5,6 +5,7 @@ import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.view.Content;
 import io.unibus.gateway.view.GatewayException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,6 +35,7 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
 
     private volatile boolean isClosed;
 private volatile boolean isDraining;
+private volatile boolean hasEndedWaits;
 
     /** The number of requests whose code waits or runs, and that the end of the gateway waits for. */
     @GuardedBy("this")
@@ -210,8 +212,7 @@ private volatile boolean isDraining;
 
     private OpenRequest add(OpenRequest request) {
         open.put(request.id(), request);
-        if (isClosed || gateway.isClosed().get()) {
-            request.abort(GatewayException.closed());
+        if (isClosed || gateway.isClosed().get() || (hasEndedWaits && request.kind() != OpenRequest.Kind.SHORT)) { request.abort(GatewayException.closed());
         }
         return request;
     }
@@ -308,24 +309,30 @@ private volatile boolean isDraining;
     @Override
     public void ended(OpenRequest request) {
         open.remove(request.id(), request);
-        if (isDraining) {
+}
+
+@Override
+public void answered() {
+if (isDraining) {
             synchronized (this) {
                 notifyAll();
             }
         }
     }
 
-    /** Waits until all requests are answered, or until a time of {@link System#nanoTime}. */
+    /** Waits until the short requests that are open now have ended, or until a time of {@link System#nanoTime}. */
     public synchronized void awaitAnswers(long deadline) {
         isDraining = true;
+List<OpenRequest> awaited = open.values().stream().filter(request -> request.kind() == OpenRequest.Kind.SHORT).toList();
         long left = deadline - System.nanoTime();
-        while (!open.isEmpty() && left > 0 && waitFor(left)) {
+        while (awaited.stream().anyMatch(request -> !request.isAnswered()) && left > 0 && waitFor(left)) {
             left = deadline - System.nanoTime();
         }
     }
 
     /** Ends the requests that would not end by themselves. An incoming one that the program has finished sends its parts first. */
     public void endWaiting() {
+hasEndedWaits = true;
         GatewayException reason = GatewayException.closed();
         open.values().stream()
                 .filter(request -> request.kind() != OpenRequest.Kind.SHORT)

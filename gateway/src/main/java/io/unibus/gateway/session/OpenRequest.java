@@ -7,6 +7,7 @@ import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.protocol.RoomId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +48,9 @@ public final class OpenRequest {
 
         /** Frees the id of a request. */
         void ended(OpenRequest request);
+
+/** Notes that the outlet has the end of a request. */
+void answered();
     }
 
     private final Owner session;
@@ -67,6 +71,7 @@ public final class OpenRequest {
     private final AtomicBoolean isReleased = new AtomicBoolean();
     private volatile boolean hasCodeReturned;
     private volatile boolean isEnded;
+private volatile boolean isAnswered;
     private volatile boolean isCancelled;
     private volatile boolean takesParts;
 
@@ -96,7 +101,9 @@ public final class OpenRequest {
         return origin == Origin.INCOMING;
     }
 
-    public boolean isEnded() {
+    boolean isAnswered() { return isAnswered; }
+
+public boolean isEnded() {
         return isEnded;
     }
 
@@ -143,6 +150,11 @@ public final class OpenRequest {
     /** Passes the client's events to a watcher until this request ends. */
     public void watch(ClientEvents.Watcher watcher) {
         onEnd(gateway().events().watch(watcher));
+    }
+
+    /** Runs an action if the program is frozen for so long before this request ends. */
+    public void whenFrozenFor(Duration time, Runnable action) {
+        onEnd(gateway().program().whenFrozenFor(time, action));
     }
 
     /** Adds an action for the end, or runs it here if that has come. */
@@ -280,6 +292,8 @@ public final class OpenRequest {
             cleaner.execute(() -> due.forEach(OpenRequest::cleanUp));
         }
         answer.run();
+isAnswered = true;
+session.answered();
     }
 
     private static void cleanUp(Runnable cleanup) {

@@ -14,26 +14,28 @@ public final class PartBudget {
     public static final int ORDINARY_BYTES = 1 << 20;
 
     /** On its way into JSON a part takes about eight times its length. The longest fits with the launcher's heap. */
-    private static final long HEAP_SHARE = Runtime.getRuntime().maxMemory() / 12;
+    private static final long ALL_BYTES = Runtime.getRuntime().maxMemory() / 12;
 
-    private static final long PROGRAM_BYTES = 20L << 20;
+private static final long LEAST_PROGRAM_BYTES = Math.min(ALL_BYTES, 20L << 20);
 
-    private final long mostBytes;
+private final long mostBytes;
+
+private final HeapShare heap;
 
     @GuardedBy("this")
     private long heldBytes;
 
     PartBudget() {
-        this(HEAP_SHARE);
+        this(ALL_BYTES, new HeapShare(ALL_BYTES * 3 / 4));
     }
 
-    private PartBudget(long mostBytes) {
-        this.mostBytes = mostBytes;
+    private PartBudget(long mostBytes, HeapShare heap) {
+this.mostBytes = mostBytes;
+        this.heap = heap;
     }
 
-    /** Returns the budget of a program that shares the heap with others. */
-    static PartBudget ofOneAmongMany() {
-        return new PartBudget(Math.min(HEAP_SHARE, PROGRAM_BYTES));
+    PartBudget forProgram() {
+        return new PartBudget(Math.max(LEAST_PROGRAM_BYTES, ALL_BYTES / 4), heap.another());
     }
 
     /** The share of one part or reply. */
@@ -51,11 +53,12 @@ public final class PartBudget {
             }
             synchronized (PartBudget.this) {
                 long most = length <= ORDINARY_BYTES ? mostBytes + mostBytes / 2 : mostBytes;
-                if (isReleased || heldBytes - bytes + length > most) {
+                if (isReleased || heldBytes - bytes + length > most || !heap.fits((long) length - bytes)) {
                     release();
                     return false;
                 }
                 heldBytes += length - bytes;
+heap.add((long) length - bytes);
                 bytes = length;
                 return true;
             }
@@ -64,6 +67,7 @@ public final class PartBudget {
         public void release() {
             synchronized (PartBudget.this) {
                 heldBytes -= bytes;
+heap.add(-bytes);
                 bytes = 0;
                 isReleased = true;
             }

@@ -59,8 +59,14 @@ final class SocketProgram {
         return ended;
     }
 
-    /** Ends the connection without a word, so that the program keeps its offers for the next gateway. */
-    void cut() {
+    /** Ends the connection after the answers to its short requests. No stream gets its end, so the program keeps its offers for the next gateway. */
+    CompletableFuture<Boolean> leave(long deadline) {
+        lines.session().awaitAnswers(deadline);
+        lines.stopWriting();
+        return ended;
+    }
+
+    private void cut() {
         try {
             channel.close();
         } catch (IOException e) {
@@ -102,7 +108,7 @@ final class SocketProgram {
     private void setFrozen(String pid, boolean isFrozen) {
         if (lines.session().gateway().program().setFrozen(isFrozen) && isFrozen) {
             GatewayException.LOG.log(System.Logger.Level.WARNING,
-                "the program with the process id {0} is frozen: its calls fail, and its jobs go to other workers", pid);
+                "the program with the process id {0} is frozen: it gets no work, and loses its jobs after their leases", pid);
         }
     }
 }

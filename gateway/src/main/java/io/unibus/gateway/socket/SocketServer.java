@@ -3,8 +3,8 @@ package io.unibus.gateway.socket;
 import io.unibus.gateway.Gateway;
 import io.unibus.gateway.thread.DaemonThreads;
 import io.unibus.gateway.view.GatewayException;
-import java.nio.channels.ClosedChannelException;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Set;
@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 
 /** Gives each connection to a Unix socket a session of one gateway. Thread-safe. Its creator closes it, and with it the gateway. */
 public final class SocketServer implements AutoCloseable {
@@ -73,15 +74,19 @@ public final class SocketServer implements AutoCloseable {
     public void stop() {
         socket.close();
         gateway.finishJobs();
-        programs.forEach(SocketProgram::cut);
-        close();
+        long deadline = System.nanoTime() + END_LIMIT.toNanos();
+endAll(program -> program.leave(deadline));
     }
 
     /** Ends for good, and gives the programs their last answers. */
     @Override
     public void close() {
         socket.close();
-        CompletableFuture<?>[] ends = programs.stream().map(SocketProgram::end).toArray(CompletableFuture<?>[]::new);
+        endAll(SocketProgram::end);
+}
+
+private void endAll(Function<SocketProgram, CompletableFuture<Boolean>> end) {
+CompletableFuture<?>[] ends = programs.stream().map(end).toArray(CompletableFuture<?>[]::new);
         boolean unused = CompletableFuture.allOf(ends).thenApply(all -> true)
             .completeOnTimeout(false, END_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
         gateway.close();

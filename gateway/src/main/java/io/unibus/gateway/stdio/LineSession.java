@@ -76,6 +76,11 @@ public final class LineSession implements AutoCloseable {
         pipeEnded.countDown();
     }
 
+    /** Writes the lines that wait and no later one, and then lets {@link #run} end. */
+    public void stopWriting() {
+        outlet.finish();
+    }
+
     private void read() {
         try {
             while (JsonRpc.serveNext(input, this::handle, this::refuse)) {

@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -171,34 +172,55 @@ final class SharedGatewayIT {
     }
 
     @Test
-    void frozenProgramLosesItsWorkAndGetsEachSlotBackWhenItsHandlerHasEnded() throws Exception {
+    void frozenProgramLosesAJobAfterItsLeaseAndGetsTheSlotBackWhenItsHandlerHasEnded() throws Exception {
         first.ask("hello", "'pid':1");
         Consumer<Boolean> setFrozen = FREEZERS.take();
         Json work = offer(first, "work", 2);
-        JobHandle job = submit();
-        Json attempt = take(first, work);
-        CompletableFuture<CallReply> reply = call();
-        Json handler = take(first, offer(first, "serve", 1));
+        JobHandle patient = submit();
+        Json kept = take(first, work);
+        JobHandle hasty = room.jobs().submit(JobRequest.to("sum").lease(Duration.ofSeconds(2)));
+        Json lost = take(first, work);
 
-        setFrozen.accept(true);
-        first.notification(attempt, "cancelled");
-        assertThatThrownBy(reply::join).cause().hasFieldOrPropertyWithValue("code", "cancelled");
+        freezeUntil(setFrozen, () -> !first.of(lost).isEmpty());
+        first.notification(lost, "cancelled");
         awaitSlots(0);
-        Json other = take(second, offer(second, "work", 1));
+        second.tell("finish", take(second, offer(second, "work", 1)), "'text':'second'");
         setFrozen.accept(false);
+        first.ask("finish", "'stream':" + kept);
         awaitSlots(2);
-        first.ask("finish", "'text':'late','stream':" + attempt);
-        first.tell("cancel", handler, "");
-        awaitSlots(4);
-        second.tell("finish", other, "'text':'second'");
+        first.ask("finish", "'text':'late','stream':" + lost);
+        awaitSlots(3);
 
-        assertThat(job.await(HangLimit.DURATION).text()).isEqualTo("second");
+        assertThat(hasty.await(HangLimit.DURATION).text()).isEqualTo("second");
+        assertThat(patient.await(HangLimit.DURATION).attempt()).isOne();
+    }
+
+    @Test
+    void callsOfAFrozenProgramEndInBothDirections() throws Exception {
+        first.ask("hello", "'pid':1");
+        CompletableFuture<CallReply> reply = call();
+        take(first, offer(first, "serve", 1));
+        Json service = offer(second, "serve", 1);
+        first.open("call", target + ",'two_way':true,'wait':true,'timeout_ms':0");
+        Json handler = take(second, service);
+
+        freezeUntil(FREEZERS.take(), () -> reply.isDone() && !second.of(handler).isEmpty());
+
+        assertThatThrownBy(reply::join).cause().hasFieldOrPropertyWithValue("code", "cancelled");
+        second.notification(handler, "cancelled");
+    }
+
+    private static void freezeUntil(Consumer<Boolean> setFrozen, BooleanSupplier condition) {
+        Polling.everyMillis(50).await("the effect of the freeze", () -> {
+            setFrozen.accept(true);
+            return condition.getAsBoolean();
+        });
     }
 
     @Test
     void programThatCannotBeSeenIsFrozenWithoutItsPulse() throws Exception {
         submit();
-        Json attempt = take(first, offer(first, "work", 1));
+        Json attempt = take(first, first.open("work", target + ",'confirms_start':true"));
 
         assertThat(first.ask("hello", "'pulses':true").integer("pulse_ms")).contains(100L);
 

@@ -8,6 +8,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.message.JobRecord;
+import java.time.Duration;
 import java.util.Optional;
 
 /** A job as its handler sees it. Thread-safe. */
@@ -53,6 +54,9 @@ record ClaimedJob(RecordOrigin origin, JobRecord.Job job, int attempt, HandlerRu
     }
 
     @Override
+public Duration lease() { return job.lease(); }
+
+@Override
     public void giveUp() {
         run.discard(lost());
     }
