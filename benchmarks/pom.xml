@@ -28,7 +28,7 @@
       <groupId>io.unibus</groupId>
       <artifactId>unibus-client</artifactId>
     </dependency>
-    <!-- A migration is measured in this process; the test fixture of the store starts its servers. -->
+    <!-- Rooms are measured in this process; the test fixture of the store starts its servers. -->
     <dependency>
       <groupId>io.unibus</groupId>
       <artifactId>unibus-store</artifactId>
@@ -47,16 +47,7 @@
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
     </dependency>
-    <!-- Signatures, measured alone. -->
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcprov-lts8on</artifactId>
-    </dependency>
-    <!-- The raw things underneath, measured with the same load. -->
-    <dependency>
-      <groupId>org.xerial</groupId>
-      <artifactId>sqlite-jdbc</artifactId>
-    </dependency>
+    <!-- The bare server underneath, measured with the same load. -->
     <dependency>
       <groupId>io.undertow</groupId>
       <artifactId>undertow-core</artifactId>

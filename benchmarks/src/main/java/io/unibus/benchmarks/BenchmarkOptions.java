@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param warmUp the seconds of writes for each node before the part {@code writes} measures; a gateway gets four times as many
  * @param connections the numbers of connections of the loads, one after the other
  * @param memberships the size of the largest store of the part {@code growth}
- * @param records the number of records of {@code migration} and {@code disk}, and of jobs of {@code job-size}; a backlog has a tenth
+ * @param records the number of messages of {@code disk}, and of jobs of {@code job-size}; a backlog has a tenth
  * @param rooms the number of rooms of the part {@code histories}
  * @param isJson whether the result is JSON
  */
@@ -75,11 +75,6 @@ record BenchmarkOptions(
                 .filter(part -> parts.isEmpty() ? part.isDefault() : parts.contains(part));
         return new BenchmarkOptions(
                 chosen.toList(), rounds, seconds, warmUp, base.connections, memberships, records, rooms, isJson);
-    }
-
-    /** Returns the duration of a load on etcd, half that of the others. */
-    int etcdSeconds() {
-        return Math.max(1, seconds / 2);
     }
 
     private static int number(List<String> arguments, int index) {

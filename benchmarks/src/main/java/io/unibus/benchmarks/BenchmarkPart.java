@@ -10,11 +10,8 @@ enum BenchmarkPart {
     READS,
     WRITES,
     GROWTH,
-    MIGRATION,
     ROOMS,
-    MEMORY,
     ACCESS,
-    FRAMES,
     CLIENT,
     CALLS,
     WEBSOCKET,
@@ -44,7 +41,7 @@ enum BenchmarkPart {
 
     /** Returns whether the part runs when none is named. */
     boolean isDefault() {
-        return compareTo(MIGRATION) <= 0;
+        return compareTo(GROWTH) <= 0;
     }
 
     /** Returns why the part does not run with {@code enforce} and TLS; empty if it does. */
@@ -52,7 +49,7 @@ enum BenchmarkPart {
         return switch (this) {
             case READS, WRITES, GROWTH ->
                 Optional.of("it measures the store, with a load whose requests are not signed");
-            case MIGRATION, ROOMS, MEMORY, FRAMES -> Optional.of("no peer connects to a node");
+            case ROOMS -> Optional.of("no peer connects to a node");
             case ACCESS -> Optional.of("it measures what enforce alone costs");
             case HISTORY, HISTORIES, DISK ->
                 Optional.of("it measures storage, whose cost the grants and ciphers would hide");
@@ -67,11 +64,8 @@ enum BenchmarkPart {
             case READS -> ReadBenchmark.run(run);
             case WRITES -> WriteBenchmark.run(run);
             case GROWTH -> GrowthBenchmark.run(run);
-            case MIGRATION -> MigrationBenchmark.run(run);
             case ROOMS -> new RoomSizeBenchmark(run).run();
-            case MEMORY -> new RoomMemoryBenchmark(run).run();
             case ACCESS -> new AccessBenchmark(run).run();
-            case FRAMES -> new FrameBenchmark(run).run();
             case CLIENT -> new ClientBenchmark(run).run();
             case CALLS -> new CallBenchmark(run).run();
             case WEBSOCKET -> new WebSocketBenchmark(run).run();

@@ -105,12 +105,7 @@ final class ClusterUnderTest implements RunningBus {
 
     @Override
     public Connection connectToBuckets() throws Exception {
-        return connectToBuckets(1);
-    }
-
-    /** Returns a connection to the server of a node, 1 to 3, which the caller closes. */
-    Connection connectToBuckets(int node) throws Exception {
-        return ControlLogin.connect(network + "." + node + ":4222", key());
+        return ControlLogin.connect(network + ".1:4222", key());
     }
 
     /** Returns a connection to the account of histories and files at the first node, which the caller closes. */

@@ -28,7 +28,7 @@ final class HttpLoad {
     }
 
     /**
-     * A request, the same one each time except for what {@code NUMBER} in its body stands for.
+     * A request, the same one each time.
      *
      * @param caller the endpoint that makes the request
      * @param body JSON, or empty

@@ -8,7 +8,7 @@ final class OperationTimes {
     private final List<Double> millis = new ArrayList<>();
 
     /** Runs an operation and records its duration. */
-    void time(Load.Operation operation) throws Exception {
+    void time(Operation operation) throws Exception {
         if (Thread.interrupted()) {
             throw new InterruptedException(); // reading from a socket does not notice
         }
@@ -25,5 +25,10 @@ final class OperationTimes {
     /** Returns the median in milliseconds. */
     double p50() {
         return Stats.of(millis).median();
+    }
+
+    /** What is timed. */
+    interface Operation {
+        void run() throws Exception;
     }
 }

@@ -4,13 +4,9 @@ import io.unibus.protocol.RoomId;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.FutureTask;
 
-/**
- * Measures authorized reads of a room over HTTP, in turn with a bare Undertow that answers as many bytes, and with reads
- * of one key of etcd.
- */
+/** Measures authorized reads of a room over HTTP, in turn with a bare Undertow that answers as many bytes. */
 final class ReadBenchmark {
     private static final int SMALL_ROOM = 3;
     private static final int LARGE_ROOM = 300;
@@ -30,29 +26,23 @@ final class ReadBenchmark {
     static void run(BenchmarkRun run) throws Exception {
         ReadBenchmark benchmark = new ReadBenchmark(run);
         try (NodeUnderTest node = run.startNode("sqlite")) {
-            benchmark.measure("SQLite", node.url(), 1);
+            benchmark.measure("SQLite", node.url());
         }
         try (ClusterUnderTest cluster =
                 ClusterUnderTest.start(run.root(), run.scratch().child("cluster"))) {
-            benchmark.measure("three nodes", cluster.url(), 3);
+            benchmark.measure("three nodes", cluster.url());
         }
     }
 
-    private void measure(String name, URI node, int members) throws Exception {
-        Optional<RawEtcd> etcd = RawEtcd.start(members, run.scratch().child("etcd-" + members));
+    private void measure(String name, URI node) throws Exception {
         try (RawHttp undertow = RawHttp.start(run.scratch().path().resolve("undertow.log"))) {
             createRoom(node, SMALL_ROOM);
             createRoom(node, LARGE_ROOM);
-            if (etcd.isPresent()) {
-                etcd.get().writeReadKey();
-            }
-            measure(name, node, undertow, etcd);
-        } finally {
-            etcd.ifPresent(RawEtcd::close);
+            measure(name, node, undertow);
         }
     }
 
-    private void measure(String name, URI node, RawHttp undertow, Optional<RawEtcd> etcd) throws Exception {
+    private void measure(String name, URI node, RawHttp undertow) throws Exception {
         run.say(name + ": warms up");
         HttpLoad.Request bare = HttpLoad.Request.get(undertow.url(length(node, LARGE_ROOM)), CALLER);
         for (HttpLoad.Request request : List.of(room(node, SMALL_ROOM), bare, room(node, LARGE_ROOM), bare)) {
@@ -60,22 +50,20 @@ final class ReadBenchmark {
         }
         run.eachRound(name, round -> {
             for (int connections : run.options().connections()) {
-                measureReads(name, node, bare, etcd, connections);
+                measureReads(name, node, bare, connections);
             }
         });
         run.eachRound(name + ", beside a writer", round -> measureBesideWriter(name, node));
     }
 
     /** Measures Undertow once, between the two rooms: their answers differ only in the length of the id. */
-    private void measureReads(String name, URI node, HttpLoad.Request bare, Optional<RawEtcd> etcd, int connections)
+    private void measureReads(String name, URI node, HttpLoad.Request bare, int connections)
             throws Exception {
         double large = perSecond(room(node, LARGE_ROOM), connections);
         double undertow = perSecond(bare, connections);
         double small = perSecond(room(node, SMALL_ROOM), connections);
         String what = label(name, SMALL_ROOM, connections);
         run.report().compare(what, MeasureUnit.PER_SECOND, small, "bare Undertow", undertow);
-        compare(what, small, "etcd, linearizable", etcd, false, connections);
-        compare(what, small, "etcd, serializable", etcd, true, connections);
         run.report()
                 .compare(
                         label(name, LARGE_ROOM, connections), MeasureUnit.PER_SECOND, large, "bare Undertow", undertow);
@@ -101,23 +89,6 @@ final class ReadBenchmark {
                         beside,
                         "without the writer",
                         alone);
-    }
-
-    private void compare(
-            String what, double reads, String baseline, Optional<RawEtcd> etcd, boolean isSerializable, int connections)
-            throws Exception {
-        run.report()
-                .compare(
-                        what,
-                        MeasureUnit.PER_SECOND,
-                        reads,
-                        baseline,
-                        RawEtcd.measure(
-                                etcd,
-                                each -> load.perSecond(
-                                        each.read(isSerializable),
-                                        connections,
-                                        run.options().etcdSeconds())));
     }
 
     private double perSecond(HttpLoad.Request request, int connections) throws IOException, InterruptedException {

@@ -12,10 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/**
- * Measures the latency of changes of a room, alternately with that of one write to what is underneath. One client waits
- * for each answer, and signs its links in advance.
- */
+/** Measures the latency of changes of a room. One client waits for each answer, and signs its links in advance. */
 final class RoomChanges {
     private static final List<Integer> REKEY_SIZES = List.of(3, 30, 300);
     private static final Identity OWNER = SampleRooms.identity(0);
@@ -29,7 +26,6 @@ final class RoomChanges {
     private final BenchmarkRun run;
     private final String name;
     private final HttpCaller caller;
-    private final IntFunction<Baseline> baselines;
     private final int changes;
     private int nextRoom;
 
@@ -38,18 +34,13 @@ final class RoomChanges {
      *
      * @param name of the node's store
      * @param caller {@link SampleRooms#identity} 0
-     * @param baselines returns the baseline of a rekey by its number of keys, and for 0 that of other changes
      */
-    RoomChanges(BenchmarkRun run, String name, HttpCaller caller, IntFunction<Baseline> baselines) {
+    RoomChanges(BenchmarkRun run, String name, HttpCaller caller) {
         this.run = run;
         this.name = name;
         this.caller = caller;
-        this.baselines = baselines;
         this.changes = CHANGES_PER_SECOND * run.options().seconds();
     }
-
-    /** A write to what is underneath. */
-    record Baseline(String name, Load.Operation write) {}
 
     /** The request that makes one change. */
     record Request(String path, String body, int status) {}
@@ -61,16 +52,6 @@ final class RoomChanges {
         measureSignedInvitations();
         for (int members : REKEY_SIZES) {
             measureRekeys(members);
-        }
-    }
-
-    /** Measures a {@link WriteFloor} with the batches of the changes. That of a rekey's keys has one entry more. */
-    void measureFloor() throws Exception {
-        measure("POST /rooms, unencrypted", number -> new Request("/2", "{}", 201));
-        measure("POST /rooms/ID/members, unencrypted", number -> new Request("/1", "{}", 201));
-        for (int size : REKEY_SIZES) {
-            Request rekey = new Request("/" + (size + 1) + "/2", "{}", 201);
-            measureRekeys(size, number -> rekey);
         }
     }
 
@@ -109,12 +90,8 @@ final class RoomChanges {
         for (int number = 1; number < size; number++) {
             send(invitation(room.id(), room.invitation(SampleRooms.endpoint(number))));
         }
-        measureRekeys(size, number -> rekey(room));
-    }
-
-    private void measureRekeys(int size, IntFunction<Request> requests) throws Exception {
         int perRound = size > SMALL_REKEY ? changes / 5 : changes;
-        measure("POST /rooms/ID/rekey, " + size + " members", baselines.apply(size), perRound, requests);
+        measure("POST /rooms/ID/rekey, " + size + " members", perRound, number -> rekey(room));
     }
 
     private SignedRoom newRoom() {
@@ -122,23 +99,19 @@ final class RoomChanges {
     }
 
     private void measure(String what, IntFunction<Request> requests) throws Exception {
-        measure(what, baselines.apply(0), changes, requests);
+        measure(what, changes, requests);
     }
 
     /** Measures some changes in each round, after as many to warm up. */
-    private void measure(String what, Baseline baseline, int perRound, IntFunction<Request> requests) throws Exception {
-        OperationTimes writes = new OperationTimes();
+    private void measure(String what, int perRound, IntFunction<Request> requests) throws Exception {
         OperationTimes sent = new OperationTimes();
         for (int number = 0; number < total(perRound); number++) {
             Request request = requests.apply(number);
-            writes.time(baseline.write());
             sent.time(() -> send(request));
             if ((number + 1) % perRound == 0) {
                 if (number >= perRound) {
-                    run.report()
-                            .compare(name + ", " + what, MeasureUnit.MILLIS, sent.p50(), baseline.name(), writes.p50());
+                    run.report().add(name + ", " + what, MeasureUnit.MILLIS, sent.p50());
                 }
-                writes.clear();
                 sent.clear();
             }
         }

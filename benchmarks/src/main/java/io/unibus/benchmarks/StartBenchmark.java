@@ -1,8 +1,6 @@
 package io.unibus.benchmarks;
 
 import java.nio.file.Path;
-import java.util.Optional;
-import java.util.OptionalDouble;
 
 /** Measures the time from the start of a launcher until a node, or a cluster of three, is ready. */
 final class StartBenchmark {
@@ -33,15 +31,7 @@ final class StartBenchmark {
                 alone = node.millisUntilReady();
             }
             run.report().compare("KV, one node", MeasureUnit.MILLIS, alone, UNDERTOW, undertow);
-            run.report().compare("KV, one node", MeasureUnit.MILLIS, alone, "etcd, one, empty", etcd(run, 1, round));
-            double cluster = cluster(run, round);
-            run.report()
-                    .compare(
-                            "three nodes, empty",
-                            MeasureUnit.MILLIS,
-                            cluster,
-                            "etcd, three, empty",
-                            etcd(run, 3, round));
+            run.report().add("three nodes, empty", MeasureUnit.MILLIS, cluster(run, round));
         });
     }
 
@@ -50,11 +40,5 @@ final class StartBenchmark {
                 ClusterUnderTest.deploy(run.root(), run.scratch().child("cluster-" + round))) {
             return cluster.millisUntilReady();
         }
-    }
-
-    private static OptionalDouble etcd(BenchmarkRun run, int members, int round) throws Exception {
-        Optional<RawEtcd> etcd = RawEtcd.start(members, run.scratch().child("etcd-" + members + "-" + round));
-        etcd.ifPresent(RawEtcd::close);
-        return RawEtcd.measure(etcd, RawEtcd::millisUntilReady);
     }
 }

@@ -43,11 +43,6 @@ final class SyntheticControlPlane implements SnapshotSource {
         this.rooms = rooms;
     }
 
-    /** Returns a control plane with about this many records. */
-    static SyntheticControlPlane ofRecords(int records) {
-        return new SyntheticControlPlane(Math.max(1, records / RECORDS_PER_ROOM));
-    }
-
     /** Returns a control plane with about this many memberships. */
     static SyntheticControlPlane ofMemberships(int memberships) {
         return new SyntheticControlPlane(Math.max(1, memberships / MEMBERS));
@@ -56,11 +51,6 @@ final class SyntheticControlPlane implements SnapshotSource {
     @Override
     public long count() {
         return (long) rooms * RECORDS_PER_ROOM;
-    }
-
-    /** Returns the number of bucket entries for these records. */
-    long entries() {
-        return (long) rooms * (USERS_PER_ROOM + 2 + 2 * MEMBERS + EPOCHS * MEMBERS + EPOCHS - 1);
     }
 
     @Override

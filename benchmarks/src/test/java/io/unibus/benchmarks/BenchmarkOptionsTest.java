@@ -16,14 +16,13 @@ final class BenchmarkOptionsTest {
     }
 
     @Test
-    void partsRunInTheirOwnOrderAndTheFirstFiveByDefault() {
+    void partsRunInTheirOwnOrderAndTheFirstFourByDefault() {
         assertThat(BenchmarkOptions.parse(List.of()).parts())
                 .containsExactly(
                         BenchmarkPart.START,
                         BenchmarkPart.READS,
                         BenchmarkPart.WRITES,
-                        BenchmarkPart.GROWTH,
-                        BenchmarkPart.MIGRATION);
+                        BenchmarkPart.GROWTH);
         assertThat(BenchmarkOptions.parse(List.of("history", "--json", "reads")).parts())
                 .containsExactly(BenchmarkPart.READS, BenchmarkPart.HISTORY);
     }
