@@ -111,26 +111,29 @@ final class FileSender {
             throws IOException {
         ChunkCipher cipher = new ChunkCipher(descriptor, id);
         InputStream hashes = new ByteArrayInputStream(index.hashes());
+        byte[] plain = {}; // one array serves all full chunks, so that only the encrypted ones are in flight
         try (InputStream content = upload.open()) {
             for (int next = 0; next < descriptor.allChunks(); next++) {
                 int number = next;
                 boolean isContent = number < descriptor.contentChunks();
-                byte[] plain = new byte[descriptor.lengthOf(number)];
+                if (plain.length != descriptor.lengthOf(number)) {
+                    plain = new byte[descriptor.lengthOf(number)];
+                }
                 boolean isWhole = (isContent ? content : hashes).readNBytes(plain, 0, plain.length) == plain.length;
                 if (!isWhole || (isContent && !index.matches(number, plain))) {
                     throw FileProblems.changed();
                 }
                 if (!status.isMissing(number)) {
-                    count(plain);
+                    count(plain.length);
                     continue;
                 }
+                byte[] sealed = cipher.seal(number, plain);
                 while (!transfer.hasSpace()) {
-                    count(transfer.next());
+                    awaitOldest();
                 }
                 transfer.start(() -> {
-                    byte[] sealed = cipher.seal(number, plain);
                     transfer.tell(storage -> storage.putChunk(id, number, sealed));
-                    return plain;
+                    return sealed;
                 });
             }
             if (content.read() >= 0) {
@@ -138,12 +141,16 @@ final class FileSender {
             }
         }
         while (!transfer.isIdle()) {
-            count(transfer.next());
+            awaitOldest();
         }
     }
 
-    private void count(byte[] chunk) {
-        done += chunk.length;
+    private void awaitOldest() {
+        count(transfer.next().length - ChunkCipher.TAG_BYTES);
+    }
+
+    private void count(int bytes) {
+        done += bytes;
         upload.progress().moved(Math.min(done, upload.size()), upload.size());
     }
 

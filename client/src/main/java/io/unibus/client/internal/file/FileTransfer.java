@@ -86,14 +86,14 @@ final class FileTransfer implements AutoCloseable {
         return inFlight.isEmpty();
     }
 
-    /** Moves a chunk on another thread. The work returns its plaintext. */
+    /** Moves a chunk on another thread. The work returns the chunk for {@link #next}. */
     void start(Supplier<byte[]> work) {
         inFlight.add(CompletableFuture.supplyAsync(
                 () -> {
                     long begin = runtime.nanoTime();
-                    byte[] plain = work.get();
+                    byte[] chunk = work.get();
                     window.moved(runtime.nanoTime() - begin);
-                    return plain;
+                    return chunk;
                 },
                 runtime.executor(ClientRuntime.Work.CALLS)));
     }
@@ -103,9 +103,9 @@ final class FileTransfer implements AutoCloseable {
         do {
             requireRunning();
         } while (!runtime.await(inFlight.element(), CHECK_INTERVAL));
-        byte[] plain = BoundedWaits.valueOf(inFlight.element());
+        byte[] chunk = BoundedWaits.valueOf(inFlight.element());
         var unused = inFlight.remove();
-        return plain;
+        return chunk;
     }
 
     void requireRunning() {
