@@ -71,6 +71,35 @@ final class LauncherIT {
         assertThat(output(command)).contains("-jar " + jar).doesNotContain("AOTCache");
     }
 
+    @Test
+    void everyGatewaySharesItsClassDataAndASharedOneHasALargerHeap() throws IOException {
+        String sharing = "-XX:ArchiveRelocationMode=0";
+
+        assertThat(optionsFor("gateway --stdio")).contains(sharing).doesNotContain("-Xmx1g");
+        for (String shared : new String[] {"--socket s", "--profile p --socket=s", "-- node app.js"}) {
+            assertThat(optionsFor("gateway " + shared)).contains(sharing).containsSubsequence("-Xmx256m", "-Xmx1g");
+        }
+        assertThat(optionsFor("serve room name -- gateway --socket s")).doesNotContain(sharing, "-Xmx1g");
+    }
+
+    @Test
+    void transferBeginsWithinASmallHeapOfTheUser() throws IOException {
+        assertThat(optionsFor("file get")).contains("-Xms48m");
+        assertThat(optionsFor("file get", "-Xmx32m")).doesNotContain("-Xms48m");
+    }
+
+    private String optionsFor(String words, String... userOptions) throws IOException {
+        return output(
+                "env",
+                "JAVA_HOME=" + directory.resolve("jdk"),
+                "UNIBUS_JAR=" + jar,
+                "UNIBUS_JAVA_OPTS=" + String.join(" ", userOptions),
+                "sh",
+                "-c",
+                "\"$0\" " + words,
+                Unibus.root().resolve("bin/unibus").toString());
+    }
+
     private String checksumOfPath(Path file) throws IOException {
         return output("sh", "-c", "readlink -f \"$0\" | cksum | cut -d ' ' -f 1", file.toString())
                 .strip();

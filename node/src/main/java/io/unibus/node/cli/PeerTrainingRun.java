@@ -10,33 +10,39 @@ import java.io.PrintStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Runs peer commands, and calls and jobs through a gateway, so that Java can put their classes and method profiles into an
- * ahead-of-time cache. The node is another process, since Java loads all classes of such a cache at every start.
+ * Runs peer commands, and calls, jobs, steps and files through a gateway, so that Java can put their classes into an ahead-of-time
+ * cache. The node has TLS. It is another process, since Java loads all classes of such a cache at every start.
  */
 public final class PeerTrainingRun {
     private static final int LIMIT_SECONDS = 240;
-    private static final int CALLS = 2000;
-    private static final int JOBS = 100;
+    private static final int CALLS = 50;
+    private static final int JOBS = 20;
+    private static final int FILE_BYTES = 1 << 20;
     private static final int IN_FLIGHT = 10;
     private static final Pattern INCOMING_STREAM = Pattern.compile("\"stream\":\"@\\d+\"");
+    private static final Pattern JOB_ID = Pattern.compile("\"id\":\"[^\"]+\"");
 
     private final PrintStream toGateway;
     private final BufferedReader fromGateway;
+    private final Queue<String> incomingJobs = new ArrayDeque<>();
     private int lastId;
-    private int jobsRun;
 
     private PeerTrainingRun(PrintStream toGateway, BufferedReader fromGateway) {
         this.toGateway = toGateway;
         this.fromGateway = fromGateway;
     }
 
+    /** @param args an existing directory, in which the run leaves its files */
     public static void main(String[] args) throws IOException, InterruptedException {
         JavaCrypto.prefer();
         CompletableFuture.delayedExecutor(LIMIT_SECONDS, TimeUnit.SECONDS)
@@ -45,45 +51,44 @@ public final class PeerTrainingRun {
             System.err.println("the training failed: " + failure);
             Runtime.getRuntime().halt(1);
         });
-        Process node = startNode();
-        try (PrintStream toNode =
-                new PrintStream(node.getOutputStream(), true, UTF_8)) { // the node ends with its input
-            readResult(node);
-            toNode.println("user admin");
-            String profile = readResult(node);
-            train("--profile=" + profile, "--state=" + profile + ".state");
+        Path directory = Path.of(args[0]);
+        Process node = startNode(directory);
+        try {
+            String profile = node.inputReader(UTF_8).readLine();
+            if (profile == null) {
+                throw new IOException("the node has not started");
+            }
+            train(directory, "--profile=" + profile, "--state=" + directory.resolve("state"));
         } finally {
+            node.getOutputStream().close(); // the node ends with its input
             node.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS);
         }
         Main.main(new String[] {"version"});
     }
 
-    private static Process startNode() throws IOException {
+    private static Process startNode(Path directory) throws IOException {
         return ChildPrograms.builder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
-                        "-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir"),
-                        "-jar",
+                        "-cp",
                         System.getProperty("java.class.path"),
-                        "test-node")
+                        TrainingRun.NodeForPeers.class.getName(),
+                        directory.toString())
                 .redirectError(Redirect.INHERIT)
                 .start();
     }
 
-    private static String readResult(Process node) throws IOException {
-        String line = node.inputReader(UTF_8).readLine();
-        if (line == null || !line.startsWith("ok ")) {
-            throw new IOException("the node answered: " + line);
-        }
-        return line.substring("ok ".length());
-    }
-
-    private static void train(String profile, String state) throws IOException {
+    private static void train(Path directory, String profile, String state) throws IOException {
         runCommand("room", "create", profile, state, "calls");
         runCommand("room", "show", profile, state, "calls");
         runCommand("room", "list", profile, state);
         runCommand("send", profile, state, "calls", "text");
+        runCommand("room", "create", profile, state, "kept", "--history=1h", "--history-bytes=1M");
+        runCommand("send", profile, state, "--transport=websocket", "kept", "text");
+        String file = Files.write(directory.resolve("file"), new byte[FILE_BYTES]).toString();
+        runCommand("file", "put", profile, state, "kept", file);
+        runCommand("file", "get", profile, state, "kept", "file", "-o", file);
 
         Pipe input = Pipe.open();
         Pipe output = Pipe.open();
@@ -120,15 +125,31 @@ public final class PeerTrainingRun {
                             + "'");
             ask(IN_FLIGHT, "request", "'room':'calls','service':'narrow','text':'text','wait':true");
         }
-        ask(1, "rooms.create", "'subject':'jobs','queue':true");
+        ask(1, "files.put", "'room':'kept','name':'text','text':'text'");
+        ask(1, "rooms.create", "'subject':'jobs','queue':true,'flows':true");
         ask(1, "work", "'room':'jobs','service':'echo'");
-        for (int sent = 0; sent < JOBS; sent += IN_FLIGHT) {
-            ask(IN_FLIGHT, "jobs.submit", "'room':'jobs','service':'echo','text':'text'");
-        }
-        while (jobsRun < JOBS) {
-            readLine();
+        for (int i = 0; i < JOBS; i++) {
+            runJob();
         }
         ask(1, "jobs.stats", "'room':'jobs'");
+    }
+
+    /** Submits a job, runs it with one step, and reads its result. */
+    private void runJob() throws IOException {
+        ask(1, "jobs.submit", "'room':'jobs','service':'echo','text':'text'");
+        while (incomingJobs.isEmpty()) {
+            readLine();
+        }
+        String job = incomingJobs.remove();
+        String stream = find(INCOMING_STREAM, job);
+        ask(1, "steps.find", stream + ",'name':'step'");
+        ask(1, "steps.store", stream + ",'name':'step','text':'text'");
+        finish(stream);
+        ask(1, "jobs.wait", "'room':'jobs'," + find(JOB_ID, job));
+    }
+
+    private static String find(Pattern field, String line) {
+        return field.matcher(line).results().findFirst().orElseThrow().group();
     }
 
     /** Sends a request several times, and waits until each is answered or has opened its stream. */
@@ -146,19 +167,23 @@ public final class PeerTrainingRun {
         }
     }
 
-    /** Reads a line of the gateway, and finishes the call or job that it brings. */
+    /** Reads a line of the gateway, and finishes the call or keeps the job that it brings. */
     private String readLine() throws IOException {
         String line = fromGateway.readLine();
         if (line == null || (line.contains("\"error\":") && !line.contains("\"method\":"))) {
             throw new IOException("the gateway answered: " + line);
         }
         Matcher stream = INCOMING_STREAM.matcher(line);
-        boolean isJob = line.contains("\"attempt\":");
-        if ((isJob || line.contains("\"method\":\"end\"")) && stream.find()) {
-            write("'method':'finish','params':{" + stream.group() + ",'text':'text'}");
-            jobsRun += isJob ? 1 : 0;
+        if (line.contains("\"method\":\"end\"") && stream.find()) {
+            finish(stream.group());
+        } else if (line.contains("\"attempt\":") && stream.find()) {
+            incomingJobs.add(line);
         }
         return line;
+    }
+
+    private void finish(String stream) {
+        write("'method':'finish','params':{" + stream + ",'text':'text'}");
     }
 
     private void write(String fields) {

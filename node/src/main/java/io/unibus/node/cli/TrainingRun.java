@@ -1,6 +1,8 @@
 package io.unibus.node.cli;
 
 import io.unibus.client.Identity;
+import io.unibus.client.Profile;
+import io.unibus.client.internal.http.AuthorityFile;
 import io.unibus.node.Node;
 import io.unibus.node.NodeLogging;
 import io.unibus.node.bus.keys.ClusterKey;
@@ -11,15 +13,16 @@ import io.unibus.node.config.OptionValues;
 import io.unibus.protocol.JavaCrypto;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,33 +79,59 @@ public final class TrainingRun {
             CompletableFuture<String> ready = CompletableFuture.supplyAsync(second::start);
             String line = first.start();
             ready.join();
-            runCommands("first", peerOptions("first", line));
+            String seed = directory.resolve("peer.seed").toString();
+            runCommand(List.of(), "identity", "new", seed);
+            runCommands("first", List.of("--url=" + urlIn(line), "--identity=" + seed));
         } finally {
             first.stop();
             second.stop();
         }
     }
 
-    /** Runs a node as {@code unibus init} sets it up, with TLS and an allowlist. */
+    /** Runs a node with TLS until the input ends. Its one line of output is the path of a user's profile. */
+    static final class NodeForPeers {
+        private NodeForPeers() {}
+
+        /** @param args an existing directory, in which the node leaves its files */
+        public static void main(String[] args) throws IOException {
+            JavaCrypto.prefer();
+            TrainingRun training = new TrainingRun(Path.of(args[0]));
+            Node node = training.deployedNode();
+            try {
+                System.out.println(training.addUser(node.start()));
+                System.in.transferTo(OutputStream.nullOutputStream());
+            } finally {
+                node.stop();
+            }
+        }
+    }
+
+    /** Returns a node as {@code unibus init} sets it up, with TLS and an allowlist. */
+    private Node deployedNode() {
+        return node("alone", Map.of(NodeOption.TLS, "auto", NodeOption.BUS_AUTH, "enforce"));
+    }
+
+    /** Adds a user to that node, and returns its profile. */
+    private Path addUser(String readyLine) throws IOException {
+        Identity user = Identity.generate(new SecureRandom());
+        List<String> operator = List.of("--data-dir=" + directory.resolve("alone"));
+        runCommand(operator, "user", "add", user.endpoint().nkey(), "--handle=peer");
+        Path authority = Files.writeString(directory.resolve("ca.pem"), runCommand(operator, "ca"));
+        List<URI> urls = List.of(URI.create(urlIn(readyLine)));
+        return Profile.create(directory.resolve("profile"), user, urls, AuthorityFile.certificates(authority))
+                .file();
+    }
+
     private void runAlone() throws IOException {
-        Node node = node("alone", Map.of(NodeOption.TLS, "auto", NodeOption.BUS_AUTH, "enforce"));
+        Node node = deployedNode();
         try {
-            List<String> peer = peerOptions("alone", node.start());
-            List<String> operator = List.of("--data-dir=" + directory.resolve("alone"));
-            runCommand(
-                    operator,
-                    "user",
-                    "add",
-                    Identity.load(seedOf("alone")).endpoint().nkey(),
-                    "--handle=peer");
-            Path authority = Files.writeString(directory.resolve("ca.pem"), runCommand(operator, "ca"));
-            peer.add("--ca=" + authority);
+            List<String> peer = List.of("--profile=" + addUser(node.start()), "--state=" + directory.resolve("state"));
             runCommands("alone", peer);
             runCommand(peer, "room", "create", "jobs", "--queue", "--history-bytes=1M");
             runCommand(peer, "job", "submit", "--transport=websocket", "jobs", "work", "text");
             runCommand(peer, "room", "create", "kept", "--history=1h", "--history-bytes=1M");
             runCommand(peer, "send", "kept", "text");
-            runCommand(peer, "file", "put", "kept", authority.toString());
+            runCommand(peer, "file", "put", "kept", directory.resolve("ca.pem").toString());
             runCommand(
                     peer,
                     "file",
@@ -116,19 +145,9 @@ public final class TrainingRun {
         }
     }
 
-    private Path seedOf(String node) {
-        return directory.resolve(node + ".seed");
-    }
-
-    /**
-     * Creates an identity, and returns the options of its commands.
-     *
-     * @param readyLine the node's line {@code node ready http=URL ...}
-     */
-    private List<String> peerOptions(String node, String readyLine) {
-        runCommand(List.of(), "identity", "new", seedOf(node).toString());
-        return new ArrayList<>(
-                List.of("--url=" + readyLine.replaceFirst(".* http=(\\S+) .*", "$1"), "--identity=" + seedOf(node)));
+    /** Returns the URL in a node's line {@code node ready http=URL ...}. */
+    private static String urlIn(String readyLine) {
+        return readyLine.replaceFirst(".* http=(\\S+) .*", "$1");
     }
 
     private void runCommands(String node, List<String> peer) {
