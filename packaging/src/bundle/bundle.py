@@ -47,8 +47,8 @@ def main() -> None:
         work = Path(directory)
         _build_wheel(_copy_python_source(work / "small"), args.output)
         home = _unpack(args.tarball, work / "tarball")
-        _link_runtime(args.jdk, work / "runtime")
-        _record_cache(home, work / "runtime")
+        link_runtime(args.jdk, work / "runtime")
+        record_cache(home, work / "runtime")
         shutil.copytree(work / "runtime", home / "runtime")  # resolves the links among its licences, which npm would drop
         for packing in [
             pool.submit(_pack, home, args.output / f"{home.name}-{_SYSTEM}-{platform.machine()}.tar.gz"),
@@ -58,14 +58,14 @@ def main() -> None:
             packing.result()
 
 
-def _link_runtime(jdk: Path, runtime: Path) -> None:
+def link_runtime(jdk: Path, runtime: Path) -> None:
     _run(jdk / "bin/jlink", "--add-modules", ",".join(_MODULES), "--no-header-files", "--no-man-pages", "--output", runtime)
     shutil.copy(jdk / "release", runtime / "legal/release")  # names the vendor and the sources
     if (jdk / "NOTICE").exists():
         shutil.copy(jdk / "NOTICE", runtime / "legal")
 
 
-def _record_cache(home: Path, runtime: Path) -> None:
+def record_cache(home: Path, runtime: Path) -> None:
     """Lets the launcher record the ahead-of-time cache, and names it after the jar's checksum."""
     jar = home / "lib/unibus.jar"
     os.utime(jar, (_JAR_TIME, _JAR_TIME))

@@ -1,4 +1,4 @@
-// Submits jobs to BullMQ, or works on them. JobProbe describes its input and output.
+// Submits jobs to BullMQ, or works on them. JobProbe and cost_peer.py describe its input and output.
 // Its arguments are the npm prefix that has BullMQ, and the port and the certificate of Redis.
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -16,10 +16,11 @@ const CONTENT = 'x'.repeat(1024);
  *
  * @param {string} name
  * @param {number} inFlight
- * @param {number} millis
+ * @param {number} millis the most time
+ * @param {number} count the most jobs
  * @returns {Promise<number>}
  */
-async function run(name, inFlight, millis) {
+async function run(name, inFlight, millis, count) {
   const queue = new Queue(name, { connection });
   const events = new QueueEvents(name, { connection, lastEventId: `${Date.now() - 1}-0` });
   /** @type {Map<string, (value?: unknown) => void>} */
@@ -28,7 +29,7 @@ async function run(name, inFlight, millis) {
   await Promise.all([queue.waitUntilReady(), events.waitUntilReady()]);
   const begin = performance.now();
   const keepSubmitting = async () => {
-    while (performance.now() < begin + millis) {
+    while (performance.now() < begin + millis && waiting.size < count) {
       const jobId = randomUUID();
       await Promise.all([new Promise((done) => waiting.set(jobId, done)), queue.add('nothing', CONTENT, { jobId })]);
     }
@@ -82,7 +83,9 @@ for await (const line of createInterface(process.stdin)) {
   if (command === 'use') {
     name = second;
   } else if (command === 'run') {
-    answer = await run(name, Number(first), Number(second));
+    answer = await run(name, Number(first), Number(second), Infinity);
+  } else if (command === 'count') {
+    answer = await run(name, Number(first), Infinity, Number(second));
   } else if (command === 'work') {
     worker = new Worker(name, async () => '', { connection, concurrency: Number(first) });
     await worker?.waitUntilReady();

@@ -3,6 +3,7 @@ package io.unibus.benchmarks;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
  * @param memberships the size of the largest store of the part {@code growth}
  * @param records the number of messages of {@code disk}, and of jobs of {@code job-size}; a backlog has a tenth
  * @param rooms the number of rooms of the part {@code histories}
+ * @param cost those of the part {@code cost}
  * @param isJson whether the result is JSON
  */
 record BenchmarkOptions(
@@ -27,11 +29,12 @@ record BenchmarkOptions(
         int memberships,
         int records,
         int rooms,
+        CostOptions cost,
         boolean isJson) {
     private static final BenchmarkOptions DEFAULT =
-            new BenchmarkOptions(List.of(), 3, 2, 10, List.of(1, 16, 128), 100_000, 100_000, 10_000, false);
+            new BenchmarkOptions(List.of(), 3, 2, 10, List.of(1, 16, 128), 100_000, 100_000, 10_000, CostOptions.DEFAULT, false);
     private static final BenchmarkOptions QUICK = new BenchmarkOptions(
-            List.of(), 1, 1, 1, List.of(16), 1_000, 1_000, ManyHistoriesBenchmark.LEAST_ROOMS, false);
+            List.of(), 1, 1, 1, List.of(16), 1_000, 1_000, ManyHistoriesBenchmark.LEAST_ROOMS, CostOptions.QUICK, false);
 
     /**
      * Parses a command line.
@@ -47,6 +50,9 @@ record BenchmarkOptions(
         int memberships = base.memberships;
         int records = base.records;
         int rooms = base.rooms;
+        Set<CostOptions.Row> rows = base.cost.rows();
+        int jobs = base.cost.jobs();
+        int after = base.cost.after();
         boolean isJson = false;
         for (int i = 0; i < arguments.size(); i++) {
             String argument = arguments.get(i);
@@ -61,6 +67,9 @@ record BenchmarkOptions(
                 case "--memberships" -> memberships = number(arguments, ++i);
                 case "--rooms" -> rooms = number(arguments, ++i);
                 case "--records" -> records = number(arguments, ++i);
+                case "--rows" -> rows = CostOptions.rowsOf(value(arguments, ++i));
+                case "--jobs" -> jobs = number(arguments, ++i);
+                case "--after" -> after = number(arguments, ++i);
                 default ->
                     parts.add(BenchmarkPart.find(argument)
                             .orElseThrow(() -> new IllegalArgumentException(
@@ -73,13 +82,18 @@ record BenchmarkOptions(
         }
         Stream<BenchmarkPart> chosen = Stream.of(BenchmarkPart.values())
                 .filter(part -> parts.isEmpty() ? part.isDefault() : parts.contains(part));
+        CostOptions cost = new CostOptions(rows, jobs, after, base.cost.mebibytes());
         return new BenchmarkOptions(
-                chosen.toList(), rounds, seconds, warmUp, base.connections, memberships, records, rooms, isJson);
+                chosen.toList(), rounds, seconds, warmUp, base.connections, memberships, records, rooms, cost, isJson);
+    }
+
+    private static String value(List<String> arguments, int index) {
+        return index < arguments.size() ? arguments.get(index) : "nothing";
     }
 
     private static int number(List<String> arguments, int index) {
         String option = arguments.get(index - 1);
-        String value = index < arguments.size() ? arguments.get(index) : "nothing";
+        String value = value(arguments, index);
         if (!value.matches("[1-9][0-9]{0,8}")) {
             throw new IllegalArgumentException(option + " needs a number greater than 0, not " + value);
         }

@@ -22,6 +22,7 @@ enum BenchmarkPart {
     HISTORIES,
     DISK,
     GATEWAY,
+    COST,
     FILES,
     FILE_MEMORY,
     JOB_RATES,
@@ -78,6 +79,7 @@ enum BenchmarkPart {
             case HISTORIES -> ManyHistoriesBenchmark.run(run);
             case DISK -> new DiskBenchmark(run).run();
             case GATEWAY -> new GatewayBenchmark(run).run();
+            case COST -> CostBenchmark.run(run);
             case JOB_RATES -> new JobSpeedBenchmark(run).measureRates();
             case JOB_BACKLOG -> new JobSpeedBenchmark(run).measureBacklogs();
             case JOB_FLOWS -> JobFlowBenchmark.run(run);

@@ -55,7 +55,7 @@ record BusAdmin(Profile profile) {
         return profile.urls().get(0);
     }
 
-    private ControlPlaneClient control(Identity caller) {
+    ControlPlaneClient control(Identity caller) {
         return ControlPlaneClient.of(url(), caller, profile.trust());
     }
 

@@ -34,6 +34,11 @@ final class ChildProcess implements AutoCloseable {
         }
     }
 
+    /** Returns the processor time that any running process has used. */
+    static double processorSecondsOf(ProcessHandle process) {
+        return process.info().totalCpuDuration().orElseThrow().toMillis() / 1e3;
+    }
+
     Process process() {
         return process;
     }

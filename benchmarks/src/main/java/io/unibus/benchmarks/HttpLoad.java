@@ -41,6 +41,9 @@ final class HttpLoad {
 
     /** Prepares a load, and writes its script into a directory. */
     static HttpLoad create(Path directory) throws IOException {
+        if (!BenchmarkRun.isInstalled("wrk")) {
+            throw new IOException("there is no wrk, which sends the load: install it (Debian: apt-get install wrk)");
+        }
         HttpLoad load = new HttpLoad(directory);
         try (InputStream in = Objects.requireNonNull(HttpLoad.class.getResourceAsStream(SCRIPT))) {
             Files.copy(in, load.script);

@@ -76,6 +76,10 @@ final class LineProcess implements AutoCloseable {
         return read();
     }
 
+    ProcessHandle handle() {
+        return child.process().toHandle();
+    }
+
     /** Returns the MiB of resident memory of the process's one child. */
     double memoryOfChild() throws IOException {
         return NodeMemory.mebibytes(

@@ -26,7 +26,7 @@ final class PortBenchmark {
     private final BenchmarkRun run;
     private final Duration turn;
 
-    private record Speed(double mebibytes, double roundTripMicros, double openings) {}
+    record Speed(double mebibytes, double roundTripMicros, double openings) {}
 
     PortBenchmark(BenchmarkRun run) {
         this.run = run;
@@ -66,7 +66,7 @@ final class PortBenchmark {
         }
     }
 
-    private static Speed measurePort(int port, Duration time) throws Exception {
+    static Speed measurePort(int port, Duration time) throws Exception {
         try (Socket echo = PortServer.openEcho(port)) {
             return new Speed(
                     PortServer.upload(port, time),

@@ -2,6 +2,7 @@ package io.unibus.benchmarks;
 
 import io.unibus.client.BusRoom;
 import io.unibus.client.Profile;
+import io.unibus.protocol.RoomPolicy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -32,6 +33,16 @@ final class PortTunnel implements AutoCloseable {
         int port = freePort();
         start("port expose", asMember(run, admin, room, "expose", HOST + ":" + target), "serving ");
         start("port connect", asMember(run, admin, room, "connect", "--listen=" + HOST + ":" + port), "listening on ");
+        return port;
+    }
+
+    /** Starts the same commands of a bundle, in a new room. */
+    int throughBundle(BundleUnderTest bundle, int target) throws IOException, InterruptedException {
+        String room = bundle.newRoom(RoomPolicy.DEFAULT);
+        int port = freePort();
+        String listen = "--listen=" + HOST + ":" + port;
+        start("port expose", bundle.unibus(bundle.owner(), "port", "expose", room, "bench", HOST + ":" + target), "serving ");
+        start("port connect", bundle.unibus(bundle.worker(), "port", "connect", room, "bench", listen), "listening on ");
         return port;
     }
 

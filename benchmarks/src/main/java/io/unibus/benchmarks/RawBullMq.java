@@ -78,6 +78,11 @@ final class RawBullMq implements AutoCloseable {
         return redis.isEmpty() ? Optional.empty() : Optional.of(setup.start(count, probe.toArray(String[]::new)));
     }
 
+    /** Returns the command of a probe; empty if BullMQ is not installed. */
+    Optional<ProcessBuilder> command() {
+        return redis.map(running -> new ProcessBuilder(probe).redirectError(ProcessBuilder.Redirect.INHERIT));
+    }
+
     @Override
     public void close() {
         redis.ifPresent(ChildProcess::close);

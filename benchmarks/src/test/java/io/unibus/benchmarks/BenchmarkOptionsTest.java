@@ -49,6 +49,16 @@ final class BenchmarkOptionsTest {
     }
 
     @Test
+    void costTakesOnlyItsOwnRows() {
+        CostOptions cost = BenchmarkOptions.parse(List.of("--rows", "four,one", "--after", "9")).cost();
+
+        assertThat(cost.rows()).containsExactlyInAnyOrder(CostOptions.Row.ONE, CostOptions.Row.FOUR);
+        assertThat(cost.after()).isEqualTo(9);
+        assertThatThrownBy(() -> BenchmarkOptions.parse(List.of("--rows", "two")))
+                .hasMessage("--rows needs some of files,start,one,four,calls,ports, not two");
+    }
+
+    @Test
     void jobsStandsForItsFiveParts() {
         assertThat(BenchmarkOptions.parse(List.of("jobs", "job-size")).parts())
                 .extracting(BenchmarkPart::label)

@@ -1,0 +1,246 @@
+package io.unibus.benchmarks;
+
+import io.unibus.benchmarks.BundleUnderTest.CommandCost;
+import io.unibus.benchmarks.CostOptions.Row;
+import io.unibus.benchmarks.PortBenchmark.Speed;
+import io.unibus.protocol.RoomPolicy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+
+/** Measures what programs in Python and commands cost with the bundle, in turns with the bundle of the last release and with BullMQ. */
+final class CostBenchmark {
+    private static final String RELEASE = "the last release";
+    private static final int SLOTS = 16;
+    private static final int CALLS_IN_FLIGHT = 64;
+    private static final int STARTS_PER_ROUND = 3;
+
+    private final BenchmarkRun run;
+    private final CostOptions options;
+    private final BundleUnderTest own;
+    private final BundleUnderTest old;
+
+    /** The results of this tree and of the release in one round. */
+    private record Pair<T>(T own, T old) {}
+
+    private record WorkCost(double perSecond, double mebibytes, double processorMicros) {}
+
+    private CostBenchmark(BenchmarkRun run, BundleUnderTest own, BundleUnderTest old) {
+        this.run = run;
+        this.options = run.options().cost();
+        this.own = own;
+        this.old = old;
+    }
+
+    static void run(BenchmarkRun run) throws Exception {
+        Path release = BenchmarkRun.release();
+        try (NodeUnderTest node = BundleUnderTest.startNode(run.root(), run.scratch().child("own"));
+                NodeUnderTest oldNode = BundleUnderTest.startNode(release, run.scratch().child("old"))) {
+            new CostBenchmark(run, BundleUnderTest.of(run, run.root(), node), BundleUnderTest.of(run, release, oldNode))
+                    .measure(run.options().cost().rows());
+        }
+    }
+
+    private void measure(Set<Row> rows) throws Exception {
+        if (rows.contains(Row.FILES)) {
+            measureFiles();
+        }
+        if (rows.contains(Row.START)) {
+            measureStarts();
+        }
+        if (rows.contains(Row.ONE) || rows.contains(Row.FOUR)) {
+            measureJobs();
+        }
+        if (rows.contains(Row.CALLS)) {
+            measureCalls();
+        }
+        if (rows.contains(Row.PORTS)) {
+            measurePorts();
+        }
+    }
+
+    private void measureFiles() throws Exception {
+        String file = FileBenchmark.write(run.scratch().path().resolve("file"), options.mebibytes()).toString();
+        run.eachRound("a file", round -> {
+            String room = own.newRoom(JobSetup.HISTORY);
+            String oldRoom = old.newRoom(JobSetup.HISTORY);
+            compareTransfers("put", inTurns(
+                    round, () -> own.costOf("file", "put", room, file), () -> old.costOf("file", "put", oldRoom, file)));
+            compareTransfers("get", inTurns(
+                    round,
+                    () -> own.costOf("file", "get", room, "file", "-o", file),
+                    () -> old.costOf("file", "get", oldRoom, "file", "-o", file)));
+            own.deleteRoom(room);
+            old.deleteRoom(oldRoom);
+        });
+    }
+
+    private void compareTransfers(String verb, Pair<CommandCost> costs) {
+        String what = "file " + verb + " of " + options.mebibytes() + " MiB, processor time of ";
+        compare(what + "command and node", MeasureUnit.SECONDS, costs, CommandCost::seconds);
+        compare(what + "the command", MeasureUnit.SECONDS, costs, CommandCost::commandSeconds);
+    }
+
+    private void measureStarts() throws Exception {
+        try (ProcessGroup group = new ProcessGroup()) {
+            String room = startEcho(group, own);
+            String oldRoom = startEcho(group, old);
+            ProcessBuilder sharing = group.shareGateway(own);
+            String what = "connect() to the first reply, ";
+            run.eachRound("the first reply", round -> {
+                Pair<Double> millis = inTurns(
+                        round,
+                        () -> millisToFirstReply(own.probe(own.worker()), room),
+                        () -> millisToFirstReply(old.probe(old.worker()), oldRoom));
+                double shared = millisToFirstReply(sharing, room);
+                run.report().compare(what + "shared", MeasureUnit.MILLIS, shared, RELEASE, millis.old());
+                compare(what + "private", MeasureUnit.MILLIS, millis, Double::doubleValue);
+            });
+        }
+    }
+
+    private static double millisToFirstReply(ProcessBuilder probe, String room) throws Exception {
+        List<Double> millis = new ArrayList<>();
+        for (int i = 0; i < STARTS_PER_ROUND; i++) {
+            try (ProcessGroup group = new ProcessGroup()) {
+                millis.add(Double.parseDouble(group.start(probe).ask("first " + room)));
+            }
+        }
+        return Stats.of(millis).median();
+    }
+
+    /** Returns a new room in which a probe answers calls. */
+    private static String startEcho(ProcessGroup group, BundleUnderTest bundle) throws Exception {
+        String room = bundle.newRoom(RoomPolicy.DEFAULT);
+        startIn(room, group, bundle.probe(bundle.owner())).ask("serve");
+        return room;
+    }
+
+    private static LineProcess startIn(String room, ProcessGroup group, ProcessBuilder probe) throws Exception {
+        LineProcess process = group.start(probe);
+        process.ask("use jobs " + room);
+        return process;
+    }
+
+    /** Measures new workers in a new queue in each round. The submitters stay. */
+    private void measureJobs() throws Exception {
+        try (RawBullMq bullMq = RawBullMq.start(run);
+                ProcessGroup group = new ProcessGroup()) {
+            LineProcess submitter = group.start(own.probe(own.owner()));
+            LineProcess oldSubmitter = group.start(old.probe(old.owner()));
+            Optional<ProcessBuilder> bullProbe = bullMq.command();
+            Optional<LineProcess> bullSubmitter =
+                    bullProbe.isPresent() ? Optional.of(group.start(bullProbe.get())) : Optional.empty();
+            for (Row row : Stream.of(Row.ONE, Row.FOUR).filter(options.rows()::contains).toList()) {
+                boolean isShared = row == Row.FOUR;
+                int workers = isShared ? 4 : 1;
+                String what = isShared ? "four workers, shared" : "one worker, private";
+                run.eachRound(what, round -> {
+                    Pair<WorkCost> costs = inTurns(
+                            round,
+                            () -> workInQueue(own, submitter, workers, isShared),
+                            () -> workInQueue(old, oldSubmitter, workers, false));
+                    compareWork(what, costs.own(), RELEASE, costs.old());
+                    if (bullSubmitter.isPresent()) {
+                        try (ProcessGroup crew = new ProcessGroup()) {
+                            WorkCost bull = work(row.label() + round, bullSubmitter.get(), crew, bullProbe.orElseThrow(), workers);
+                            compareWork(what, costs.own(), "BullMQ", bull);
+                        }
+                    }
+                });
+            }
+        }
+    }
+
+    private WorkCost workInQueue(BundleUnderTest bundle, LineProcess submitter, int workers, boolean isShared)
+            throws Exception {
+        String queue = bundle.newRoom(JobSetup.QUEUE);
+        WorkCost cost;
+        try (ProcessGroup crew = new ProcessGroup()) {
+            ProcessBuilder probe = isShared ? crew.shareGateway(bundle) : bundle.probe(bundle.worker());
+            cost = work(queue, submitter, crew, probe, workers);
+        }
+        bundle.deleteRoom(queue);
+        return cost;
+    }
+
+    private WorkCost work(String queue, LineProcess submitter, ProcessGroup crew, ProcessBuilder probe, int workers)
+            throws Exception {
+        submitter.ask("use jobs " + queue);
+        for (int i = 0; i < workers; i++) {
+            startIn(queue, crew, probe).ask("work " + SLOTS);
+        }
+        String submit = "count " + (2 * SLOTS * workers) + " ";
+        if (options.after() > 0) {
+            submitter.ask(submit + options.after());
+        }
+        double before = crew.processorSeconds();
+        double perSecond = Double.parseDouble(submitter.ask(submit + options.jobs()));
+        return new WorkCost(perSecond, crew.mebibytes(), 1e6 * (crew.processorSeconds() - before) / options.jobs());
+    }
+
+    private void compareWork(String workers, WorkCost cost, String baseline, WorkCost other) {
+        String what = workers + (options.after() > 0 ? ", after " + options.after() + " jobs: " : ": ");
+        BenchmarkReport report = run.report();
+        report.compare(what + "jobs", MeasureUnit.PER_SECOND, cost.perSecond(), baseline, other.perSecond());
+        report.compare(what + "memory", MeasureUnit.MEBIBYTES, cost.mebibytes(), baseline, other.mebibytes());
+        report.compare(what + "processor time for a job", MeasureUnit.MICROS, cost.processorMicros(), baseline, other.processorMicros());
+    }
+
+    private void measureCalls() throws Exception {
+        try (ProcessGroup group = new ProcessGroup()) {
+            LineProcess caller = startIn(startEcho(group, own), group, own.probe(own.worker()));
+            LineProcess oldCaller = startIn(startEcho(group, old), group, old.probe(old.worker()));
+            run.say("calls, warm-up");
+            for (LineProcess each : List.of(caller, oldCaller)) {
+                each.ask("call " + CALLS_IN_FLIGHT + " " + (2_000L * run.options().warmUp()));
+            }
+            run.eachRound("calls", round -> {
+                for (int inFlight : List.of(1, CALLS_IN_FLIGHT)) {
+                    String turn = "call " + inFlight + " " + (1_000L * run.options().seconds());
+                    Pair<String> rates = inTurns(round, () -> caller.ask(turn), () -> oldCaller.ask(turn));
+                    compare("calls, " + inFlight + " in flight", MeasureUnit.PER_SECOND, rates, Double::parseDouble);
+                }
+            });
+        }
+    }
+
+    private void measurePorts() throws Exception {
+        try (PortServer server = PortServer.start();
+                PortTunnel tunnel = new PortTunnel(run.scratch().child("port"));
+                PortTunnel oldTunnel = new PortTunnel(run.scratch().child("old-port"))) {
+            int port = tunnel.throughBundle(own, server.port());
+            int oldPort = oldTunnel.throughBundle(old, server.port());
+            run.say("a port, warm-up");
+            Duration warmUp = Duration.ofSeconds(run.options().warmUp()).dividedBy(3); // for each of three figures
+            var unused = List.of(PortBenchmark.measurePort(port, warmUp), PortBenchmark.measurePort(oldPort, warmUp));
+            Duration turn = Duration.ofSeconds(run.options().seconds()).dividedBy(2);
+            run.eachRound("a port", round -> {
+                Pair<Speed> speeds = inTurns(
+                        round, () -> PortBenchmark.measurePort(port, turn), () -> PortBenchmark.measurePort(oldPort, turn));
+                compare("a port, MiB through one connection", MeasureUnit.PER_SECOND, speeds, Speed::mebibytes);
+                compare("a port, a round trip, p50", MeasureUnit.MICROS, speeds, Speed::roundTripMicros);
+                compare("a port, new connections", MeasureUnit.PER_SECOND, speeds, Speed::openings);
+            });
+        }
+    }
+
+    /** Measures both sides. The release goes first in every second round. */
+    private static <T> Pair<T> inTurns(int round, Callable<T> own, Callable<T> old) throws Exception {
+        if (round % 2 != 0) {
+            return new Pair<>(own.call(), old.call());
+        }
+        T first = old.call();
+        return new Pair<>(own.call(), first);
+    }
+
+    private <T> void compare(String what, MeasureUnit unit, Pair<T> pair, ToDoubleFunction<T> figure) {
+        run.report().compare(what, unit, figure.applyAsDouble(pair.own()), RELEASE, figure.applyAsDouble(pair.old()));
+    }
+}

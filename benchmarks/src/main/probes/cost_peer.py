@@ -1,0 +1,77 @@
+"""Calls, serves, submits or works with the Python library. It connects at its first line, and answers each line with a number.
+
+use jobs ROOM          chooses the room for the next lines
+first ROOM             makes one call there, and answers the milliseconds since before connect()
+serve                  begins to answer calls
+call IN_FLIGHT MILLIS  makes calls of 1 KiB, and answers the replies a second
+work SLOTS             begins to work on jobs
+count IN_FLIGHT JOBS   submits that many jobs of 1 KiB, and answers the results a second
+"""
+
+import asyncio
+import itertools
+import sys
+import time
+from collections.abc import Awaitable, Callable, Iterator
+
+import unibus
+
+BODY = "x" * 1024
+
+
+async def do_nothing(_job: unibus.IncomingJob) -> None:
+    pass
+
+
+async def echo(call: unibus.IncomingCall) -> unibus.Content:
+    return await call.read()
+
+
+async def make_call(room: unibus.Room) -> None:
+    await room.request("echo", BODY)
+
+
+async def run_job(room: unibus.Room) -> None:
+    await (await room.submit("nothing", BODY)).result()
+
+
+def lasting(millis: int) -> Iterator[int]:
+    end = time.perf_counter() + millis / 1e3
+    return itertools.takewhile(lambda _: time.perf_counter() < end, itertools.count())
+
+
+async def per_second(action: Callable[[unibus.Room], Awaitable[None]], room: unibus.Room, in_flight: int, turns: Iterator[int]) -> float:
+    async def repeat() -> int:
+        return len([await action(room) for _ in turns])
+
+    begin = time.perf_counter()
+    return sum(await asyncio.gather(*(repeat() for _ in range(in_flight)))) / (time.perf_counter() - begin)
+
+
+async def main() -> None:
+    line = sys.stdin.readline()
+    begin = time.perf_counter()
+    async with unibus.connect() as bus:
+        while line:
+            answer = 0.0
+            match line.split():
+                case ["use", _, name]:
+                    room = await bus.room(name)
+                case ["first", name]:
+                    await make_call(await bus.room(name))
+                    answer = 1e3 * (time.perf_counter() - begin)
+                case ["serve"]:
+                    await room.serve("echo", echo, concurrency=128)
+                case ["call", in_flight, millis]:
+                    answer = await per_second(make_call, room, int(in_flight), lasting(int(millis)))
+                case ["work", slots]:
+                    await room.work("nothing", do_nothing, concurrency=int(slots))
+                case ["count", in_flight, jobs]:
+                    answer = await per_second(run_job, room, int(in_flight), iter(range(int(jobs))))
+                case _:
+                    raise ValueError(f"there is no command {line}")
+            print(answer, flush=True)
+            line = await asyncio.to_thread(sys.stdin.readline)
+
+
+asyncio.run(main())
