@@ -13,12 +13,16 @@ import unittest
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
 from pathlib import Path
 from typing import Any, TypeVar
+from unittest import mock
 
 import unibus
 from tests import ROOT
+from unibus._bus import Connecting
 from unibus.testing import TestBus
 
 LAUNCHER = Path(os.environ.get("SDK_TEST_UNIBUS", ROOT / "../../bin/unibus")).absolute()
+SHARED = bool(os.environ.get("SDK_TEST_SHARED"))
+"""Whether each user has one shared gateway, through which all its buses and programs connect."""
 TIMEOUT = 120
 """The seconds of each wait for something that must happen. This limit only ends a test that hangs."""
 SMALL = unibus.Retention(max_bytes=16 << 20)
@@ -27,14 +31,13 @@ SMALL = unibus.Retention(max_bytes=16 << 20)
 _T = TypeVar("_T")
 _Test = TypeVar("_Test", bound=unittest.TestCase)
 
-_bus = TestBus()
 _cleanup = contextlib.ExitStack()
 atexit.register(_cleanup.close)
 HOME = Path(_cleanup.enter_context(tempfile.TemporaryDirectory(prefix="unibus-python-")))
 _loop = _cleanup.enter_context(contextlib.closing(asyncio.new_event_loop()))
 asyncio.set_event_loop(_loop)
 
-for _name in ("UNIBUS_PROFILE", "UNIBUS_IDENTITY", "UNIBUS_URL", "UNIBUS_CONFIG"):
+for _name in ("UNIBUS_PROFILE", "UNIBUS_IDENTITY", "UNIBUS_URL", "UNIBUS_CONFIG", "UNIBUS_GATEWAY"):
     os.environ.pop(_name, None)
 (HOME / "bin").mkdir()
 (HOME / "bin/unibus").symlink_to(LAUNCHER)
@@ -73,9 +76,59 @@ async def waiting(job: unibus.Job, awaited: str) -> unibus.JobInfo:
         await asyncio.sleep(0.02)
 
 
+def needs_private_gateway(test: _T) -> _T | None:
+    """Leaves out a test of the child process itself, if the gateways are shared."""
+    return None if SHARED else test
+
+
+def socket_path() -> str:
+    return f"{_cleanup.enter_context(tempfile.TemporaryDirectory(dir='/tmp'))}/socket"  # TMPDIR may be too long for a socket
+
+
+@contextlib.contextmanager
+def shared_gateway(profile: str, socket: str, *options: str) -> Iterator[subprocess.Popen[bytes]]:
+    """Runs a gateway, which ends with the input of its command, and so at the latest with this process."""
+    command = ["unibus", "gateway", "--profile", profile, "--socket", socket, *options, "--", "sh", "-c", "echo ready; exec cat"]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as gateway:
+        assert gateway.stdout
+        assert gateway.stdout.readline() == b"ready\n"
+        yield gateway
+
+
+class SuiteBus(TestBus):
+    """A test bus whose clients follow `SHARED`."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._gateways = contextlib.ExitStack()
+        self._sockets: dict[str, str] = {}
+
+    def variables(self, name: str) -> dict[str, str]:
+        """Returns the environment in which a program acts as this user."""
+        profile = self.profile(name)
+        if not SHARED:
+            return {"UNIBUS_PROFILE": profile}
+        if profile not in self._sockets:
+            self._sockets[profile] = socket_path()
+            self._gateways.enter_context(shared_gateway(profile, self._sockets[profile]))
+            atexit.register(self._gateways.close)  # runs before the node stops
+        return {"UNIBUS_PROFILE": profile, "UNIBUS_GATEWAY": self._sockets[profile]}
+
+    def connect(self, name: str) -> Connecting:
+        with mock.patch.dict(os.environ, self.variables(name)):
+            return unibus.connect(executable="/absent") if SHARED else super().connect(name)
+
+    def close(self) -> None:
+        self._gateways.close()
+        super().close()
+
+
+users = SuiteBus()
+
+
 def _connect(name: str) -> unibus.Bus:
     async def connect() -> unibus.Bus:
-        return await _bus.connect(name)
+        return await users.connect(name)
 
     bus = run(connect())
     atexit.register(lambda: run(bus.aclose()))  # runs before the node stops
@@ -85,7 +138,7 @@ def _connect(name: str) -> unibus.Bus:
 @functools.cache
 def people() -> tuple[unibus.Bus, unibus.Bus]:
     """Returns Alice, an admin, and Bob, whose profile programs use by default."""
-    os.environ["UNIBUS_PROFILE"] = _bus.profile("bob")
+    os.environ.update(users.variables("bob"))
     return _connect("admin"), _connect("bob")
 
 

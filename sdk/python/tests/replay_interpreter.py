@@ -185,7 +185,7 @@ async def main() -> None:
     requests: set[asyncio.Task[None]] = set()
     lines = asyncio.StreamReader()
     await asyncio.get_running_loop().connect_read_pipe(lambda: asyncio.StreamReaderProtocol(lines), sys.stdin)
-    async with unibus.connect(sys.argv[1], executable=sys.argv[2]) as bus:
+    async with unibus.connect(executable=sys.argv[1]) as bus:
         async for line in lines:
             first, rest = line.decode().strip().split(" ", 1)
             if first in answers:

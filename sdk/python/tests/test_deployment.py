@@ -8,7 +8,7 @@ from pathlib import Path
 from unittest import mock
 
 import unibus
-from tests.harness import HOME, BusTest, asynchronous, eventually, next_line, program, script, watched_launcher
+from tests.harness import HOME, BusTest, asynchronous, eventually, needs_private_gateway, next_line, program, script, watched_launcher
 from tests.test_guides import Guide
 
 REPLICA = """
@@ -49,6 +49,7 @@ class ContainerTest(BusTest):
 
 
 class RestartTest(BusTest):
+    @needs_private_gateway
     @asynchronous
     async def test_next_gateway_takes_over_with_a_profile_from_a_pipe(self) -> None:
         launcher, pid = watched_launcher()
@@ -90,6 +91,7 @@ class RestartTest(BusTest):
             self.assertFalse(running.done())
         await running
 
+    @needs_private_gateway
     @asynchronous
     async def test_web_server_of_the_guide_outlasts_a_failed_restart(self) -> None:
         queue, _ = await self.shared_room(queue=True)

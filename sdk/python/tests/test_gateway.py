@@ -10,6 +10,7 @@ from tests.harness import (
     BusTest,
     Test,
     asynchronous,
+    needs_private_gateway,
     script,
     watched_launcher,
 )
@@ -17,6 +18,7 @@ from tests.test_calls import Endless
 
 
 class StartTest(Test):
+    @needs_private_gateway
     @asynchronous
     async def test_missing_command_says_how_to_get_it(self) -> None:
         with self.fails("gateway-missing", "docs/operation/install.md"):
@@ -35,11 +37,13 @@ class StartTest(Test):
         ):
             await unibus.connect("bot", options=["-v"], executable=script('echo "$@" >&2; exit 78'))
 
+    @needs_private_gateway
     @asynchronous
     async def test_silent_gateway_is_killed_after_the_timeout(self) -> None:
         with self.fails("gateway-timeout"):
             await unibus.connect(executable=script("sleep 600"), timeout=0.1)
 
+    @needs_private_gateway
     @asynchronous
     async def test_damaged_output_fails_what_waits(self) -> None:
         with self.fails("gateway-lost", "not of its protocol"):
@@ -47,6 +51,7 @@ class StartTest(Test):
 
 
 class DeathTest(BusTest):
+    @needs_private_gateway
     @asynchronous
     async def test_dead_gateway_fails_all_that_waits(self) -> None:
         launcher, pid = watched_launcher()

@@ -8,11 +8,13 @@ import time
 import unibus
 from tests import ROOT, forking_server
 from tests.harness import (
+    SHARED,
     TIMEOUT,
     BusTest,
     asynchronous,
     eventually,
     is_running,
+    needs_private_gateway,
     next_line,
     program,
     run,
@@ -79,12 +81,14 @@ class EndTest(BusTest):
             bobs = await bus.room(room.id)
             receipts = [asyncio.create_task(bobs.publish(str(number))) for number in range(3000)]
             await asyncio.sleep(0)  # lets the tasks begin
-        self.assertFalse(is_running(pid()))
+        if not SHARED:
+            self.assertFalse(is_running(pid()))
         self.assertTrue(all(receipt.stored for receipt in await asyncio.gather(*receipts)))
         await bus.run()
         with self.fails("closed"):
             await bus.rooms()
 
+    @needs_private_gateway
     @asynchronous
     async def test_killed_program_leaves_no_gateway_though_its_children_live(self) -> None:
         launcher, pid = watched_launcher()
@@ -148,4 +152,5 @@ class ForkTest(BusTest):
         room, _ = await self.shared_room()
         async with room.serve("fork", unibus.in_thread(echo)), program(forking_server.__file__, launcher, room.id) as server:
             self.assertEqual(await asyncio.gather(next_line(server), server.wait()), ["[0, 0, 0] child child", 0])
-        self.assertEqual([is_running(int(pid)) for pid in launcher.with_suffix(".pids").read_text().split()], [False] * 3)
+        if not SHARED:
+            self.assertEqual([is_running(int(pid)) for pid in launcher.with_suffix(".pids").read_text().split()], [False] * 3)

@@ -11,10 +11,10 @@ from concurrent.futures import ThreadPoolExecutor
 from queue import SimpleQueue
 
 import unibus
-from tests.harness import TIMEOUT, BusTest, Test, asynchronous, script
+from tests.harness import TIMEOUT, BusTest, SuiteBus, Test, asynchronous, script
 from tests.list_api import class_facts
 from unibus import sync
-from unibus.testing import FakeCall, FakeJob, TestBus
+from unibus.testing import FakeCall, FakeJob
 
 BLOCKING_NAMES = {"aclose": "close", "__aenter__": "__enter__", "__aexit__": "__exit__", "__aiter__": "__iter__", "__anext__": "__next__"}
 
@@ -69,7 +69,7 @@ class TwinsTest(Test):
         with self.assertRaisesRegex(RuntimeError, "StopIteration"):
             FakeCall().run_sync(next)
         with self.fails("gateway-timeout"):
-            sync.connect(executable=script("sleep 600"), timeout=0.1)
+            sync.connect("bot", executable=script("sleep 600"), timeout=0.1)
 
 
 class BlockingTest(Test):
@@ -79,7 +79,7 @@ class BlockingTest(Test):
     def setUpClass(cls) -> None:
         stack = contextlib.ExitStack()
         cls.addClassCleanup(stack.close)
-        (cls.room,) = stack.enter_context(stack.enter_context(TestBus()).queue_sync("blocking", "carol"))
+        (cls.room,) = stack.enter_context(stack.enter_context(SuiteBus()).queue_sync("blocking", "carol"))
 
     def setUp(self) -> None:
         self.addCleanup(signal.signal, signal.SIGALRM, signal.signal(signal.SIGALRM, lambda *_: self.fail("the test hangs")))

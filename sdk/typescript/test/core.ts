@@ -11,5 +11,6 @@ import './files.js';
 import './json.js';
 import './hook.js';
 import './lifetime.js';
+import './socket.js';
 import './testing.js';
 import './suites.js';

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { alice, directory, HANG_LIMIT_MS, lastGateway, next, open, script, test, testBus, until } from './fixture.js';
+import { alice, directory, HANG_LIMIT_MS, lastGateway, next, open, privateGatewayTest, script, test, testBus, until } from './fixture.js';
 
-test('the next gateway takes over, with a profile from a pipe and after a failed start', async () => {
+privateGatewayTest('the next gateway takes over, with a profile from a pipe and after a failed start', async () => {
   const profile = join(directory, 'profile.pipe');
   execFileSync('mkfifo', ['-m', '600', profile]);
   const executable = await script('flaky', 'rm "$0.broken" 2>/dev/null && exit 78; exec unibus "$@"');

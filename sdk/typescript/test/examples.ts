@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { env, find, isGone, lastGateway, lineOf, packageRoot, sharedRoom, stop, test, testBus, until } from './fixture.js';
+import { env, find, isGone, lastGateway, lineOf, packageRoot, SHARED, sharedRoom, stop, test, testBus, until } from './fixture.js';
 
 const built = (name: string) => join(packageRoot, `build/examples/${name}.js`);
 const read = (path: string) => readFile(join(packageRoot, path), 'utf8');
@@ -30,10 +30,10 @@ test('ask gets its answer, and Ctrl-C ends program and gateway without a word', 
   const answer = spawn(process.execPath, [built('answer')], { env, detached: true });
   t.after(() => stop(answer, 'SIGKILL'));
   await lineOf(answer, /^ready$/);
-  const gateway = await lastGateway();
+  const gateway = SHARED ? undefined : await lastGateway();
 
   const { stdout } = await promisify(execFile)(process.execPath, [built('ask')], {
-    env: { ...env, UNIBUS_PROFILE: await testBus.profile('bob') },
+    env: { ...env, ...(await testBus.variables('bob')) },
   });
   assert.equal(stdout, 'You asked: What broke the build? ');
 
@@ -41,7 +41,7 @@ test('ask gets its answer, and Ctrl-C ends program and gateway without a word', 
   answer.stderr.on('data', (chunk) => (words += chunk));
   process.kill(-Number(answer.pid), 'SIGINT'); // as a terminal does: to the whole group
   assert.deepEqual(await once(answer, 'exit'), [null, 'SIGINT']);
-  await until(() => isGone(gateway));
+  if (gateway) await until(() => isGone(gateway));
   assert.equal(words, '');
 });
 
@@ -53,10 +53,10 @@ test('echo answers what came before it, and leaves no gateway when it is killed'
   t.after(() => stop(echo, 'SIGKILL'));
 
   assert.equal((await find(messages, ({ mine }) => !mine)).text, 'echo: hello');
-  const gateway = await lastGateway();
-  assert(!(await isGone(gateway)));
+  const gateway = SHARED ? undefined : await lastGateway();
+  if (gateway) assert(!(await isGone(gateway)));
   await stop(echo, 'SIGKILL');
-  await until(() => isGone(gateway));
+  if (gateway) await until(() => isGone(gateway));
 });
 
 test('work does the job of submit, and ends at SIGTERM', async (t) => {

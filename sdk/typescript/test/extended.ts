@@ -2,5 +2,6 @@
 import './scale.js';
 import './workers.js';
 import './deployment.js';
+import './shared-gateway.js';
 import './examples.js';
 import './guides.js';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { ChildProcess } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -13,8 +13,11 @@ import { TestBus } from 'unibus/testing';
 
 /** The limit of each wait for something that must happen. It only ends a test that hangs. */
 export const HANG_LIMIT_MS = 120_000;
+/** Says whether each user has one shared gateway, through which all its buses and programs connect. */
+export const SHARED = Boolean(process.env.SDK_TEST_SHARED);
 export const packageRoot = fileURLToPath(new URL('../..', import.meta.url));
 export const directory = await mkdtemp(join(tmpdir(), 'unibus-ts-'));
+const sockets = await mkdtemp('/tmp/unibus-ts-'); // TMPDIR may be too long for a socket
 const launcher = resolve(process.env.SDK_TEST_UNIBUS ?? join(packageRoot, '../../bin/unibus'));
 
 /** Provides Alice's profile as the default, and a `unibus` on the PATH that notes its process id. */
@@ -25,19 +28,48 @@ export const env: NodeJS.ProcessEnv = {
   XDG_STATE_HOME: join(directory, 'state'),
   UNIBUS_IDENTITY: undefined,
   UNIBUS_URL: undefined,
+  UNIBUS_GATEWAY: undefined,
   LAUNCHER: launcher,
 };
+
+/** A test bus whose clients follow {@link SHARED}. */
+class SuiteBus extends TestBus {
+  readonly #gateways = new Map<string, Promise<AsyncDisposable>>();
+  readonly #clients: Bus[] = [];
+
+  /** Returns the variables with which a program acts as this user. */
+  async variables(name: string): Promise<NodeJS.ProcessEnv> {
+    const UNIBUS_PROFILE = await this.profile(name);
+    if (!SHARED) return { UNIBUS_PROFILE };
+    if (!this.#gateways.has(name)) this.#gateways.set(name, sharedGateway(UNIBUS_PROFILE, socketPath(name)));
+    await this.#gateways.get(name);
+    return { UNIBUS_PROFILE, UNIBUS_GATEWAY: socketPath(name) };
+  }
+
+  override async connect(name: string, options?: ConnectOptions): Promise<Bus> {
+    if (!SHARED) return await super.connect(name, options);
+    const bus = await connect({ ...options, executable: '/absent', env: await this.variables(name) });
+    this.#clients.push(bus);
+    return bus;
+  }
+
+  override async close(): Promise<void> {
+    await Promise.all(this.#clients.map((bus) => bus.close()));
+    for (const gateway of this.#gateways.values()) await (await gateway)[Symbol.asyncDispose]();
+    await super.close();
+  }
+}
 
 export let alice: Bus;
 export let bob: Bus;
 /** The errors that Alice's handlers have reported. */
 export const reported: unknown[] = [];
-export const testBus = new TestBus({ executable: launcher });
+export const testBus = new SuiteBus({ executable: launcher });
 
 before(
   async () => {
     await script('unibus', 'echo $$ >"$0.pid"; exec "$LAUNCHER" "$@"');
-    env.UNIBUS_PROFILE = await testBus.profile('admin');
+    Object.assign(env, await testBus.variables('admin'));
     [alice, bob] = await Promise.all([
       testBus.connect('admin', { env, log() {}, onError: (error) => reported.push(error) }),
       testBus.connect('bob', { env, log() {} }),
@@ -48,11 +80,35 @@ before(
 
 after(async () => {
   await testBus.close();
+  await rm(sockets, { recursive: true });
   await rm(directory, { recursive: true });
 });
 
 export function test(name: string, body: (t: TestContext) => Promise<void>): void {
   void nodeTest(name, { timeout: 2 * HANG_LIMIT_MS }, body); // so that a wait fails first, and names its condition
+}
+
+/** Declares a test of the child process itself, which is left out if the gateways are shared. */
+export function privateGatewayTest(name: string, body: (t: TestContext) => Promise<void>): void {
+  if (!SHARED) test(name, body);
+}
+
+export function socketPath(name: string): string {
+  return join(sockets, name);
+}
+
+/** Starts a gateway, which ends with the input of its command, and so at the latest with this process. */
+export async function sharedGateway(profile: string, socket: string): Promise<AsyncDisposable & { child: ChildProcess }> {
+  const child = spawn(launcher, ['gateway', '--profile', profile, '--socket', socket, '--', 'sh', '-c', 'echo ready; exec cat'], { env });
+  const exited = once(child, 'exit');
+  await lineOf(child, /^ready$/);
+  return {
+    child,
+    async [Symbol.asyncDispose]() {
+      child.stdin.destroy();
+      await exited;
+    },
+  };
 }
 
 export function open(options?: ConnectOptions): Promise<Bus> {

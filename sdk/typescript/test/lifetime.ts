@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { alice, directory, isGone, lastGateway, next, open, script, test, texts } from './fixture.js';
+import { alice, directory, isGone, lastGateway, next, open, privateGatewayTest, script, texts } from './fixture.js';
 
-test('connecting says why it fails', async () => {
+privateGatewayTest('connecting says why it fails', async () => {
   await assert.rejects(open({ env: { PATH: `${directory}/empty` } }), { code: 'gateway-missing', message: /Install unibus/ });
   await assert.rejects(open({ executable: directory }), { code: 'gateway-missing' });
   const broken = await script('broken', 'echo "not JSON"; printf "there is no Java" >&2; exit 78');
@@ -11,7 +11,7 @@ test('connecting says why it fails', async () => {
   assert(await isGone(await lastGateway()));
 });
 
-test('connecting can be given up, and leaves no process', async () => {
+privateGatewayTest('connecting can be given up, and leaves no process', async () => {
   const abort = new AbortController();
   const executable = await script('silent', 'echo $$ >&2; exec sleep 600');
 
@@ -19,7 +19,7 @@ test('connecting can be given up, and leaves no process', async () => {
   assert(await isGone(abort.signal.reason));
 });
 
-test('a dead gateway fails all that waits', async () => {
+privateGatewayTest('a dead gateway fails all that waits', async () => {
   const { roomId } = await alice.createRoom('lifetime.dead');
   await using bus = await open();
   const room = await bus.room(roomId);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { BulkSubmitError } from 'unibus';
-import { alice, isGone, lastGateway, open, test, texts, until } from './fixture.js';
+import { alice, isGone, lastGateway, open, SHARED, test, texts, until } from './fixture.js';
 
 const HOUR = 3_600_000;
 
@@ -63,7 +63,7 @@ test('closing sends what was published, and ends loops and gateway', async () =>
 
   await bus.run({ signal: AbortSignal.abort() });
   await Promise.all([receipts, loop]);
-  assert(await isGone(await lastGateway()));
+  if (!SHARED) assert(await isGone(await lastGateway()));
   assert.equal((await texts(reader.history())).length, 2000);
   await assert.rejects(room.publish('late'), { code: 'closed' });
 });

@@ -154,7 +154,7 @@ async function workIn(room: string): Promise<string> {
   return '-';
 }
 
-const bus = await connect({ profile: process.argv[2], executable: process.argv[3] });
+const bus = await connect({ executable: process.argv[2] });
 for await (const line of createInterface({ input: process.stdin })) {
   const [first = '', ...rest] = line.split(' ');
   answers.get(first)?.(rest);

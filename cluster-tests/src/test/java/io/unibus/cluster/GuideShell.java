@@ -39,9 +39,9 @@ final class GuideShell {
     }
 
     /** Starts a node, and joins it as the admin {@code alice}. */
-    void joinNewBus() throws IOException {
+    void joinNewBus(String... nodeOptions) throws IOException {
         Path data = Files.createDirectory(home()).resolve("unibus-data");
-        scenario.aNode().in(data).start().awaitReady();
+        scenario.aNode().in(data).with(nodeOptions).start().awaitReady();
         type("unibus invite --name alice --admin | unibus join");
     }
 

@@ -27,6 +27,7 @@ final class PythonSdkIT {
             "test_questions",
             "test_queues",
             "test_rooms",
+            "test_socket",
             "test_steps",
             "test_step_errors",
             "test_sync",
@@ -78,6 +79,21 @@ final class PythonSdkIT {
         assumeTrue(python.isPresent(), "no python3 in $MCP_TEST_TOOLS/bin, on the PATH or in /usr/bin has gevent");
 
         requirePassing(python.orElseThrow(), List.of("under_gevent"));
+    }
+
+    @Test
+    void theCoreTestsAndGeventPassWithSharedGateways() {
+        tools.shareGateways();
+
+        theLibraryPassesItsCoreTests();
+        theBlockingBusWorksUnderGevent();
+    }
+
+    @Test
+    void theExtendedTestsPassWithSharedGateways() throws IOException {
+        tools.shareGateways();
+
+        theLibraryPassesItsExtendedTests();
     }
 
     /** The pinned Python has pydantic, since the package {@code mcp} needs it. */

@@ -23,9 +23,15 @@ final class SdkTools {
     private static final Duration LIMIT = Duration.ofMinutes(20);
 
     private final Scenario scenario;
+    private boolean sharesGateways;
 
     SdkTools(Scenario scenario) {
         this.scenario = scenario;
+    }
+
+    /** Makes the suites connect through one shared gateway for each user. */
+    void shareGateways() {
+        sharesGateways = true;
     }
 
     /** Skips the test on a machine without a suitable Python. */
@@ -83,6 +89,7 @@ final class SdkTools {
         Path launcher = Path.of(builder.command().get(0));
         Map<String, String> environment = builder.environment();
         environment.put("SDK_TEST_UNIBUS", launcher.toString());
+        environment.put("SDK_TEST_SHARED", sharesGateways ? "1" : "");
         environment.put("PATH", launcher.getParent() + File.pathSeparator + environment.get("PATH"));
         environment.put("PYTHONPATH", PYTHON.resolve("src").toString());
         return builder.command(new ArrayList<>(command));

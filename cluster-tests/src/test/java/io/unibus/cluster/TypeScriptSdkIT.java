@@ -23,6 +23,13 @@ final class TypeScriptSdkIT {
         requirePassing("extended");
     }
 
+    @Test
+    void theLibraryPassesItsTestsWithSharedGateways() throws IOException, InterruptedException {
+        tools.shareGateways();
+
+        requirePassing("all");
+    }
+
     private void requirePassing(String suites) throws IOException, InterruptedException {
         tools.installTypeScriptTools();
         tools.run(SdkTools.TYPESCRIPT, "npm", "run", "build:tests");

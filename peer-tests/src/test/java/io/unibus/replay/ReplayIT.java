@@ -29,6 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class ReplayIT {
     private static final Path SDK = Path.of("..", "sdk").toAbsolutePath();
+    private static final Path PYTHON_INTERPRETER = SDK.resolve("python/tests/replay_interpreter.py");
+    private static final int SEEDS = FullTier.size(100, 2_000);
+    private static final int SHARED_SEEDS = 300;
     private static final int DESCRIBED = 5;
 
     /** A rare seed, whose retry spawns children anew before it reaches a wait that has timed out. */
@@ -45,16 +48,30 @@ final class ReplayIT {
 
     @Test
     void replayIsInvisibleInJava() {
-        check(new JavaInterpreter(bus.connect("worker"), driver));
+        check(new JavaInterpreter(bus.connect("worker"), driver), SEEDS);
     }
 
     @Test
     void replayIsInvisibleInPython() throws IOException {
-        check(start("python3", SDK.resolve("python/tests/replay_interpreter.py")));
+        check(start(false, "python3", PYTHON_INTERPRETER), SEEDS);
+    }
+
+    @Test
+    void replayIsInvisibleInPythonWithASharedGateway() throws IOException {
+        check(start(true, "python3", PYTHON_INTERPRETER), SHARED_SEEDS);
     }
 
     @Test
     void replayIsInvisibleInTypeScript() throws IOException, InterruptedException {
+        check(start(false, "node", buildTypeScriptInterpreter()), SEEDS);
+    }
+
+    @Test
+    void replayIsInvisibleInTypeScriptWithASharedGateway() throws IOException, InterruptedException {
+        check(start(true, "node", buildTypeScriptInterpreter()), SHARED_SEEDS);
+    }
+
+    private Path buildTypeScriptInterpreter() throws IOException, InterruptedException {
         NpmDirectory library = new NpmDirectory(SDK.resolve("typescript"), Optional.empty());
         library.installOnce();
         for (var project :
@@ -65,18 +82,20 @@ final class ReplayIT {
                     List.of("node_modules/.bin/tsc", "--noCheck", "-p", project.getKey(), "--outDir", target));
         }
         Files.copy(library.directory().resolve("package.json"), directory.resolve("package.json"));
-
-        check(start("node", directory.resolve("build/test/replay/interpreter.js")));
+        return directory.resolve("build/test/replay/interpreter.js");
     }
 
-    /** Starts an interpreter. Its arguments are its profile, and a command {@code unibus} that runs the classes of this test. */
-    private Interpreter start(String runtime, Path script) throws IOException {
+    /** Starts an interpreter. Its argument is the command of a private gateway. Each gateway runs the classes of this test. */
+    private Interpreter start(boolean isShared, String runtime, Path script) throws IOException {
         Path unibus = Files.writeString(
                 directory.resolve("unibus"),
                 "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" $COMPILER_OPTIONS -XX:+UseSerialGC io.unibus.node.cli.Main \"$@\"\n");
         Files.setPosixFilePermissions(unibus, PosixFilePermissions.fromString("rwx------"));
-        ProcessBuilder program = new ProcessBuilder(
-                runtime, script.toString(), bus.profile("worker").file().toString(), unibus.toString());
+        ProcessBuilder program = isShared
+                ? new ProcessBuilder(unibus.toString(), "gateway", "--", runtime, script.toString(), "/absent")
+                : new ProcessBuilder(runtime, script.toString(), unibus.toString());
+        program.environment().keySet().removeIf(name -> name.startsWith("UNIBUS_"));
+        program.environment().put("UNIBUS_PROFILE", bus.profile("worker").file().toString());
         program.environment().put("JAVA_HOME", System.getProperty("java.home"));
         program.environment().put("COMPILER_OPTIONS", System.getProperty("unibus.compiler.options", ""));
         program.environment().put("CLASSPATH", System.getProperty("java.class.path"));
@@ -84,18 +103,18 @@ final class ReplayIT {
         return ProcessInterpreter.start(program, directory.resolve("interpreter.log"), driver);
     }
 
-    private static LongStream seeds() {
+    private static LongStream seeds(int count) {
         Long first = Long.getLong("unibus.seed");
         return first == null
                 ? LongStream.concat(
-                                LongStream.rangeClosed(1, FullTier.size(100, 2_000)),
+                                LongStream.rangeClosed(1, count),
                                 LongStream.of(RESPAWN_BEFORE_WAIT))
                         .distinct()
                 : LongStream.range(first, first + Long.getLong("unibus.seeds", 1));
     }
 
-    private void check(Interpreter interpreter) {
-        List<Long> seeds = seeds().boxed().toList();
+    private void check(Interpreter interpreter, int count) {
+        List<Long> seeds = seeds(count).boxed().toList();
         List<Trial> trials = new ArrayList<>();
         try (interpreter) {
             trials.addAll(driver.runAsFakes(interpreter, seeds));

@@ -1,0 +1,121 @@
+"""Tests the library's rules for ``UNIBUS_GATEWAY`` against a scripted gateway."""
+
+import asyncio
+import base64
+import contextlib
+import hashlib
+import json
+import os
+import zlib
+from collections.abc import AsyncIterator
+from typing import Any
+from unittest import mock
+
+import unibus
+from tests.harness import HOME, Test, asynchronous, eventually, next_line, program, socket_path
+
+SEED = "SU" + "A" * 56
+OTHER_SEED = "SU" + "B" * 56
+PROFILE = f"# seed={OTHER_SEED}\nversion=1\nseed={SEED}\n"
+
+FORKING_PROGRAM = """
+import os, time, unibus.sync
+
+bus = unibus.sync.connect()
+if os.fork() == 0:
+    print(bus.rooms(), flush=True)
+time.sleep(600)
+"""
+
+
+class SocketTest(Test):
+    def setUp(self) -> None:
+        self.path = socket_path()
+        self.methods: list[str] = []
+        self.connections: list[asyncio.StreamWriter] = []
+        limits = dict.fromkeys(("line_bytes", "requests", "request_bytes", "streams", "waiting_results"), 4096)
+        digest = hashlib.sha256(SEED.encode()).hexdigest()
+        self.hello: dict[str, Any] = {"protocol": 1, "version": "", "endpoint": "first", "seed_sha256": digest, "limits": limits}
+        variables = mock.patch.dict(os.environ, UNIBUS_GATEWAY=self.path, UNIBUS_PROFILE="")
+        variables.start()
+        self.addCleanup(variables.stop)
+
+    @contextlib.asynccontextmanager
+    async def gateway(self) -> AsyncIterator[None]:
+        async with await asyncio.start_unix_server(self.answer, self.path):
+            yield
+            await eventually(lambda: all(each.is_closing() for each in self.connections))
+
+    async def answer(self, lines: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        self.connections.append(writer)
+        with contextlib.closing(writer):
+            async for line in lines:
+                request = json.loads(line)
+                self.methods.append(request["method"])
+                if "id" in request:
+                    result = self.hello if request["method"] == "hello" else {"rooms": []}
+                    writer.write(json.dumps({"id": request["id"], "result": result}).encode() + b"\n")
+
+    @asynchronous
+    async def test_only_an_identity_in_the_arguments_gives_a_private_gateway(self) -> None:
+        with self.fails("gateway-missing", "cannot run"):
+            await unibus.connect("bot", state=HOME, executable="/absent")
+        with self.fails("gateway-missing", "cannot run"):
+            await unibus.connect(options=["--identity=seed"], executable="/absent")
+        with self.fails("bad-options", "state"):
+            await unibus.connect(state=HOME)
+        with self.fails("gateway-missing", f"unibus gateway --socket {self.path}"):
+            await unibus.connect(timeout=0.1)
+
+    @asynchronous
+    async def test_late_gateway_is_awaited_and_gets_pulses(self) -> None:
+        self.hello["pulse_ms"] = 5
+        connecting = asyncio.ensure_future(unibus.connect(wait_for_node=60))
+        await asyncio.sleep(0.02)  # lets the socket be missing
+        async with self.gateway():
+            bus = await connecting
+            await eventually(lambda: self.methods[:3] == ["hello", "pulse", "pulse"])
+            await bus.aclose()
+
+    @asynchronous
+    async def test_identity_of_the_environment_must_be_that_of_the_gateway(self) -> None:
+        (HOME / "config/unibus").mkdir(parents=True, exist_ok=True)
+        (HOME / "config/unibus/named").write_text(PROFILE, encoding="utf-16")
+        (HOME / "other.seed").write_text(OTHER_SEED)
+        exported = base64.urlsafe_b64encode(zlib.compress(PROFILE.encode())).decode().rstrip("=")
+        async with self.gateway():
+            os.environ["UNIBUS_PROFILE_SECRET"] = f"'unibus-profile-{exported}'"
+            await (await unibus.connect()).aclose()
+            os.environ["UNIBUS_PROFILE"] = "named"
+            await (await unibus.connect()).aclose()
+            os.environ["UNIBUS_PROFILE"] = "nobody"
+            with self.fails("no-identity", "UNIBUS_PROFILE"):
+                await unibus.connect()
+            os.environ["UNIBUS_IDENTITY"] = str(HOME / "other.seed")
+            with self.fails("identity-mismatch", "UNIBUS_IDENTITY"):
+                await unibus.connect()
+
+    @asynchronous
+    async def test_next_gateway_gets_requests_only_if_it_has_the_same_identity(self) -> None:
+        async def cut() -> None:
+            with self.assertLogs("unibus") as logs:
+                self.connections[-1].close()
+                while not logs.output:  # noqa: ASYNC110 - the next request must come before the next hello
+                    await asyncio.sleep(0)
+
+        async with self.gateway(), unibus.connect() as bus:
+            await cut()
+            await bus.rooms()
+            self.hello["endpoint"] = "second"
+            await cut()
+            for wait in bus.rooms, bus.run:
+                with self.fails("identity-mismatch", "second"):
+                    await wait()
+        self.assertEqual(self.methods, ["hello", "hello", "rooms.list", "hello"])
+
+    @asynchronous
+    async def test_forked_child_connects_itself_and_does_not_keep_the_socket_of_its_parent(self) -> None:
+        async with self.gateway(), program("-W", "ignore", "-c", FORKING_PROGRAM) as parent:
+            self.assertEqual(await next_line(parent), "[]")
+            parent.kill()
+            await eventually(lambda: [each.is_closing() for each in self.connections] == [True, False])

@@ -1,0 +1,46 @@
+// Tests several buses at one real shared gateway.
+import assert from 'node:assert/strict';
+import { mkdtemp, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { directory, open, sharedGateway, socketPath, stop, test, testBus, until } from './fixture.js';
+
+test('the slots of two buses add up, also at the next gateway', async () => {
+  const env = { UNIBUS_PROFILE: await testBus.profile('sharer'), UNIBUS_GATEWAY: socketPath('slots') };
+  await using gateway = await sharedGateway(env.UNIBUS_PROFILE, env.UNIBUS_GATEWAY);
+  await using first = await open({ env });
+  await using second = await open({ env });
+  const room = await first.createRoom();
+  let begun = 0;
+  const meet = async () => {
+    begun++;
+    await until(() => begun % 2 === 0);
+  };
+  const runPair = () => Promise.all(['a', 'b'].map((text) => room.request('meet', text, { wait: true })));
+  await room.serve('meet', meet, { concurrency: 1 });
+  await assert.rejects(room.serve('meet', meet), { code: 'conflict' });
+  await (await second.room(room.roomId)).serve('meet', meet, { concurrency: 1 });
+  await runPair();
+
+  await stop(gateway.child, 'SIGKILL');
+  await using _next = await sharedGateway(env.UNIBUS_PROFILE, env.UNIBUS_GATEWAY);
+  await runPair();
+  await Promise.all([first.close(), second.close()]); // before their gateway
+});
+
+test('saves keep the rules of a private gateway', async () => {
+  const folder = await mkdtemp(join(directory, 'saves-'));
+  const old = join(folder, 'old');
+  await writeFile(old, '', { mode: 0o600 });
+  await symlink(old, join(folder, 'link'));
+  await using _gateway = await sharedGateway(await testBus.profile('sharer'), socketPath('saves'));
+  await using bus = await open({ env: { UNIBUS_GATEWAY: socketPath('saves') } });
+  const { files } = await bus.createRoom();
+  await files.put(Buffer.from('new'), { name: 'report' });
+
+  await Promise.all(Array.from({ length: 70 }, () => files.get('report', old)));
+  await assert.rejects(files.get('report', join(folder, 'link')), { code: 'local-file', message: /is not replaced/ });
+  await assert.rejects(files.get('report', join(folder, 'absent/report')), { code: 'local-file', message: /no file or directory/ });
+  await assert.rejects(files.put(folder), { code: 'local-file', message: /no regular file/ });
+  assert.deepEqual([await readFile(old, 'utf8'), (await stat(old)).mode & 0o777], ['new', 0o600]);
+  assert.deepEqual((await readdir(folder)).sort(), ['link', 'old']);
+});
