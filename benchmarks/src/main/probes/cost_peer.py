@@ -23,7 +23,7 @@ async def do_nothing(_job: unibus.IncomingJob) -> None:
     pass
 
 
-async def echo(call: unibus.IncomingCall) -> unibus.Content:
+async def echo(call: unibus.IncomingCall) -> bytes:
     return await call.read()
 
 
@@ -40,7 +40,7 @@ def lasting(millis: int) -> Iterator[int]:
     return itertools.takewhile(lambda _: time.perf_counter() < end, itertools.count())
 
 
-async def per_second(action: Callable[[unibus.Room], Awaitable[None]], room: unibus.Room, in_flight: int, turns: Iterator[int]) -> float:
+async def per_second(action: Callable[[unibus.Room], Awaitable[object]], room: unibus.Room, in_flight: int, turns: Iterator[int]) -> float:
     async def repeat() -> int:
         return len([await action(room) for _ in turns])
 
