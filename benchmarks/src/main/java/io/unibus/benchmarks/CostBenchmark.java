@@ -92,27 +92,28 @@ final class CostBenchmark {
             String room = startEcho(group, own);
             String oldRoom = startEcho(group, old);
             ProcessBuilder sharing = group.shareGateway(own);
+            Callable<Double> start = () -> millisToFirstReply(own.probe(own.worker()), room);
+            Callable<Double> oldStart = () -> millisToFirstReply(old.probe(old.worker()), oldRoom);
+            var unused = inTurns(1, start, oldStart); // the first call is slow for those who answer it too
             String what = "connect() to the first reply, ";
             run.eachRound("the first reply", round -> {
-                Pair<Double> millis = inTurns(
-                        round,
-                        () -> millisToFirstReply(own.probe(own.worker()), room),
-                        () -> millisToFirstReply(old.probe(old.worker()), oldRoom));
+                List<Pair<Double>> starts = new ArrayList<>();
+                for (int i = 0; i < STARTS_PER_ROUND; i++) {
+                    starts.add(inTurns(round + i, start, oldStart));
+                }
+                double alone = Stats.of(starts.stream().map(Pair::own).toList()).median();
+                double release = Stats.of(starts.stream().map(Pair::old).toList()).median();
                 double shared = millisToFirstReply(sharing, room);
-                run.report().compare(what + "shared", MeasureUnit.MILLIS, shared, RELEASE, millis.old());
-                compare(what + "private", MeasureUnit.MILLIS, millis, Double::doubleValue);
+                run.report().compare(what + "shared", MeasureUnit.MILLIS, shared, RELEASE, release);
+                run.report().compare(what + "private", MeasureUnit.MILLIS, alone, RELEASE, release);
             });
         }
     }
 
     private static double millisToFirstReply(ProcessBuilder probe, String room) throws Exception {
-        List<Double> millis = new ArrayList<>();
-        for (int i = 0; i < STARTS_PER_ROUND; i++) {
-            try (ProcessGroup group = new ProcessGroup()) {
-                millis.add(Double.parseDouble(group.start(probe).ask("first " + room)));
-            }
+        try (ProcessGroup group = new ProcessGroup()) {
+            return Double.parseDouble(group.start(probe).ask("first " + room));
         }
-        return Stats.of(millis).median();
     }
 
     /** Returns a new room in which a probe answers calls. */
