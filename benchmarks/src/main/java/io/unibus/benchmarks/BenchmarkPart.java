@@ -25,6 +25,7 @@ enum BenchmarkPart {
     COST,
     FILES,
     FILE_MEMORY,
+    FLOW_MEMORY,
     JOB_RATES,
     JOB_BACKLOG,
     JOB_FLOWS,
@@ -83,6 +84,7 @@ enum BenchmarkPart {
             case JOB_RATES -> new JobSpeedBenchmark(run).measureRates();
             case JOB_BACKLOG -> new JobSpeedBenchmark(run).measureBacklogs();
             case JOB_FLOWS -> JobFlowBenchmark.run(run);
+            case FLOW_MEMORY -> FlowMemoryBenchmark.run(run);
             case JOB_SIZE -> new JobSizeBenchmark(run).run();
             case JOB_CLUSTER -> new JobSpeedBenchmark(run).measureCluster();
         }

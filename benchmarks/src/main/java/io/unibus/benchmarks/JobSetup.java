@@ -46,6 +46,13 @@ final class JobSetup implements AutoCloseable {
         return room.value();
     }
 
+    /** Returns the id of a new upgraded queue. */
+    String newFlowRoom(RoomPolicy policy) {
+        String room = newRoom(policy);
+        rooms.upgrade(new RoomId(room));
+        return room;
+    }
+
     /** Starts that many probes in Java, each with a heap of 256 MiB. */
     List<LineProcess> startJava(int count) throws IOException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
@@ -77,9 +84,7 @@ final class JobSetup implements AutoCloseable {
 
     /** Returns such a crew in an upgraded queue. */
     JobCrew flowCrew(List<LineProcess> some) {
-        String room = newRoom(QUEUE);
-        rooms.upgrade(new RoomId(room));
-        return JobCrew.of("use jobs " + room, some);
+        return JobCrew.of("use jobs " + newFlowRoom(QUEUE), some);
     }
 
     /** Returns such a crew for the {@link JobFloor}. */

@@ -19,7 +19,6 @@ record NodeMemory(Path data) {
 
     /** Returns the resident memory of the Java process and of its child, by name, in MiB. */
     Map<String, Double> residentMemory() throws IOException {
-
         Map<String, Double> memory = new LinkedHashMap<>();
         memory.put("Java", mebibytes(pid("pid")));
         memory.put("nats-server", mebibytes(pid("child_pid")));
@@ -28,10 +27,14 @@ record NodeMemory(Path data) {
 
     /** Returns the MiB of the node's heap that are in use after a garbage collection, which this causes. */
     double liveHeap() throws IOException, InterruptedException {
-        Path output = data.resolveSibling("heap.out");
+        return liveHeap(pid("pid"), data.resolveSibling("heap.out"));
+    }
+
+    /** Returns the live heap of any Java process, and leaves its histogram in a file. */
+    static double liveHeap(long pid, Path output) throws IOException, InterruptedException {
         try (ChildProcess jcmd = ChildProcess.start(new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin/jcmd").toString(),
-                        Long.toString(pid("pid")),
+                        Long.toString(pid),
                         "GC.class_histogram")
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile()))) {
