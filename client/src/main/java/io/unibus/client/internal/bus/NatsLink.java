@@ -14,6 +14,7 @@ import io.unibus.client.internal.http.ProxySettings;
 import io.unibus.client.internal.http.SlowDownloads;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.internal.runtime.StoredTimes;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.GrantRequest;
@@ -24,8 +25,6 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -112,7 +111,7 @@ public final class NatsLink implements BusLink {
                     .maxPingsOut(UNLIMITED_PINGS)
                     .maxMessagesInOutgoingQueue(MAX_QUEUED)
                     .callbackExecutor(new DirectExecutorService())
-                    .readListener(new MessageDelivery(events, pongs))
+                    .readListener(new MessageDelivery(events, pongs, new StoredTimes()))
                     .errorListener(new ConnectionErrors(events, discarded, attempt, port))
                     .connectionListener((connection, event) -> {
                         if (event == ConnectionListener.Events.CLOSED && attempt.isLoginSent()) {
@@ -278,7 +277,7 @@ public final class NatsLink implements BusLink {
     }
 
     /** Takes each message from the queue of its subscription as soon as the library has put it there. */
-    private record MessageDelivery(Events events, AtomicLong pongs) implements ReadListener {
+    private record MessageDelivery(Events events, AtomicLong pongs, StoredTimes times) implements ReadListener {
         @Override
         public void protocol(String operation, @Nullable String text) {
             if (operation.equals("PONG")) {
@@ -311,7 +310,7 @@ public final class NatsLink implements BusLink {
         }
 
         /** Converts a message. The server's headers come after any of the same name from the publisher. */
-        private static BusMessage convert(String subject, Message message) {
+        private BusMessage convert(String subject, Message message) {
             if (subject.endsWith(".*") && message.isStatusMessage()) {
                 return new BusMessage(subject, message.getSubject(), 0, Optional.empty(), NO_BYTES);
             }
@@ -326,7 +325,7 @@ public final class NatsLink implements BusLink {
                     subject,
                     id == null || id.length() > StoredFrame.MAX_ID_LENGTH ? "" : id,
                     position(headers.getLast("Nats-Sequence")),
-                    time(headers.getLast("Nats-Time-Stamp")),
+                    times.parse(headers.getLast("Nats-Time-Stamp")),
                     bytes,
                     Objects.requireNonNullElse(headers.getLast(RoomHint.HEADER), ""));
         }
@@ -336,16 +335,6 @@ public final class NatsLink implements BusLink {
                 return text == null ? 0 : Long.parseLong(text);
             } catch (NumberFormatException e) {
                 return 0;
-            }
-        }
-
-        private static Optional<Instant> time(@Nullable String text) {
-            try {
-                return Optional.ofNullable(text)
-                        .map(Instant::parse)
-                        .map(time -> Instant.ofEpochMilli(time.toEpochMilli()));
-            } catch (DateTimeParseException | ArithmeticException e) {
-                return Optional.empty();
             }
         }
     }
