@@ -56,7 +56,7 @@ final class QueueBatchingTest {
 
     @Test
     void aSlowHandlerWaitsForNoOther() {
-        assertThat(millisToFirstResult(50, 1_000)).isCloseTo(millisToFirstResult(50), JITTER);
+        assertThat(millisToFirstResult(100, 1_000)).isCloseTo(millisToFirstResult(100), JITTER);
     }
 
     /** Runs jobs that take so many milliseconds side by side, until all have ended. */

@@ -52,7 +52,7 @@ final class BatchLinger {
 
     /** Returns whether a handler has taken so long that others like it will not end within a linger. */
     boolean isSlow(long handlerNanos) {
-        return handlerNanos > 2 * linger;
+        return handlerNanos > MEMORY * linger;
     }
 
     /** Counts a write. */
