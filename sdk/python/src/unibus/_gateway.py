@@ -29,10 +29,10 @@ _HANDOVER_SECONDS = 10.0
 _CANCEL_SECONDS = 5.0
 _LISTENERS = frozenset({"subscribe", "presence", "events", "serve", "work", "values.watch"})
 _STREAMS = (_LISTENERS - {"values.watch"}) | {"history", "call", "files.read"}  # the gateway counts watches and output apart
-_PARTS = frozenset({"send", "finish", "started", "progress", "steps.find", "steps.store", "sleep", "reply", "files.get"})
+_PARTS = frozenset({"send", "finish", "progress", "steps.find", "steps.store", "sleep", "reply", "files.get"})
 _PARTS |= {"files.read", "emit", "children.spawn", "children.join", "signals.wait", "questions.ask"}
 # Results and acknowledgements go out at once, since the next handler may hold the loop for long.
-_BATCHED = frozenset({"request", "publish"})
+_BATCHED = frozenset({"request", "publish", "jobs.submit", "jobs.wait"})
 
 
 class Gateway:
@@ -67,6 +67,7 @@ class Gateway:
         self._open_streams = 0
         self._limits = {"line_bytes": 1024, "requests": 4, "request_bytes": 4096, "streams": 0}  # enough for hello
         self.has_half_close = False
+        self._takes_starts = False
         self._service_error: UnibusError | None = None
         self._run_may_end = asyncio.Event()
         self._failure: GatewayError | None = None
@@ -90,6 +91,7 @@ class Gateway:
         if not self.on_lost:
             limits = self._limits = hello["limits"]
             self.has_half_close = bool(hello.get("ports"))
+            self._takes_starts = bool(hello.get("flows"))
             self._waiting_calls = WaitingCalls(self.home.loop, limits.get("waiting_calls", 0), limits.get("waiting_bytes", 0))
         while self._kept_offers:
             self._requests.appendleft(self._kept_offers.pop())
@@ -184,6 +186,12 @@ class Gateway:
 
     def acknowledge(self, exchange: Exchange, seq: int) -> None:
         self.transport.write(_wire.line({"method": "ack", "params": {"stream": exchange.id, "seq": seq}}))
+
+    def report_start(self, job: Exchange) -> None:
+        if self._failure:
+            raise copy.copy(self._failure)
+        if self._takes_starts:
+            self.transport.write(_wire.line({"method": "started", "params": {"stream": job.id}}))
 
     def cancel(self, exchange: Exchange) -> None:
         if exchange.cancelled:

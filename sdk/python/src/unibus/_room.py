@@ -393,7 +393,7 @@ class Room:
             async with turn:  # the last handler may have held the loop for so long that this job was handed back
                 for _ in range(_TURNS_TO_READ):
                     await asyncio.sleep(0)
-            gateway.begin("started", {"stream": exchange.id})  # not awaited, since another handler could come in between
+            gateway.report_start(exchange)  # without a response, since another handler could come in between
             result = await run_handler(handler, job, self._handler_scope("work", item, item["submitter"]), input)
             with Copies(self._link) as copies:
                 body = await job_body(self._link, copies, result)
