@@ -162,9 +162,15 @@ export class IncomingStream {
   }
 
   #asJob(steps: StepRun, room: JobRoom): AskingJob {
+    let alsoAbsent: string | undefined;
     const queue: StepStore = {
       progress: (text) => this.#request('progress', { text }),
-      find: async (name) => (await this.#request<{ value?: Content }>('steps.find', { name })).value,
+      find: async (name) => {
+        const isKnown = alsoAbsent !== undefined && name === alsoAbsent;
+        const found: { value?: Content; alsoAbsent?: string } = isKnown ? {} : await this.#request('steps.find', { name });
+        alsoAbsent = found.alsoAbsent;
+        return found.value;
+      },
       store: (name, value) => this.#request('steps.store', { name, ...encodeBody(value) }),
       beginSleep: async (name, durationMs) => (await this.#request<{ asleep: boolean }>('sleep', { name, durationMs })).asleep,
     };

@@ -372,6 +372,7 @@ class _GatewayAttempt:
         self._id = job.id
         self._gateway = gateway
         self._exchange = exchange
+        self._also_absent: str | None = None
 
     def cancellation(self) -> str | None:
         return self._exchange.error.code if self._exchange.error else None
@@ -387,7 +388,11 @@ class _GatewayAttempt:
         await self._request("emit", {**source, **_wire.payload(content)})
 
     async def find_step(self, name: str) -> Content | None:
+        absent, self._also_absent = self._also_absent, None
+        if absent and name == absent:
+            return None
         found = await self._request("steps.find", {"name": name})
+        self._also_absent = found.get("also_absent")
         return _wire.content(found["value"]) if "value" in found else None
 
     async def store_step(self, name: str, value: Content) -> Content:

@@ -27,7 +27,9 @@ final class WorkOperations {
     /** The time that a cancelled handler gets to stop, if its program does not promise to report that. */
     private static final Duration UNCONFIRMED_STOP = Duration.ofSeconds(5);
 
-    private WorkOperations() {}
+    private static final int MAX_STEP_NAME = 256;
+
+private WorkOperations() {}
 
     static void work(OpenRequest request, JsonMap params) {
         ServiceOffer offer = JobParams.offer(params);
@@ -91,9 +93,15 @@ JobQueue jobs = room.jobs();
     }
 
     static JsonMap findStep(IncomingJob job, JsonMap params) {
-        return job.findStep(params.requiredText("name"))
-                .map(value -> Json.object().with("value", JsonViews.part(value).value()))
-                .orElse(Json.object());
+        String name = params.requiredText("name");
+        return job.findStep(name).map(value -> Json.object().with("value", JsonViews.part(value).value())).orElseGet(() -> missingStep(job, name));
+    }
+
+    /** Spares the libraries a second request for each new step, with which they would look for its kept failure. */
+    private static JsonMap missingStep(IncomingJob job, String name) {
+        String failure = name + " ↻failed";
+        boolean isAbsent = failure.length() <= MAX_STEP_NAME && job.findStep(failure).isEmpty();
+        return isAbsent ? Json.object().with("also_absent", failure) : Json.object();
     }
 
     static JsonMap storeStep(IncomingJob job, JsonMap params) {

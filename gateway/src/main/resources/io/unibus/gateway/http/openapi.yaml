@@ -1472,6 +1472,7 @@ components:
       type: object
       properties:
         value: {$ref: "#/components/schemas/Content"}
+        also_absent: {type: string, description: "The name of the kept failure of this step, if that is absent too."}
     Sleep:
       type: object
       required: [asleep]
