@@ -11,7 +11,7 @@ final class GatewaySessionTest {
     @Test
     void streamsOfARoomKeepTheirQueueWhileSharedStateChanges() {
         manual.request(1, 0);
-        manual.session.gateway().savedPositions().add("team bot");
+        manual.session.gateway().program().setFrozen(true);
         manual.request(2, 0);
         manual.runTasks();
         assertThat(manual.begun).extracting(OpenRequest::id).containsExactly(Json.of(1), Json.of(2));
