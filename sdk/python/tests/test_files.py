@@ -8,6 +8,7 @@ from pathlib import Path
 
 import unibus
 from tests.harness import TIMEOUT, BusTest, asynchronous, run
+from unibus._local_files import reading
 from unibus.testing import FakeJob
 
 LARGE = b"abcdefg" * 2_500_000
@@ -19,6 +20,11 @@ class FilesTest(BusTest):
         directory = tempfile.TemporaryDirectory()
         self.addCleanup(directory.cleanup)
         self.folder = Path(directory.name)
+
+    def test_file_that_changes_while_it_is_staged_is_refused(self) -> None:
+        (path := self.folder / "log").write_text("one")
+        with self.fails("file-changed", "has changed"), reading(str(path)):
+            path.write_text("one, two")
 
     @asynchronous
     async def test_files_pass_as_paths_and_as_streams(self) -> None:

@@ -176,10 +176,11 @@ export class Gateway {
   /** Keeps the services for the next gateway, and fails all else. */
   #interrupt(lost: GatewayError): void {
     const unknown = new GatewayError('outcome-unknown', `The operation may or may not have taken effect. ${lost.message}`);
+    const ofWritten = this.#transport.holdsBack ? lost : unknown;
     const failures = new Map<StreamId, GatewayError>();
     for (const [id, exchange] of this.#exchanges) {
       if (exchange.offer) exchange.isWritten = false;
-      else failures.set(id, exchange.isWritten && exchange.lane && exchange.lane !== 'endless' ? unknown : lost);
+      else failures.set(id, exchange.isWritten && exchange.lane && exchange.lane !== 'endless' ? ofWritten : lost);
     }
     // Freed budgets write the lines that waited, which must not reach the next gateway. What receivers then write must reach it.
     const receivers = [...failures].map(([id, error]) => ({ receiver: this.forget(id), error }));

@@ -16,8 +16,12 @@ export async function checkSlash(path: string): Promise<void> {
 export async function* readParts(path: string): AsyncGenerator<Uint8Array> {
   await checkSlash(path);
   try {
-    if (!(await stat(path)).isFile()) throw new UnibusError('local-file', `${path} is no regular file`);
+    const before = await stat(path);
+    if (!before.isFile()) throw new UnibusError('local-file', `${path} is no regular file`);
     yield* createReadStream(path, { highWaterMark: PART_BYTES });
+    const after = await stat(path);
+    if (after.size !== before.size || after.mtimeMs !== before.mtimeMs)
+      throw new UnibusError('file-changed', `${path} has changed while it was read: store it again when it is complete`);
   } catch (error) {
     throw explained(error, path);
   }

@@ -51,6 +51,10 @@ export class GatewaySocket implements Transport {
     this.#shared = shared;
   }
 
+  get holdsBack(): boolean {
+    return this.#heldLines !== undefined;
+  }
+
   get ended(): Promise<GatewayError> {
     return this.#ended.promise;
   }

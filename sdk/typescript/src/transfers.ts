@@ -32,6 +32,7 @@ export class Transfers {
   translate(method: string, params: Params, lane: Lane): Promise<unknown> | undefined {
     if (!holdersOf(method, params)?.some(({ path }) => path)) return undefined;
     if (method === 'files.get') return this.#saveInTime(params);
+    if (method === 'reply') return this.#upload(method, params, lane); // it may wait for space for long, and its service's slots bound it
     return inTurn(this.#uploads, params.signal, () => this.#upload(method, params, lane));
   }
 

@@ -26,6 +26,8 @@ export interface Transport {
   writeHello(line: string): void;
   /** Takes the answer to `hello`, and throws if this gateway must not be used. */
   admit?(hello: Greeting): void;
+  /** Whether no request can have reached the gateway yet. */
+  readonly holdsBack?: boolean;
   write(line: string): void;
   /** Ends the gateway's input, and waits for the end, which it forces when the time is over. */
   stop(timeoutMs?: number): Promise<void>;

@@ -328,8 +328,9 @@ class Gateway:
         lost = GatewayError("gateway-lost", f"the gateway {how}")
         if self.on_lost and not (self._failure or self.home.forked):
             self.on_lost(self.transport, how)
+            was_reached = not self.transport.holds_back
             self.transport = self._next_transport()
-            self._interrupt(lost)
+            self._interrupt(lost, was_reached)
             return
         self._failure = self._failure or lost
         for exchange in self._remove_all():
@@ -338,10 +339,10 @@ class Gateway:
             self.ended.set_result(None)
         self._run_may_end.set()
 
-    def _interrupt(self, lost: GatewayError) -> None:
+    def _interrupt(self, lost: GatewayError, was_reached: bool) -> None:
         """Keeps the services for the next gateway, and fails all else."""
         unknown = GatewayError("outcome-unknown", f"the operation may or may not have taken effect, since {lost.message}")
-        under_way = {each for each in self._open.values() if each.method not in _LISTENERS}
+        under_way = {each for each in self._open.values() if was_reached and each.method not in _LISTENERS}
         for exchange in self._remove_all():
             if exchange.offer and not exchange.cancelled:
                 exchange.unwritten = exchange.offer

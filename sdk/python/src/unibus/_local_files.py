@@ -41,7 +41,11 @@ def reading(path: str) -> Iterator[IO[bytes]]:
         if not stat.S_ISREG(os.stat(path).st_mode):
             raise UnibusError("local-file", f"{path} is no regular file")
         with open(path, "rb") as file:
+            before = os.fstat(file.fileno())
             yield file
+            after = os.fstat(file.fileno())
+            if (before.st_size, before.st_mtime_ns) != (after.st_size, after.st_mtime_ns):
+                raise UnibusError("file-changed", f"{path} has changed while it was read: store it again when it is complete")
 
 
 class SaveTarget:

@@ -60,6 +60,7 @@ class GatewaySocket(Transport, asyncio.Protocol):
     """One connection. It holds back all lines but ``hello`` until the gateway has shown the right identity."""
 
     recovery = "waiting for another gateway"
+    holds_back = True
 
     def __init__(self, shared: SharedGateway, on_lines: Callable[[list[bytes]], None], on_end: Callable[[str], None]) -> None:
         super().__init__(on_lines, on_end)
@@ -106,6 +107,7 @@ class GatewaySocket(Transport, asyncio.Protocol):
 
     def admit(self, hello: Json) -> None:
         self._shared.check(hello)
+        self.holds_back = False
         self._input = self._socket
         self._flush()
         if "pulse_ms" in hello and not self._closed.is_set():

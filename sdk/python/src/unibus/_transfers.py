@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import time
 from collections.abc import Awaitable
 
@@ -39,7 +40,8 @@ class Transfers:
 
     async def _upload(self, method: str, params: Json) -> Json:
         stages: list[Exchange] = []
-        async with self._uploads:
+        # A result may wait for space for long, and the slots of its service bound those.
+        async with contextlib.nullcontext() if method == "reply" else self._uploads:
             try:
                 if name := _LISTS.get(method):
                     params = params | {name: [await self._staged(each, stages) for each in params[name]]}

@@ -53,6 +53,8 @@ class Transport(abc.ABC):
 
     recovery = "starting another gateway"
     """What the log says after a loss."""
+    holds_back = False
+    """Whether no request can have reached the gateway yet."""
 
     def __init__(self, on_lines: Callable[[list[bytes]], None], on_end: Callable[[str], None]) -> None:
         self.missing: GatewayError | None = None

@@ -61,7 +61,10 @@ final class StagedFile implements PartSink {
         last.ifPresent(this::send);
     }
 
-    private void delete() {
+    @Override
+public boolean servesOtherRequests() { return true; }
+
+private void delete() {
         try {
             Files.deleteIfExists(path);
         } catch (IOException e) {

@@ -49,8 +49,8 @@ final class SharedService<T> {
         boolean isWithdrawn;
         int blocked;
 
-        /** Whether the client counts these handlers. Only a queue counts those of a service that was closed in between. */
-        boolean isCounted;
+        /** The running handlers of a service that was closed in between. Only a queue goes on counting them. */
+final Set<ServiceSlot> uncounted = new HashSet<>();
 
         Seat(ProgramOffer<T> offer) {
             this.offer = offer;
@@ -144,7 +144,7 @@ final class SharedService<T> {
         } else {
             handle.close();
             handle = null;
-            seats.forEach(seat -> seat.isCounted = isQueued);
+            seats.forEach(seat -> seat.uncounted.addAll(isQueued ? Set.of() : seat.running));
         }
     }
 
@@ -154,7 +154,9 @@ final class SharedService<T> {
         int sum = 0;
         for (Seat seat : seats) {
             boolean isReplaced = seat.isWithdrawn && isOfferedBy(seat.offer.program());
-            sum += seat.slots() == 0 && seat.isCounted && !isReplaced ? seat.running.size() : seat.slots();
+            seat.uncounted.retainAll(seat.running);
+int slots = seat.slots() == 0 && !isReplaced ? seat.running.size() : seat.slots();
+sum += Math.max(0, slots - seat.uncounted.size());
         }
         return Math.min(MAX_SLOTS, sum);
     }
@@ -228,7 +230,7 @@ final class SharedService<T> {
     private ServiceSlot take(Seat seat) {
         ServiceSlot slot = new ServiceSlot(() -> withdraw(seat), () -> block(seat));
         seat.running.add(slot);
-        seat.isCounted = true;
+        
         seats.remove(seat);
         seats.add(seat);
         return slot;

@@ -91,7 +91,7 @@ private final HeapShare heap;
      * @throws GatewayException {@code overloaded}
      */
     synchronized Runnable admit(int bytes, boolean isStream) {
-        if (requests >= REQUESTS || requestBytes + bytes > REQUEST_BYTES || (bytes > RESULT_WAIT_BYTES && !heap.fits(bytes)) || (isStream && streams >= STREAMS)) {
+        if (requests >= REQUESTS || requestBytes + bytes > REQUEST_BYTES  || (isStream && streams >= STREAMS)) {
             throw new GatewayException(
                     "overloaded",
                     "the gateway has " + requests + " open requests of " + requestBytes + " bytes, " + streams
@@ -99,6 +99,13 @@ private final HeapShare heap;
         }
         count(1, bytes, isStream);
         return () -> count(-1, bytes, isStream);
+    }
+
+    /** Refuses a large request while other programs fill the heap. */
+    void requireHeap(int bytes) {
+        if (bytes > RESULT_WAIT_BYTES && !heap.fits(bytes)) {
+            throw new GatewayException("overloaded", "other programs fill the memory of this gateway: try again, or give it a larger heap");
+        }
     }
 
     private synchronized void count(int sign, int bytes, boolean isStream) {
@@ -110,7 +117,7 @@ heap.add((long) sign * bytes);
 
     /** Counts a call with {@code wait} like {@link #admit}, but apart, so that such calls keep no other request out. */
     synchronized Runnable admitWaiting(int bytes) {
-        if (waitingCalls >= WAITING_CALLS || waitingBytes + bytes > WAITING_BYTES || !heap.fits(bytes)) {
+        if (waitingCalls >= WAITING_CALLS || waitingBytes + bytes > WAITING_BYTES) {
             throw new GatewayException(
                     "overloaded",
                     "the gateway has " + waitingCalls + " waiting calls of " + waitingBytes

@@ -161,6 +161,9 @@ private volatile boolean hasEndedWaits;
     }
 
     private Runnable admit(Operation operation, JsonMap params, int bytes) {
+if (params.get("stream").isEmpty()) { // a running handler must be able to store what it has done
+gateway.limits().requireHeap(bytes);
+}
         if (operation.place() == Operation.Place.RESULTS && bytes <= GatewayLimits.RESULT_WAIT_BYTES) {
             return gateway.limits().admitResultWait();
         }
@@ -337,6 +340,7 @@ hasEndedWaits = true;
         open.values().stream()
                 .filter(request -> request.kind() != OpenRequest.Kind.SHORT)
                 .filter(request -> !request.isIncoming() || request.takesParts())
+.filter(request -> request.findSink().filter(PartSink::servesOtherRequests).isEmpty())
                 .forEach(request -> request.abort(reason));
     }
 

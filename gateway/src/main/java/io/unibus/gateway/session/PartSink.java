@@ -12,7 +12,10 @@ public interface PartSink {
     /** Ends the program's side. Does not block for an incoming stream. */
     void finish(Optional<Content> last, Optional<HandlerError> error);
 
-    /** Ends the reply to an incoming call, while the program goes on reading. */
+    /** Returns whether its stream must last until the last requests of its session are answered. */
+default boolean servesOtherRequests() { return false; }
+
+/** Ends the reply to an incoming call, while the program goes on reading. */
     default void halfClose(Optional<Content> last) {
         throw GatewayException.invalidParams("only an incoming call can finish with half_close");
     }

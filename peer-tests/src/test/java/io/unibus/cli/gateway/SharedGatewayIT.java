@@ -196,6 +196,22 @@ final class SharedGatewayIT {
     }
 
     @Test
+    void callThatOutlivesAShortFreezeStillTakesItsSlot() throws Exception {
+        first.ask("hello", "'pid':1");
+        Consumer<Boolean> setFrozen = FREEZERS.take();
+        CompletableFuture<CallReply> reply = call();
+        Json handler = take(first, offer(first, "serve", 2));
+
+        setFrozen.accept(true);
+        setFrozen.accept(false);
+
+        awaitSlots(1);
+        first.tell("finish", handler, "'text':'done'");
+        assertThat(reply.join().text()).isEqualTo("done");
+        awaitSlots(2);
+    }
+
+    @Test
     void callsOfAFrozenProgramEndInBothDirections() throws Exception {
         first.ask("hello", "'pid':1");
         CompletableFuture<CallReply> reply = call();
@@ -267,6 +283,10 @@ final class SharedGatewayIT {
 
         assertThat(room.files().open("a.txt")).hasContent("onetwo");
         assertThat(first.ask("files.get", file).text("safe_name")).contains("a.txt");
+
+        Json last = first.begin("jobs.submit", target + ",'inline_limit':1,'staged':" + staged);
+        first.close();
+        assertThat(first.result(last).text("state")).contains("waiting");
     }
 
     @Test
