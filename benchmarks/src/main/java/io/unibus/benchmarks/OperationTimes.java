@@ -27,7 +27,7 @@ final class OperationTimes {
         return Stats.of(millis).median();
     }
 
-    /** What is timed. */
+    /** The operation that is timed. */
     interface Operation {
         void run() throws Exception;
     }

@@ -99,7 +99,7 @@ private final boolean mayNamePaths;
                 for (var line = next(IDLE_WAIT, onSpace); line.isPresent(); line = next(Duration.ZERO, onSpace)) {
                     if (line.get().length == 0) {
                         isFinished = true;
-} else if (!isFinished) {
+} else {
                         output.write(line.get());
                         output.write('\n');
                     }

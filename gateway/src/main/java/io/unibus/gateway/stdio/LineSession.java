@@ -76,7 +76,7 @@ public final class LineSession implements AutoCloseable {
         pipeEnded.countDown();
     }
 
-    /** Writes the lines that wait and no later one, and then lets {@link #run} end. */
+    /** Writes the lines that wait, and then lets {@link #run} end. */
     public void stopWriting() {
         outlet.finish();
     }
