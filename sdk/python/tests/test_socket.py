@@ -114,6 +114,16 @@ class SocketTest(Test):
         self.assertEqual(self.methods, ["hello", "hello", "rooms.list", "hello"])
 
     @asynchronous
+    async def test_request_that_reached_no_gateway_has_had_no_effect(self) -> None:
+        async with self.gateway(), unibus.connect() as bus:
+            os.unlink(self.path)
+            with mock.patch("unibus._socket._PATIENCE_SECONDS", 0), self.assertLogs("unibus") as logs:
+                self.connections[-1].close()
+                await eventually(lambda: bool(logs.output))
+                with self.fails("gateway-lost", "not reached"):
+                    await bus.rooms()
+
+    @asynchronous
     async def test_forked_child_connects_itself_and_does_not_keep_the_socket_of_its_parent(self) -> None:
         async with self.gateway(), program("-W", "ignore", "-c", FORKING_PROGRAM) as parent:
             self.assertEqual(await next_line(parent), "[]")
