@@ -1,6 +1,7 @@
 package io.unibus.client;
 
 import com.sun.security.auth.module.UnixSystem;
+import io.unibus.client.internal.host.HostSystem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,8 +18,11 @@ public final class HostUser {
 
     private HostUser() {}
 
-    /** Returns the effective user id. */
+    /** Returns the effective user id; -1 on Windows, which has none. */
     public static long id() {
+        if (HostSystem.isWindows()) {
+            return -1;
+        }
         try {
             return Files.readAllLines(STATUS, StandardCharsets.ISO_8859_1).stream()
                     .map(UIDS::matcher)

@@ -1,21 +1,16 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.host.FileAccess;
+import io.unibus.client.internal.state.DurableFiles;
 import io.unibus.client.internal.text.SavedText;
 import io.unibus.protocol.NKeyText;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /** The file that holds an identity: one line with the seed. No message repeats the file's content. */
@@ -28,15 +23,13 @@ final class IdentityFile {
 
     private static final Pattern SEED = Pattern.compile("SU[A-Z2-7]{56}");
 
-    private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
-
     private IdentityFile() {}
 
     static void write(Path file, char[] seed) {
         requireDirectory(file);
         byte[] line = line(seed);
         try {
-            writeNew(file, line);
+            DurableFiles.createPrivate(file, line);
         } catch (FileAlreadyExistsException e) {
             throw new IdentityException(
                     file + " exists already and is never overwritten: choose another name, or use it as it is");
@@ -72,39 +65,12 @@ final class IdentityFile {
         }
     }
 
-    private static void writeNew(Path file, byte[] line) throws IOException {
-        FileAttribute<?>[] attributes = isPosix(file)
-                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(OWNER_ONLY)}
-                : new FileAttribute<?>[0];
-        // The mode is set at creation, so that others can never open the file.
-        try (FileChannel channel =
-                FileChannel.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes)) {
-            writeOrDelete(file, channel, line);
-        }
-    }
-
-    private static void writeOrDelete(Path file, FileChannel channel, byte[] line) throws IOException {
-        try {
-            ByteBuffer bytes = ByteBuffer.wrap(line);
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        } catch (IOException e) {
-            Files.deleteIfExists(file); // created by this call, and incomplete
-            throw e;
-        }
-    }
-
     private static void requirePrivate(Path file) throws IOException {
         if (Files.isDirectory(file)) {
             throw new IdentityException(file + " is a directory: name the file that `unibus identity new` made");
         }
-        if (!isPosix(file)) {
-            return;
-        }
         if (!SecretFile.isPrivate(file, HostUser.id())) {
-            throw new IdentityException(file + " is accessible to other users: run `chmod 600 " + file
+            throw new IdentityException(file + " is accessible to other users: run `" + FileAccess.restrictCommand(file)
                     + "`, and if others may have" + " read it, make a new identity");
         }
     }
@@ -144,10 +110,6 @@ final class IdentityFile {
         }
         line[seed.length] = '\n';
         return line;
-    }
-
-    private static boolean isPosix(Path file) {
-        return file.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
     static String reason(IOException e) {

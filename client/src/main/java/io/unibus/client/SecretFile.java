@@ -1,5 +1,7 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.host.FileAccess;
+import io.unibus.client.internal.state.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -11,7 +13,7 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 
-/** The access rules for files that hold a secret, and a bounded way to read them. Symbolic links are followed. */
+/** The access rules for files that hold a secret, and ways to read and write them. Symbolic links are followed. */
 public final class SecretFile {
     private static final Set<PosixFilePermission> OWNERS = PosixFilePermissions.fromString("rwx------");
     private static final int ATTEMPTS = 3;
@@ -22,10 +24,14 @@ public final class SecretFile {
     /**
      * Returns whether only users whom the owner trusts can read or replace the file. It must be accessible to its owner
      * alone; a file of root may also be readable by a group, as orchestrators mount secrets (the rule of PostgreSQL).
+     * On Windows, its access control list may also admit this user, the system and the administrators.
      *
      * @param user the user id of the reader
      */
     public static boolean isPrivate(Path file, long user) throws IOException {
+        if (!FileAccess.hasModes(file)) {
+            return !FileAccess.isListedForOthers(file);
+        }
         Set<PosixFilePermission> others = EnumSet.copyOf(Files.getPosixFilePermissions(file));
         boolean ownerWrites = others.contains(PosixFilePermission.OWNER_WRITE);
         others.removeAll(OWNERS);
@@ -33,7 +39,16 @@ public final class SecretFile {
         return others.isEmpty() || (isGivenByRoot && others.equals(Set.of(PosixFilePermission.GROUP_READ)));
     }
 
-    /** Returns the user id of a file's owner. */
+    /**
+     * Creates or replaces a file that only this user can read, and creates its missing directories. A reader sees the old or the new
+     * content, and the new one survives a loss of power. A symbolic link of that name is itself replaced.
+     */
+    public static void replace(Path file, byte[] content) throws IOException {
+        DurableFiles.createParents(file);
+        DurableFiles.replacePrivate(file, content);
+    }
+
+    /** Returns the user id of a file's owner. It throws {@link UnsupportedOperationException} on Windows, which has no such ids. */
     public static long ownerOf(Path file) throws IOException {
         return ((Number) Files.getAttribute(file, "unix:uid")).longValue();
     }

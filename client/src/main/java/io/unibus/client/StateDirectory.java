@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.host.FileAccess;
 import io.unibus.client.internal.state.ChainPins;
 import io.unibus.client.internal.state.ClientState;
 import io.unibus.client.internal.state.DurableFiles;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -96,11 +96,8 @@ public final class StateDirectory implements AutoCloseable {
         if (Files.isDirectory(directory)) {
             return;
         }
-        FileAttribute<?>[] mode = DurableFiles.isPosix(directory)
-                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(OWNERS)}
-                : new FileAttribute<?>[0];
         try {
-            Files.createDirectory(directory, mode);
+            FileAccess.createDirectory(directory);
             DurableFiles.forceName(directory);
         } catch (FileAlreadyExistsException e) {
             if (!Files.isDirectory(directory)) {
@@ -111,7 +108,10 @@ public final class StateDirectory implements AutoCloseable {
     }
 
     private static void requirePrivate(Path directory) throws IOException {
-        if (!DurableFiles.isPosix(directory)) {
+        if (FileAccess.isListedForOthers(directory)) {
+            throw openToOthers(directory);
+        }
+        if (!FileAccess.hasModes(directory)) {
             return;
         }
         Set<PosixFilePermission> others = EnumSet.copyOf(Files.getPosixFilePermissions(directory));
@@ -122,9 +122,13 @@ public final class StateDirectory implements AutoCloseable {
         if (isOurs && !others.contains(PosixFilePermission.OTHERS_WRITE)) {
             Files.setPosixFilePermissions(directory, OWNERS);
         } else if (!others.isEmpty()) {
-            throw new StateDirectoryException(
-                    directory + " is accessible to other users: run `chmod 700 " + directory + "`");
+            throw openToOthers(directory);
         }
+    }
+
+    private static StateDirectoryException openToOthers(Path directory) {
+        return new StateDirectoryException(
+                directory + " is accessible to other users: run `" + FileAccess.restrictCommand(directory) + "`");
     }
 
     /** Ends the use of the directory, and releases the names of saved positions for other processes. */

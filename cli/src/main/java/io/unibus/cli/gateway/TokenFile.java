@@ -6,6 +6,8 @@ import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
+import io.unibus.client.internal.host.FileAccess;
+import io.unibus.client.internal.state.DurableFiles;
 import io.unibus.client.internal.text.SavedText;
 import io.unibus.gateway.loopback.BearerToken;
 import java.io.IOException;
@@ -22,7 +24,7 @@ public final class TokenFile {
     private TokenFile() {}
 
     /**
-     * Returns the token in a file, which is made with a random one and mode 0600 if it is missing.
+     * Returns the token in a file, which is made with a random one for this user alone if it is missing.
      *
      * @throws FatalException when the file cannot be made or read, is open to other users, or holds no token
      */
@@ -44,22 +46,18 @@ public final class TokenFile {
         }
     }
 
-    /** Links a finished file into place, so that nobody reads half a token, and two that start at once agree. */
+    /** Creates the file. Two processes that start at once agree on its token. */
     private static void create(Path file) throws IOException {
-        Path draft = Files.createTempFile(file.toAbsolutePath().getParent(), ".token", null);
         try {
-            Files.writeString(draft, BearerToken.random() + "\n", UTF_8);
-            Files.createLink(file, draft);
+            DurableFiles.createPrivate(file, (BearerToken.random() + "\n").getBytes(UTF_8));
         } catch (FileAlreadyExistsException e) {
             // The other's token is read next.
-        } finally {
-            Files.delete(draft);
         }
     }
 
     private static void requirePrivate(Path file) throws IOException {
         if (Files.isRegularFile(file) && !SecretFile.isPrivate(file, HostUser.id())) {
-            throw unusable(file, "other users have access to it; run: chmod 600 " + file);
+            throw unusable(file, "other users have access to it; run: " + FileAccess.restrictCommand(file));
         }
     }
 

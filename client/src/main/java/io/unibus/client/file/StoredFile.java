@@ -1,5 +1,6 @@
 package io.unibus.client.file;
 
+import io.unibus.client.internal.host.HostSystem;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
@@ -41,8 +42,11 @@ public record StoredFile(
         return expiresAt.isEmpty() ? Kind.JOB : Kind.FILE;
     }
 
-    /** Returns the name with an underscore for each character that could choose a directory, hide the file, or begin an option. */
+    /**
+     * Returns the name with an underscore for each character that could choose a directory, hide the file, or begin an option. On Windows,
+     * an underscore also replaces each character that is forbidden there, and precedes the name of a device, such as {@code NUL}.
+     */
     public String safeName() {
-        return name.replaceAll("^[-.~ ]|[/\\\\:\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "_");
+        return HostSystem.current().legalName(name.replaceAll("^[-.~ ]|[/\\\\:\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "_"));
     }
 }

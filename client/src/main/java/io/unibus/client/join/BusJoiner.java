@@ -12,8 +12,8 @@ import io.unibus.client.StateDirectoryException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
 import io.unibus.client.internal.http.AuthorityFile;
-import io.unibus.client.internal.profile.ProfileFile;
 import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.internal.state.DurableFiles;
 import io.unibus.client.internal.token.BusAddress;
 import io.unibus.client.internal.token.InvitationToken;
 import io.unibus.client.invitation.InvitationString;
@@ -163,7 +163,7 @@ public final class BusJoiner {
 
     private static Identity create(Path pending) {
         try {
-            ProfileFile.createParents(pending);
+            DurableFiles.createParents(pending);
         } catch (IOException e) {
             throw new StateDirectoryException(
                     "cannot create the directory of the profile (" + e

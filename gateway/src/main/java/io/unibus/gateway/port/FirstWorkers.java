@@ -1,16 +1,15 @@
 package io.unibus.gateway.port;
 
+import io.unibus.client.SecretFile;
 import io.unibus.client.StateDirectoryException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -37,18 +36,11 @@ public record FirstWorkers(Path file) {
         }
     }
 
-    /** Stores the members. A crash leaves all of them or none. */
+    /** Stores the members. A crash leaves all of them or none, and a later loss of power keeps them. */
     public void write(List<Endpoint> workers) {
         String lines = workers.stream().map(worker -> worker.nkey() + "\n").collect(Collectors.joining());
         try {
-            Path draft = Files.createTempFile(Files.createDirectories(file.getParent()), null, ".new");
-            try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
-                Files.writeString(draft, lines);
-                channel.force(true);
-                Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                Files.deleteIfExists(draft);
-            }
+            SecretFile.replace(file, lines.getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
             throw new StateDirectoryException("cannot write " + file + ": " + e, e);
         }

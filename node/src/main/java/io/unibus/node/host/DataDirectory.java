@@ -8,6 +8,7 @@ import io.unibus.embeddednats.ProcessIdentity;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
+import io.unibus.store.file.AtomicFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -17,7 +18,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
@@ -365,16 +365,11 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Writes the announcement of the running node atomically. */
     public void announce(RunningNode node) {
-        Path file = announcement(path);
-        Path temporary = path.resolve("node.json.tmp");
         try {
-            Files.deleteIfExists(temporary);
-            Files.createFile(temporary, PosixFilePermissions.asFileAttribute(OWNER_FILE));
-            Files.write(temporary, JsonWriter.object(json -> {
+            AtomicFile.write(announcement(path), JsonWriter.object(json -> {
                 node.writeFields(json);
                 ProcessIdentity.startTimeOf(node.pid()).ifPresent(start -> json.field(PROCESS_START, start));
             }));
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
             throw unusable(path, e);
         }

@@ -4,6 +4,8 @@ import io.unibus.client.ProblemException;
 import io.unibus.client.file.FileProgress;
 import io.unibus.client.file.StoredFile;
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.host.FileAccess;
+import io.unibus.client.internal.host.HostSystem;
 import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.client.internal.state.DurableFiles;
 import io.unibus.client.internal.text.LocalFiles;
@@ -16,11 +18,8 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 
 /** Downloads into a hidden file beside the target, which gets its name when it is complete. A later download resumes that file. */
 final class FileSaver {
@@ -38,17 +37,14 @@ final class FileSaver {
         Path part = Objects.requireNonNull(path.toAbsolutePath().getParent())
                 .toRealPath()
                 .resolve(".unibus-" + BinaryId.digestOf(key.getBytes(StandardCharsets.UTF_8)) + ".part");
-        Optional<Set<PosixFilePermission>> mode = Files.exists(path) && DurableFiles.isPosix(path)
-                ? Optional.of(Files.getPosixFilePermissions(path))
-                : Optional.empty();
-        FileChannel channel = WorkFiles.lock(part, mode)
+        FileChannel channel = WorkFiles.lock(part, FileAccess.like(path))
                 .orElseThrow(() -> new IOException("another download writes " + path + ": wait for it"));
         try (channel) {
             fill(channel, chunks, progress, file.size());
             if (isNamedBySender) {
-                moveUnlessTaken(part, path);
+                DurableFiles.renameUnlessTaken(part, path);
             } else {
-                Files.move(part, path, StandardCopyOption.ATOMIC_MOVE);
+                HostSystem.current().rename(part, path);
             }
         } catch (IOException | ProblemException e) {
             if (!ClientFailures.isTransient(e) && !Thread.currentThread().isInterrupted()) {
@@ -58,16 +54,6 @@ final class FileSaver {
         }
         DurableFiles.forceName(path.toAbsolutePath());
         return path;
-    }
-
-    /** Uses a link where the file system has them, since a move checks the name only before it takes it. */
-    private static void moveUnlessTaken(Path part, Path path) throws IOException {
-        try {
-            Files.createLink(path, part);
-        } catch (IOException | UnsupportedOperationException e) {
-            Files.move(part, path);
-        }
-        Files.deleteIfExists(part);
     }
 
     private static void fill(FileChannel channel, ChunkReader chunks, FileProgress progress, long size)

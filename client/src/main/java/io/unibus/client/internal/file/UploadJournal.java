@@ -2,6 +2,7 @@ package io.unibus.client.internal.file;
 
 import io.unibus.client.file.FileUpload;
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.host.FileAccess;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
@@ -14,7 +15,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -47,7 +47,7 @@ final class UploadJournal implements AutoCloseable {
         deleteBefore(now.minus(LIFETIME), directory);
         Path file = directory.resolve(
                 room + "." + BinaryId.digestOf(upload.name().getBytes(StandardCharsets.UTF_8)) + SUFFIX);
-        return WorkFiles.lock(file, Optional.of(PosixFilePermissions.fromString("rw-------")))
+        return WorkFiles.lock(file, FileAccess.ofPrivateFile(file))
                 .map(channel -> new UploadJournal(file, channel));
     }
 
@@ -75,6 +75,7 @@ final class UploadJournal implements AutoCloseable {
     }
 
     void write(FileDescriptor descriptor) throws IOException {
+        FileAccess.dropInherited(file);
         Channels.newOutputStream(channel.truncate(0)).write(descriptor.encode());
     }
 

@@ -1,6 +1,5 @@
 package io.unibus.client.internal.file;
 
-import io.unibus.client.internal.state.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -8,8 +7,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.Set;
 
@@ -19,7 +16,7 @@ final class WorkFiles {
     private WorkFiles() {}
 
     /** Opens or creates a file, and locks it until it is closed; empty if another transfer has it. */
-    static Optional<FileChannel> lock(Path file, Optional<Set<PosixFilePermission>> mode) throws IOException {
+    static Optional<FileChannel> lock(Path file, FileAttribute<?>[] access) throws IOException {
         FileChannel channel = FileChannel.open(
                 file,
                 Set.of(
@@ -27,8 +24,7 @@ final class WorkFiles {
                         StandardOpenOption.READ,
                         StandardOpenOption.WRITE,
                         LinkOption.NOFOLLOW_LINKS),
-                mode.filter(given -> DurableFiles.isPosix(file)).map(PosixFilePermissions::asFileAttribute).stream()
-                        .toArray(FileAttribute<?>[]::new));
+                access);
         boolean isLocked = false;
         try {
             isLocked = channel.tryLock() != null;

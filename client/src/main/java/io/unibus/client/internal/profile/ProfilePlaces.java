@@ -2,6 +2,8 @@ package io.unibus.client.internal.profile;
 
 import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
+import io.unibus.client.internal.host.FileAccess;
+import io.unibus.client.internal.host.HostSystem;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.state.DurableFiles;
 import io.unibus.client.internal.text.EmptyVariable;
@@ -93,14 +95,14 @@ public record ProfilePlaces(Map<String, String> environment) {
      */
     public Path prepare(Path state) throws IOException {
         try {
-            ProfileFile.createParents(state);
+            DurableFiles.createParents(state);
             if (!Files.isWritable(Files.exists(state) ? state : state.resolveSibling("."))) {
                 throw new AccessDeniedException(state.toString());
             }
             return state;
         } catch (IOException e) {
             // What was verified earlier must not be given up in silence.
-            if (variable("XDG_STATE_HOME").isPresent() || Files.exists(state) || !DurableFiles.isPosix(state)) {
+            if (variable("XDG_STATE_HOME").isPresent() || Files.exists(state) || !FileAccess.hasModes(state)) {
                 throw e;
             }
             return temporary(String.valueOf(state.getFileName()));
@@ -112,7 +114,7 @@ public record ProfilePlaces(Map<String, String> environment) {
                 variable("TMPDIR").orElseGet(() -> System.getProperty("java.io.tmpdir")),
                 "unibus-state-" + HostUser.id());
         Path state = own.resolve(key);
-        ProfileFile.createParents(state);
+        DurableFiles.createParents(state);
         if (Files.isSymbolicLink(own)
                 || SecretFile.ownerOf(own) != HostUser.id()
                 || Files.getPosixFilePermissions(own).contains(PosixFilePermission.OTHERS_WRITE)) {
@@ -132,7 +134,9 @@ public record ProfilePlaces(Map<String, String> environment) {
 
     /** Prefers HOME, as other programs do. Java reports "?" for a user without an entry, as in containers. */
     private Path home() {
-        Path home = Path.of(variable("HOME").orElseGet(() -> System.getProperty("user.home", "")));
+        Path home = variable("HOME").map(Path::of)
+                .filter(named -> named.isAbsolute() || !HostSystem.isWindows()) // a Unix shell there may name no drive
+                .orElseGet(() -> Path.of(System.getProperty("user.home", "")));
         return home.isAbsolute() ? home : Path.of("/");
     }
 

@@ -8,10 +8,10 @@ import java.util.zip.CRC32;
 
 /** Stores the anchor of a saved reader in a file: its bytes, followed by their CRC-32. */
 final class AnchorFile {
-    private final AtomicFile file;
+    private final StateFile file;
 
     AnchorFile(Path path) {
-        this.file = new AtomicFile(path);
+        this.file = new StateFile(path);
     }
 
     /** Returns the anchor that was stored last; empty when there is none, or it is empty or damaged. */

@@ -1,15 +1,18 @@
 package io.unibus.client.internal.state;
 
+import io.unibus.client.internal.host.FileAccess;
+import io.unibus.client.internal.host.HostSystem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** Writes files so that they survive a loss of power once the call has returned. */
+/** Writes the files of a peer. Unless a method says otherwise, they survive a loss of power once it has returned. */
 public final class DurableFiles {
     private DurableFiles() {}
 
@@ -23,10 +26,80 @@ public final class DurableFiles {
 
     /** Replaces a file, which has either its old or its new content at any time. One writer at a time may call it. */
     public static void replace(Path file, byte[] bytes) throws IOException {
-        Path newFile = file.resolveSibling(file.getFileName() + ".new");
-        write(newFile, 0, bytes);
-        Files.move(newFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        Path draft = draftOf(file);
+        write(draft, 0, bytes);
+        HostSystem.current().rename(draft, file);
         forceName(file);
+    }
+
+    /** Replaces a file like {@link #replace}, but does not wait for the disk. A loss of power may undo or damage it. */
+    static void replaceUnforced(Path file, byte[] bytes) throws IOException {
+        HostSystem.current().rename(Files.write(draftOf(file), bytes), file);
+    }
+
+    private static Path draftOf(Path file) {
+        return file.resolveSibling(file.getFileName() + ".new");
+    }
+
+    /** Replaces a file with one that no other user can open at any time. Of several writers, the last one wins. */
+    public static void replacePrivate(Path file, byte[] bytes) throws IOException {
+        writePrivate(file, bytes, HostSystem.current()::rename);
+    }
+
+    /**
+     * Creates a file that no other user can open at any time, and of which no reader sees a part.
+     *
+     * @throws FileAlreadyExistsException when the file exists, which then is unchanged
+     */
+    public static void createPrivate(Path file, byte[] bytes) throws IOException {
+        if (Files.exists(file)) { // also in a directory that would refuse the draft
+            throw new FileAlreadyExistsException(file.toString());
+        }
+        writePrivate(file, bytes, DurableFiles::renameUnlessTaken);
+    }
+
+    private interface Rename {
+        void run(Path source, Path target) throws IOException;
+    }
+
+    private static void writePrivate(Path file, byte[] bytes, Rename rename) throws IOException {
+        Path draft = FileAccess.createTempFile(file.toAbsolutePath().resolveSibling("."), ".unibus-", ".new");
+        try {
+            write(draft, 0, bytes);
+            rename.run(draft, file);
+        } finally {
+            Files.deleteIfExists(draft);
+        }
+        forceName(file);
+    }
+
+    /**
+     * Renames a file, without forcing the name. It uses a link where it can, since a move checks the name only before it takes it.
+     *
+     * @throws FileAlreadyExistsException when the target exists
+     */
+    public static void renameUnlessTaken(Path source, Path target) throws IOException {
+        try {
+            Files.createLink(target, source);
+        } catch (FileAlreadyExistsException e) {
+            throw e;
+        } catch (FileSystemException | UnsupportedOperationException e) {
+            Files.move(source, target);
+        }
+        Files.deleteIfExists(source);
+    }
+
+    /** Creates the missing directories above a path, for their owner alone. */
+    public static void createParents(Path path) throws IOException {
+        Path parent = path.toAbsolutePath().getParent();
+        if (parent != null && !Files.isDirectory(parent)) {
+            try {
+                FileAccess.createDirectories(parent);
+            } catch (FileAlreadyExistsException e) {
+                throw new IOException(e.getFile() + " is not a directory", e);
+            }
+            forceName(parent);
+        }
     }
 
     private static void write(Path file, long offset, byte[] bytes) throws IOException {
@@ -43,7 +116,7 @@ public final class DurableFiles {
     /** Forces the name of a new file or directory to disk, on systems that need it. */
     public static void forceName(Path file) throws IOException {
         Path directory = file.toAbsolutePath().getParent();
-        if (directory != null && isPosix(directory) && Files.isReadable(directory)) {
+        if (directory != null && FileAccess.hasModes(directory) && Files.isReadable(directory)) {
             try (FileChannel opened = FileChannel.open(directory)) {
                 opened.force(true);
             }
@@ -60,7 +133,4 @@ public final class DurableFiles {
         return text.substring(0, text.lastIndexOf('\n', zero < 0 ? text.length() : zero) + 1);
     }
 
-    public static boolean isPosix(Path file) {
-        return file.getFileSystem().supportedFileAttributeViews().contains("posix");
-    }
 }

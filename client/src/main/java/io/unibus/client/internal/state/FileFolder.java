@@ -66,7 +66,7 @@ public final class FileFolder implements DocumentFolder {
 
     @Override
     public Optional<byte[]> read(String name) {
-        return new AtomicFile(fileOf(name)).read();
+        return new StateFile(fileOf(name)).read();
     }
 
     @Override

@@ -92,8 +92,8 @@ public final class FilePins implements ChainPins {
 
     @Override
     public void forget(RoomId room) {
-        locks.run(path(room), () -> new AtomicFile(path(room)).delete());
-        new AtomicFile(lostRemovalsPath(room)).delete();
+        locks.run(path(room), () -> new StateFile(path(room)).delete());
+        new StateFile(lostRemovalsPath(room)).delete();
         firstLinks.remove(path(room));
         unload(room);
     }

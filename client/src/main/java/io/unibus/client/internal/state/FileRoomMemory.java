@@ -81,8 +81,8 @@ public final class FileRoomMemory implements RoomMemory {
         readers.keySet().removeIf(isTheirs);
         try (Stream<Path> files = Files.list(rooms)) {
             files.filter(file -> isTheirs.test(file.getFileName().toString()))
-                    .map(AtomicFile::new)
-                    .forEach(AtomicFile::delete);
+                    .map(StateFile::new)
+                    .forEach(StateFile::delete);
         } catch (IOException | UncheckedIOException e) {
             throw new StateDirectoryException("cannot read " + rooms + ": " + e, e);
         }

@@ -70,7 +70,7 @@ final class JoinedFile {
     }
 
     private String lines() {
-        return new AtomicFile(path).read().map(DurableFiles::completeLines).orElse("");
+        return new StateFile(path).read().map(DurableFiles::completeLines).orElse("");
     }
 
     private static boolean contains(String lines, RoomId room) {

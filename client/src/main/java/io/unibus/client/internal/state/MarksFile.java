@@ -10,10 +10,10 @@ import java.util.Optional;
  * which then counts as missing.
  */
 final class MarksFile {
-    private final AtomicFile file;
+    private final StateFile file;
 
     MarksFile(Path path) {
-        this.file = new AtomicFile(path);
+        this.file = new StateFile(path);
     }
 
     /** Returns the marks that were stored last. */

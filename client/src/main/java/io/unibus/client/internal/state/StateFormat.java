@@ -11,11 +11,11 @@ public final class StateFormat {
     private static final StoredFormat FORMAT = new StoredFormat("state-directory", 1);
 
     private final Path directory;
-    private final AtomicFile file;
+    private final StateFile file;
 
     public StateFormat(Path directory) {
         this.directory = directory;
-        this.file = new AtomicFile(directory.resolve(StoredFormat.DIRECTORY_FILE));
+        this.file = new StateFile(directory.resolve(StoredFormat.DIRECTORY_FILE));
     }
 
     /** @throws StateDirectoryException when the directory has a newer or an unknown format */

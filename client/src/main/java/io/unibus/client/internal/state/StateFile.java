@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 
 /**
@@ -13,7 +12,7 @@ import java.util.Optional;
  * content. It is not forced to disk: after a loss of power it may have an earlier content, or a damaged one. One
  * writer at a time may use it.
  */
-record AtomicFile(Path path) {
+record StateFile(Path path) {
     /** Returns the content; empty when the file does not exist. */
     Optional<byte[]> read() {
         try {
@@ -26,10 +25,8 @@ record AtomicFile(Path path) {
     }
 
     void write(byte[] content) {
-        Path newFile = path.resolveSibling(path.getFileName() + ".new");
         try {
-            Files.write(newFile, content);
-            Files.move(newFile, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.replaceUnforced(path, content);
         } catch (IOException e) {
             throw new StateDirectoryException("cannot write " + path + ": " + e, e);
         }
