@@ -4,12 +4,14 @@ import io.unibus.client.CallException;
 import io.unibus.gateway.json.Json;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.RandomAccessFile;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 
 /**
  * A client's message after the {@link RootsFilter}. The server must not see its start before its end is checked. So a large message
@@ -35,40 +37,43 @@ public record ScreenedMessage(InputStream content, long length) implements Close
             byte[] screened = RootsFilter.apply(head);
             return new ScreenedMessage(new ByteArrayInputStream(screened), screened.length);
         }
-        RandomAccessFile file = openUnnamedFile();
+        FileChannel file = openUnnamedFile();
         try {
             for (byte[] piece = head; piece.length > 0; piece = source.readNBytes(PIECE_BYTES)) {
-                if (file.length() + piece.length > MAX_BYTES) {
+                if (file.size() + piece.length > MAX_BYTES) {
                     throw new RefusedMessageException(
                             Json.NULL, CallException.TOO_LARGE, "the message has more than 16 MiB");
                 }
-                file.write(piece);
+                Channels.newOutputStream(file).write(piece);
             }
             screen(file);
-            return new ScreenedMessage(Channels.newInputStream(file.getChannel()), file.length());
+            return new ScreenedMessage(Channels.newInputStream(file), file.size());
         } catch (IOException | RuntimeException e) {
             file.close();
             throw e;
         }
     }
 
-    private static RandomAccessFile openUnnamedFile() throws IOException {
-        Path path = Files.createTempFile("unibus-mcp", null);
-        try {
-            return new RandomAccessFile(path.toFile(), "rw");
-        } finally {
-            Files.delete(path);
-        }
+    /** Opens a file that Unix unlinks at once, and that Windows deletes with its last handle. */
+    private static FileChannel openUnnamedFile() throws IOException {
+        return FileChannel.open(Files.createTempFile("unibus-mcp", null),
+                StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
     }
 
-    private static void screen(RandomAccessFile file) throws IOException {
+    /** Filters the file. It moves pieces, since each thread keeps a native buffer as large as its largest read or write. */
+    private static void screen(FileChannel file) throws IOException {
         synchronized (HEAP) {
-            byte[] message = new byte[(int) file.length()];
-            file.seek(0);
-            file.readFully(message);
-            file.setLength(0);
-            file.write(RootsFilter.apply(message));
-            file.seek(0);
+            byte[] message = new byte[(int) file.size()];
+            DataInputStream in = new DataInputStream(Channels.newInputStream(file.position(0)));
+            for (int at = 0; at < message.length; at += PIECE_BYTES) {
+                in.readFully(message, at, Math.min(PIECE_BYTES, message.length - at));
+            }
+            byte[] screened = RootsFilter.apply(message);
+            OutputStream out = Channels.newOutputStream(file.truncate(0));
+            for (int at = 0; at < screened.length; at += PIECE_BYTES) {
+                out.write(screened, at, Math.min(PIECE_BYTES, screened.length - at));
+            }
+            file.position(0);
         }
     }
 

@@ -58,6 +58,9 @@ final class SharedNode {
     }
 
     private static Process launch() {
+        if (System.getProperty("os.name").startsWith("Windows")) {
+            throw new IllegalStateException("a test bus needs Linux or macOS: on Windows, run it in WSL");
+        }
         try (InputStream packed = SharedNode.class.getResourceAsStream("unibus.jar")) {
             if (packed == null) {
                 throw new IllegalStateException(

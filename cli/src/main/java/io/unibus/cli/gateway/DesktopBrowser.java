@@ -1,8 +1,10 @@
 package io.unibus.cli.gateway;
 
 import io.unibus.cli.program.ChildPrograms;
+import io.unibus.cli.program.Platform;
 import io.unibus.cli.terminal.TerminalProbe;
 import io.unibus.cli.terminal.UserLocale;
+import io.unibus.client.internal.host.FileAccess;
 import io.unibus.client.internal.text.TypedPath;
 import java.io.File;
 import java.io.IOException;
@@ -28,7 +30,7 @@ public final class DesktopBrowser {
      * one. Without a terminal nothing is opened, since a script wants the link for itself.
      */
     public static boolean open(String link) {
-        Optional<String> opener = opener();
+        Optional<String> opener = Platform.desktopOpener();
         if (opener.isEmpty() || !TerminalProbe.isTerminal(TerminalProbe.OUTPUT)) {
             return false;
         }
@@ -47,13 +49,13 @@ public final class DesktopBrowser {
     }
 
     /**
-     * Writes a page with mode 0600 that leads to a link. A browser that is a snap has a {@code /tmp} of its own, and may
+     * Writes a private page that leads to a link. A browser that is a snap has a {@code /tmp} of its own, and may
      * read only those files of the home directory that are not hidden.
      */
     static Path writeRedirect(Path home, String link) throws IOException {
         String target = link.replace("&", "&amp;").replace("\"", "&quot;");
         return Files.writeString(
-                Files.createTempFile(home.toAbsolutePath(), "unibus-link-", ".html"), """
+                FileAccess.createTempFile(home.toAbsolutePath(), "unibus-link-", ".html"), """
                 <!doctype html>
                 <meta charset="utf-8">
                 <meta http-equiv="refresh" content="0;url=%s">
@@ -68,11 +70,4 @@ public final class DesktopBrowser {
                 .execute(page::delete);
     }
 
-    private static Optional<String> opener() {
-        if (System.getProperty("os.name").startsWith("Mac")) {
-            return Optional.of("open").filter(local -> System.getenv("SSH_CONNECTION") == null);
-        }
-        boolean hasDesktop = System.getenv("DISPLAY") != null || System.getenv("WAYLAND_DISPLAY") != null;
-        return hasDesktop ? Optional.of("xdg-open") : Optional.empty();
-    }
 }

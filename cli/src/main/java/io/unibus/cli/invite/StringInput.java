@@ -29,6 +29,9 @@ final class StringInput {
         StringBuilder text = new StringBuilder();
         try {
             for (int next = input.read(); next >= 0 && text.length() < MAX_BYTES; next = input.read()) {
+                if (next == '\r' && prompt.isPresent()) { // a console of Windows sends it before each line feed
+                    continue;
+                }
                 boolean isEmptyLine = text.isEmpty() || text.charAt(text.length() - 1) == '\n';
                 text.append((char) next);
                 if (next != '\n') {

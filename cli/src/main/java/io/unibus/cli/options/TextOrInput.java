@@ -1,5 +1,6 @@
 package io.unibus.cli.options;
 
+import io.unibus.cli.program.ProcessArguments;
 import io.unibus.cli.terminal.InheritedInput;
 import java.util.List;
 import java.util.stream.Stream;
@@ -29,6 +30,9 @@ public final class TextOrInput {
 
     private static void check(ParseResult parsed, List<String> words) {
         CommandLine command = parsed.commandSpec().commandLine();
+        if (!words.isEmpty()) {
+            ProcessArguments.doubt().ifPresent(doubt -> warn(command, doubt));
+        }
         if (words.isEmpty()) {
             if (isSilentReader(parsed) && InheritedInput.hasBytes() && InheritedInput.isPartlyRead()) {
                 warn(command, "without TEXT, this takes the rest of standard input: in a loop, add </dev/null");

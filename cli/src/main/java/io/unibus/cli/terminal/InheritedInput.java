@@ -1,5 +1,6 @@
 package io.unibus.cli.terminal;
 
+import io.unibus.cli.program.Platform;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -21,7 +22,7 @@ public final class InheritedInput {
 
     /** Returns its length if it is a file, and 0 otherwise. */
     public static long length() {
-        return wasClosed() || !Files.isRegularFile(PATH) ? 0 : PATH.toFile().length();
+        return !Platform.isUnix() || wasClosed() || !Files.isRegularFile(PATH) ? 0 : PATH.toFile().length();
     }
 
     /** Returns whether a file or a pipe has bytes ready. Takes none of them. */
@@ -44,6 +45,9 @@ public final class InheritedInput {
 
     /** Returns whether it is a pipe that the parent does not read too, as the shell of a loop does. Only Linux tells that. */
     public static boolean isOwnPipe() {
+        if (!Platform.isUnix()) {
+            return false;
+        }
         long parent = ProcessHandle.current().parent().map(ProcessHandle::pid).orElse(0L);
         try {
             Path own = Files.readSymbolicLink(PATH);
@@ -57,7 +61,7 @@ public final class InheritedInput {
     /** Returns whether the process began without it. Then the JVM's own class library has taken the free descriptor. */
     private static boolean wasClosed() {
         try {
-            return Files.isSameFile(PATH, Path.of(System.getProperty("java.home"), "lib", "modules"));
+            return Platform.isUnix() && Files.isSameFile(PATH, Path.of(System.getProperty("java.home"), "lib", "modules"));
         } catch (IOException e) {
             return false;
         }

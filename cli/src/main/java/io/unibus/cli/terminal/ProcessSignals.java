@@ -1,5 +1,6 @@
 package io.unibus.cli.terminal;
 
+import io.unibus.cli.program.Platform;
 import java.lang.reflect.Proxy;
 import org.slf4j.LoggerFactory;
 
@@ -16,6 +17,9 @@ public final class ProcessSignals {
      * @param name without SIG, like {@code HUP}
      */
     public static void handle(String name, Runnable action) {
+        if (!Platform.hasSignal(name)) {
+            return;
+        }
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");

@@ -1,5 +1,7 @@
 package io.unibus.cli.terminal;
 
+import io.unibus.cli.program.Platform;
+import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +29,9 @@ public final class TerminalProbe {
 
     /** Returns whether a standard stream of this process is a terminal. */
     public static boolean isTerminal(int descriptor) {
-        return known.computeIfAbsent(descriptor, unknown -> probe(Path.of("/proc/self/fd"), unknown));
+        return known.computeIfAbsent(descriptor, unknown -> Platform.isUnix()
+                ? probe(Path.of("/proc/self/fd"), unknown)
+                : WindowsConsole.isAt(unknown) || (unknown != ERROR && hasConsole()));
     }
 
     /** Decides by the descriptor's link in a directory if that is conclusive, which saves starting a shell. */
@@ -63,9 +67,15 @@ public final class TerminalProbe {
         }
     }
 
-    @SuppressWarnings("SystemConsoleNull") // Java 22 to 24 always have a console, and then too much is escaped
+    /** Returns whether both input and output are a terminal. */
+    @SuppressWarnings("SystemConsoleNull") // Java 22 to 24 always have a console, and so it is asked too
     private static boolean hasConsole() {
-        return System.console() != null;
+        Console console = System.console();
+        try {
+            return console != null && Boolean.TRUE.equals(Console.class.getMethod("isTerminal").invoke(console));
+        } catch (ReflectiveOperationException beforeJava22) {
+            return true;
+        }
     }
 
     /** Returns whether standard output is a terminal with colours, and {@code NO_COLOR} is not set. */

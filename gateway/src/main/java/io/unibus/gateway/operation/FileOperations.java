@@ -15,6 +15,7 @@ import io.unibus.gateway.view.FileViews;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.JsonViews;
 import io.unibus.protocol.frame.MessageType;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -37,8 +38,6 @@ import java.util.function.Supplier;
 final class FileOperations {
 
     private static final int PART_BYTES = 256 << 10;
-
-    
 
     private FileOperations() {}
 
@@ -100,7 +99,7 @@ final class FileOperations {
         if (path.isPresent() && !request.session().outlet().mayNamePaths()) {
             throw GatewayException.invalidParams("only the program that has started the gateway may name a path");
         }
-        if (path.filter(text -> text.endsWith("/") && !Files.isDirectory(Path.of(text)))
+        if (path.filter(text -> (text.endsWith("/") || text.endsWith(File.separator)) && !Files.isDirectory(Path.of(text)))
                 .isPresent()) {
             throw new UncheckedIOException(new IOException(
                     path.get() + " ends in a slash, but there is no such directory: create it, or name a file"));

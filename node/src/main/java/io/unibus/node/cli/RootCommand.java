@@ -24,6 +24,7 @@ import io.unibus.cli.peer.SendCommand;
 import io.unibus.cli.port.PortCommand;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
+import io.unibus.cli.program.Platform;
 import io.unibus.cli.room.RoomCommand;
 import io.unibus.cli.sharedvalue.ValueCommand;
 import io.unibus.cli.terminal.PrintableText;
@@ -62,8 +63,10 @@ import io.unibus.store.errors.StoreMigratedException;
 import io.unibus.store.errors.StoreUnusableException;
 import io.unibus.store.snapshot.SnapshotException;
 import java.io.PrintWriter;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -129,6 +132,10 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
             HelpCommand.class,
             NodeCommand.class);
 
+    /** The commands that run a node, or work on its files. */
+    private static final Set<String> NODE_COMMANDS =
+            Set.of("node", "demo", "test-node", "init", "cluster-key", "snapshot", "migrate", "verify");
+
     @SuppressWarnings("UnusedVariable") // picocli sets it, and prints the version itself
     @Option(
             names = "--version",
@@ -182,12 +189,25 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
         unibus.setParameterExceptionHandler(RootCommand::reportUsage);
         unibus.setExecutionExceptionHandler((e, command, parsed) -> report(e, command));
         unibus.setExecutionStrategy(parsed -> {
+            requirePlatform(parsed);
             TextOrInput.check(parsed);
             return new CommandLine.RunLast().execute(parsed);
         });
         unibus.setUsageHelpAutoWidth(true);
         unibus.setExpandAtFiles(false); // or a message with @word would send the contents of that file
         return unibus;
+    }
+
+    private static void requirePlatform(CommandLine.ParseResult parsed) {
+        List<CommandLine> named = parsed.asCommandLineList();
+        String name = named.size() > 1 ? named.get(1).getCommandName() : "";
+        if (NODE_COMMANDS.contains(name) && named.stream().noneMatch(CommandLine::isUsageHelpRequested)) {
+            try {
+                Platform.requireUnix("`unibus " + name + "`");
+            } catch (FatalException e) {
+                throw new CommandLine.ExecutionException(named.get(1), e.getMessage(), e);
+            }
+        }
     }
 
     private static int reportUsage(CommandLine.ParameterException e, String[] args) {
@@ -227,6 +247,9 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
             command.getErr().println(PrintableText.of("unibus: " + call.getMessage() + " (" + call.code() + ")"));
         } else if (e instanceof ClientException) { // may repeat what a node or a peer has sent
             command.getErr().println(PrintableText.of("unibus: " + e.getMessage()));
+        } else if (e instanceof InvalidPathException path) {
+            command.getErr().println(PrintableText.of("unibus: no file can have the name '" + TokenText.redact(path.getInput())
+                    + "' on this system (" + path.getReason() + "): give another one"));
         } else if (hasReadableMessage(e)) {
             command.getErr().println("unibus: " + e.getMessage());
         } else {
@@ -257,7 +280,7 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
                 default -> ExitCode.UNEXPECTED; // the handler may have run, so trying again could do it twice
             };
         }
-        if (e instanceof MalformedException) {
+        if (e instanceof MalformedException || e instanceof InvalidPathException) {
             return ExitCode.USAGE;
         }
         if (e instanceof OutcomeUnknownException || e instanceof io.unibus.store.errors.OutcomeUnknownException) {

@@ -4,7 +4,9 @@ import io.unibus.cli.options.BaseCommand;
 import io.unibus.cli.options.JsonOption;
 import io.unibus.cli.program.Version;
 import io.unibus.embeddednats.NatsBinary;
+import io.unibus.embeddednats.NatsServerException;
 import io.unibus.protocol.JsonWriter;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +33,7 @@ final class VersionCommand extends BaseCommand {
                 fields -> {
                     fields.field("unibus", Version.current());
                     Version.commit().ifPresent(commit -> fields.field("commit", commit));
-                    fields.field("nats_server", NatsBinary.bundled().version());
+                    serverVersion().ifPresent(version -> fields.field("nats_server", version));
                     fields.field("java", Runtime.version().toString());
                     if (verbose) {
                         fields.array("bundled", NatsBinary.platforms(), VersionCommand::writeServer);
@@ -57,9 +59,18 @@ final class VersionCommand extends BaseCommand {
         }
     }
 
+    /** Returns empty if the jar has no server for this machine. A peer needs none. */
+    private static Optional<String> serverVersion() {
+        try {
+            return Optional.of(NatsBinary.bundled().version());
+        } catch (NatsServerException e) {
+            return Optional.empty();
+        }
+    }
+
     private static String line() {
-        return "unibus " + Version.current() + " (nats-server "
-                + NatsBinary.bundled().version() + ", Java " + Runtime.version()
+        return "unibus " + Version.current() + " ("
+                + serverVersion().map(version -> "nats-server " + version).orElse("no nats-server for this platform") + ", Java " + Runtime.version()
                 + Version.commit().map(commit -> ", commit " + commit).orElse("") + ")";
     }
 

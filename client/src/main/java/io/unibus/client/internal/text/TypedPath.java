@@ -19,8 +19,9 @@ public final class TypedPath {
      * @throws UnclearTextException for {@code ~user} and other variables, or when there is no home directory
      */
     public static String expand(String path, Map<String, String> environment) throws UnclearTextException {
-        boolean isInHome = HOME.matcher(path).matches();
-        String rest = isInHome ? path.replaceFirst("^[^/]*", "") : path;
+        String slashed = path.replace(File.separatorChar, '/');
+        boolean isInHome = HOME.matcher(slashed).matches();
+        String rest = isInHome ? slashed.replaceFirst("^[^/]*", "") : path;
         if (FOR_A_SHELL.matcher(rest).find()) {
             throw new UnclearTextException("only ~/ and $HOME/ are expanded, at the start: write the whole path");
         }
@@ -29,7 +30,7 @@ public final class TypedPath {
 
     /** Returns whether a path ends in a slash, which a {@code Path} would drop, and names no directory. */
     public static boolean isMissingDirectory(String path) {
-        return path.endsWith("/") && !new File(path).isDirectory();
+        return (path.endsWith("/") || path.endsWith(File.separator)) && !new File(path).isDirectory();
     }
 
     public static String explainSlash(String path) {
