@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
@@ -47,6 +48,7 @@ final class PositionFile implements PositionStore {
     static PositionFile open(Path directory, String reader, Runnable onClose) {
         Path path = directory.resolve(reader + ".position");
         try {
+            requireSameCase(path);
             return new PositionFile(
                     path,
                     FileChannel.open(
@@ -55,6 +57,16 @@ final class PositionFile implements PositionStore {
                     onClose);
         } catch (IOException e) {
             throw new StateDirectoryException("cannot open " + path + ": " + e, e);
+        }
+    }
+
+    /** Keeps two readers from sharing a position where the file system ignores case, as on Windows and macOS. */
+    private static void requireSameCase(Path path) throws IOException {
+        String asked = String.valueOf(path.getFileName());
+        String found = Files.exists(path) ? String.valueOf(path.toRealPath().getFileName()) : asked;
+        if (!found.equals(asked) && found.equalsIgnoreCase(asked)) {
+            throw new StateDirectoryException("this file system takes " + path + " for " + found
+                    + ": give the saved position a name that differs in more than case");
         }
     }
 
