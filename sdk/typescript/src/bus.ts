@@ -3,7 +3,8 @@ import { GatewayError, UnibusError } from './errors.js';
 import { Gateway, type Hello } from './gateway.js';
 import type { Hook } from './hook.js';
 import { namedIdentity } from './identity.js';
-import { type Environment, withPipedProfile } from './pipe.js';
+import { withPipedProfile } from './pipe.js';
+import { type Environment, requirePosix, STOP_SIGNAL } from './platform.js';
 import { GatewayProcess } from './process.js';
 import { keepRunning } from './restarts.js';
 import { type Policy, Room } from './room.js';
@@ -86,6 +87,7 @@ export async function connect(options: ConnectOptions = {}): Promise<Bus> {
 async function sharedGateway(options: ConnectOptions, env: Environment): Promise<(() => Transport) | undefined> {
   const flags = flagsOf(options);
   if (!env.UNIBUS_GATEWAY || flags.some((flag) => /^--(profile|identity)(=|$)/.test(flag))) return undefined;
+  requirePosix('bad-options', 'UNIBUS_GATEWAY', 'unset it to get a private gateway');
   if (flags.length > 0) {
     const advice = "give that to 'unibus gateway', or name a profile to get a private gateway";
     throw new UnibusError('bad-options', `Cannot set ${flags[0]?.split('=')[0]} for the shared gateway in UNIBUS_GATEWAY: ${advice}`);
@@ -188,6 +190,7 @@ export class Bus implements AsyncDisposable {
    * Waits until the bus is closed, which aborting the signal does. Rejects if the gateway dies, and no other follows.
    * If the last service ends with an error such as `removed`, this rejects with it once no handler runs and no stream listens.
    * With `drainMs`, SIGTERM and SIGINT close the bus too, and closing gives running handlers that time. A second SIGINT ends the program.
+   * On Windows, Ctrl-Break takes the place of SIGTERM.
    */
   async run({ signal, drainMs }: Abortable & { drainMs?: number | undefined } = {}): Promise<void> {
     const close = () => void this.close();
@@ -195,7 +198,7 @@ export class Bus implements AsyncDisposable {
       if (!(drainMs >= 0)) throw new RangeError(`The option drainMs must be 0 or more milliseconds, not ${drainMs}`);
       this.#graceMs = drainMs;
       // SIGTERM may come twice: from the service manager, and from a parent that passes it on.
-      process.on('SIGTERM', close).once('SIGINT', close);
+      process.on(STOP_SIGNAL, close).once('SIGINT', close);
     }
     const stopListening = onAbort(signal, close);
     const failed = deferred();
@@ -205,7 +208,7 @@ export class Bus implements AsyncDisposable {
     } finally {
       stopWatching();
       stopListening();
-      process.off('SIGTERM', close).off('SIGINT', close);
+      process.off(STOP_SIGNAL, close).off('SIGINT', close);
     }
   }
 

@@ -5,6 +5,7 @@ import { basename, join, resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import type { Gateway } from './gateway.js';
+import { DIRECTORY_ENDING } from './platform.js';
 import { RequestedStream } from './streams.js';
 import type { Abortable, Content, ListFilesOptions, PutOptions, StoredFile } from './types.js';
 import { ignore } from './waiting.js';
@@ -59,7 +60,7 @@ export function filesOf(gateway: Gateway, room: string): Files {
 
 /** Resolves a path here, since the gateway does not follow this program's directory. A final slash stays. */
 export function absolute(path: string | URL): string {
-  return path instanceof URL ? fileURLToPath(path) : resolve(path) + (/\/\.?$/.test(path) ? '/' : '');
+  return path instanceof URL ? fileURLToPath(path) : resolve(path) + (DIRECTORY_ENDING.test(path) ? '/' : '');
 }
 
 /** Temporary files, which {@link withCopies} removes. */

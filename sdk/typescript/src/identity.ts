@@ -6,7 +6,8 @@ import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import { inflateSync } from 'node:zlib';
 import { UnibusError } from './errors.js';
-import { type Environment, isPipe, readPipe } from './pipe.js';
+import { isPipe, readPipe } from './pipe.js';
+import type { Environment } from './platform.js';
 
 const MAX_BYTES = 1 << 20;
 const SECRET = 'UNIBUS_PROFILE_SECRET';

@@ -3,14 +3,13 @@
 import { constants, existsSync, openSync, statSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { UnibusError } from './errors.js';
+import { type Environment, HAS_FIFOS } from './platform.js';
 import type { Abortable } from './types.js';
 import { onAbort } from './waiting.js';
 
 const TIMEOUT_MS = 30_000;
 /** Linux allows a variable 128 KiB. */
 const MAX_BYTES = 100_000;
-
-export type Environment = Record<string, string | undefined>;
 
 /** Gives the environment that holds the chosen profile, if that comes from a pipe. */
 export async function withPipedProfile(
@@ -30,7 +29,7 @@ export async function withPipedProfile(
 
 /** Leaves it to the gateway to refuse a pipe into which all users can write. */
 export function isPipe(profile: string): boolean {
-  if (!/[/.]/.test(profile) || !existsSync(profile)) return false;
+  if (!HAS_FIFOS || !/[/.]/.test(profile) || !existsSync(profile)) return false;
   const status = statSync(profile);
   return status.isFIFO() && !(status.mode & constants.S_IWOTH);
 }

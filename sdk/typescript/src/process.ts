@@ -1,7 +1,6 @@
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { GatewayError } from './errors.js';
+import { spawnApart } from './platform.js';
 import { EXIT_MS, readLines, type Transport } from './transport.js';
 import { deferred, ignore, settled } from './waiting.js';
 
@@ -14,14 +13,6 @@ export interface Launch {
   args: readonly string[];
   env: Record<string, string | undefined>;
   log(line: string): void;
-}
-
-/** Returns the command of the bundled package in place of the plain name `unibus`, and any other name or path as it is. */
-export function locate(executable: string): string {
-  const here: string | undefined = import.meta.url; // a bundler that writes CommonJS leaves none
-  if (executable !== 'unibus' || !here?.startsWith('file:')) return executable;
-  const bundled = fileURLToPath(new URL('../bundle/bin/unibus', here));
-  return existsSync(bundled) ? bundled : executable;
 }
 
 /** The child process, as lines in and out. It ends with its input, and so with this program, however that ends. */
@@ -40,11 +31,15 @@ export class GatewayProcess implements Transport {
   start(onLine: (line: string) => void, waitForNodeMs: number): void {
     const { executable, args, env, log } = this.#launch;
     const patience = waitForNodeMs > 0 ? [`--wait-for-node=${Math.ceil(waitForNodeMs / 1000)}s`] : [];
-    // Detached, so that Ctrl-C reaches only the program, which may still want the bus while it shuts down.
-    const child = spawn(locate(executable), ['gateway', '--stdio', ...args, ...patience], {
-      env: { ...env, GATEWAY_IGNORE_SIGNALS: '1' },
-      detached: true,
-    });
+    let child: ChildProcessWithoutNullStreams;
+    try {
+      child = spawnApart(executable, ['gateway', '--stdio', ...args, ...patience], { ...env, GATEWAY_IGNORE_SIGNALS: '1' });
+    } catch (cause) {
+      // Node.js throws some failures of the system, such as that of a batch file, and emits the others.
+      if (!(cause instanceof Error && 'syscall' in cause)) throw cause;
+      this.#ended.resolve(missing(executable, cause));
+      return;
+    }
     this.#child = child;
     child.on('error', (cause) => this.#ended.resolve(missing(executable, cause)));
     if (child.pid === undefined) return;

@@ -188,7 +188,7 @@ class Bus:
         If the last service ends with an error such as ``removed``, this raises it once no handler runs and no stream listens.
 
         With `drain`, SIGTERM closes the bus: its services take nothing new, and running handlers get that many seconds.
-        This needs the main thread. A further SIGTERM changes nothing.
+        This needs the main thread. A further SIGTERM changes nothing. On Windows, Ctrl-Break takes its place.
         """
         if drain is None:
             await self._link.until_closed()

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import asyncio
 import copy
-import os
 import weakref
 from collections import deque
 from collections.abc import Callable
 
 from ._errors import UnibusError
+from ._platform import at_fork
 from ._wire import Json
 
 
@@ -38,7 +38,7 @@ def _mark_forked() -> None:
         home.forked = True
 
 
-os.register_at_fork(after_in_child=_mark_forked)
+at_fork(after_in_child=_mark_forked)
 
 
 class Exchange:

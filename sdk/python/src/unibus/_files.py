@@ -12,6 +12,7 @@ from typing import IO
 
 from . import _wire
 from ._connection import Link
+from ._platform import DIRECTORY_ENDINGS
 from ._streams import Stream
 from ._values import StoredFile
 from ._wire import Json
@@ -78,7 +79,7 @@ class Files:
 
 def absolute(path: str | os.PathLike[str]) -> str:
     """Resolves a path here, since the gateway does not follow this program's directory. A final slash stays."""
-    return str(Path(path).absolute()) + ("/" if os.fspath(path).endswith(("/", "/.")) else "")
+    return str(Path(path).absolute()) + ("/" if os.fspath(path).endswith(DIRECTORY_ENDINGS) else "")
 
 
 class Copies(contextlib.ExitStack):

@@ -9,6 +9,7 @@ import stat
 from collections.abc import Sequence
 
 from ._errors import UnibusError
+from ._platform import LOOPS_HAVE_PIPES, command_line
 
 SECRET_VARIABLE = "UNIBUS_PROFILE_SECRET"
 
@@ -39,12 +40,12 @@ class Launch:
         if wait_for_node:
             named["wait-for-node"] = f"{math.ceil(wait_for_node)}s"
         given = [f"--{name}={value}" for name, value in named.items()]
-        return [self._executable, "gateway", "--stdio", *given, *self._options], environment
+        return command_line(self._executable, "gateway", "--stdio", *given, *self._options), environment
 
 
 def is_pipe(profile: str) -> bool:
     """Leaves it to the gateway to refuse a pipe into which all users can write."""
-    mode = os.stat(profile).st_mode if ("/" in profile or "." in profile) and os.path.exists(profile) else 0
+    mode = os.stat(profile).st_mode if LOOPS_HAVE_PIPES and ("/" in profile or "." in profile) and os.path.exists(profile) else 0
     return stat.S_ISFIFO(mode) and not mode & stat.S_IWOTH
 
 

@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import io
 import logging
 import os
-import signal
 import subprocess
 from collections import deque
 from collections.abc import Callable
@@ -15,18 +13,14 @@ from typing import cast
 
 from ._errors import GatewayError
 from ._launch import Launch
+from ._platform import LOOPS_HAVE_PIPES, kill_tree
+from ._threaded_child import ThreadedChild
 from ._transport import EXIT_SECONDS, Transport, keep_from_children, whole_lines
 
 _log = logging.getLogger("unibus.gateway")
 
 _LAST_WORDS_SECONDS = 0.2
 _STDOUT, _STDERR = 1, 2
-_BUNDLED = os.path.abspath(os.path.join(__file__, "../../unibus_bundle/bin/unibus"))
-
-
-def locate(executable: str) -> str:
-    """Returns the command of the bundled wheel in place of the plain name ``unibus``, and any other name or path as it is."""
-    return _BUNDLED if executable == "unibus" and os.path.exists(_BUNDLED) else executable
 
 
 class GatewayProcess(Transport, asyncio.SubprocessProtocol):
@@ -43,7 +37,21 @@ class GatewayProcess(Transport, asyncio.SubprocessProtocol):
 
     async def start(self, wait_for_node: float) -> None:
         command, environment = await self._launch.prepare(wait_for_node)
-        command = [locate(command[0]), *command[1:]]
+        try:
+            if LOOPS_HAVE_PIPES:
+                await self._start_on_loop(command, environment)
+            else:
+                self._input = ThreadedChild(self, command, environment).input
+        except OSError as error:
+            raise GatewayError(
+                "gateway-missing",
+                f"cannot run {command[0]!r}: {error.strerror}. This package needs the command `unibus`: install the bundled wheel, "
+                "which contains it, or another package (docs/operation/install.md). "
+                "Put it on the PATH, or give connect(executable=...) its path",
+            ) from None
+        self._flush()
+
+    async def _start_on_loop(self, command: list[str], environment: dict[str, str]) -> None:
         theirs, ours = os.pipe()
         pipe = io.FileIO(ours, "w")
         keep_from_children(pipe)
@@ -59,14 +67,6 @@ class GatewayProcess(Transport, asyncio.SubprocessProtocol):
                 start_new_session=True,
                 env=environment,
             )
-            self._flush()
-        except OSError as error:
-            raise GatewayError(
-                "gateway-missing",
-                f"cannot run {command[0]!r}: {error.strerror}. This package needs the command `unibus`: install the bundled wheel, "
-                "which contains it, or another package (docs/operation/install.md). "
-                "Put it on the PATH, or give connect(executable=...) its path",
-            ) from None
         finally:
             os.close(theirs)
 
@@ -83,8 +83,7 @@ class GatewayProcess(Transport, asyncio.SubprocessProtocol):
 
     def kill(self) -> None:
         if self._child and not self._exited.is_set():
-            with contextlib.suppress(ProcessLookupError, PermissionError):
-                os.killpg(self._child.get_pid(), signal.SIGKILL)  # the group, since `executable` may be a script around it
+            kill_tree(self._child.get_pid())
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         self._child = cast("asyncio.SubprocessTransport", transport)

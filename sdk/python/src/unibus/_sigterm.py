@@ -1,12 +1,13 @@
-"""Shares SIGTERM among the buses that drain on it."""
+"""Shares SIGTERM, or Ctrl-Break on Windows, among the buses that drain on it."""
 
 from __future__ import annotations
 
 import contextlib
-import os
 import signal
 import threading
 from collections.abc import Callable, Iterator
+
+from ._platform import STOP_SIGNAL, at_fork
 
 _listeners: list[Callable[[], object]] = []
 _installation = contextlib.ExitStack()
@@ -20,7 +21,7 @@ def on_sigterm(listener: Callable[[], object]) -> Iterator[None]:
         raise RuntimeError("only the main thread gets signals: call run(drain=...) there, or close the bus with a `grace` yourself")
     _listeners.append(listener)
     if len(_listeners) == 1:
-        _installation.callback(signal.signal, signal.SIGTERM, signal.signal(signal.SIGTERM, _notify) or signal.SIG_DFL)
+        _installation.callback(signal.signal, STOP_SIGNAL, signal.signal(STOP_SIGNAL, _notify) or signal.SIG_DFL)
     try:
         yield
     finally:
@@ -37,12 +38,12 @@ def _notify(number: int, frame: object) -> None:
 
 def _hold_back() -> None:
     """Blocks SIGTERM across a fork. Python would discard one that reaches the child before it has its own handler."""
-    _forking.has_blocked = bool(_listeners) and signal.SIGTERM not in signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGTERM})
+    _forking.has_blocked = bool(_listeners) and STOP_SIGNAL not in signal.pthread_sigmask(signal.SIG_BLOCK, {STOP_SIGNAL})
 
 
 def _let_through() -> None:
     if getattr(_forking, "has_blocked", False):
-        signal.pthread_sigmask(signal.SIG_UNBLOCK, {signal.SIGTERM})
+        signal.pthread_sigmask(signal.SIG_UNBLOCK, {STOP_SIGNAL})
 
 
 def _forget() -> None:
@@ -52,4 +53,4 @@ def _forget() -> None:
     _let_through()
 
 
-os.register_at_fork(before=_hold_back, after_in_parent=_let_through, after_in_child=_forget)
+at_fork(before=_hold_back, after_in_parent=_let_through, after_in_child=_forget)

@@ -11,6 +11,7 @@ from collections.abc import Callable, Mapping, Sequence
 from . import _wire
 from ._errors import GatewayError, UnibusError
 from ._identity import naming_variable, seed_digest
+from ._platform import require_posix
 from ._transport import EXIT_SECONDS, Transport, keep_from_children, whole_lines
 from ._wire import Json
 
@@ -35,6 +36,7 @@ class SharedGateway:
         flags = {f"--{name}" for name in named} | {str(each).partition("=")[0] for each in options}
         if not os.environ.get("UNIBUS_GATEWAY") or flags & {"--profile", "--identity"}:
             return None
+        require_posix("bad-options", "UNIBUS_GATEWAY", "unset it to get a private gateway")
         if flags:
             raise UnibusError(
                 "bad-options",

@@ -10,6 +10,7 @@ import socket
 from collections.abc import Callable
 
 from ._errors import GatewayError
+from ._platform import at_fork
 from ._wire import Json
 
 EXIT_SECONDS = 15.0  # the gateway promises 10
@@ -35,7 +36,7 @@ def _disown_inputs() -> None:
     _inputs.clear()
 
 
-os.register_at_fork(after_in_child=_disown_inputs)
+at_fork(after_in_child=_disown_inputs)
 
 
 def whole_lines(partial: bytearray, data: bytes) -> list[bytes]:

@@ -1,9 +1,9 @@
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import type { Socket } from 'node:net';
 import process from 'node:process';
 import { createInterface } from 'node:readline';
 import { UnibusError } from '../errors.js';
-import { locate } from '../process.js';
+import { requirePosix, spawnApart } from '../platform.js';
 import { type Deferred, deferred, ignore, settled } from '../waiting.js';
 
 /** In a checkout, the first start builds the jar. */
@@ -13,7 +13,8 @@ const EXIT_MS = 20_000;
 const nodes = new Map<string, SharedNode>();
 
 /** Sends a request to the node of this process, which it starts if none runs, and returns the result. */
-export function ask(executable: string, request: string): Promise<string> {
+export async function ask(executable: string, request: string): Promise<string> {
+  requirePosix('test-node', 'A test bus', 'use the fakes');
   let node = nodes.get(executable);
   if (!node?.isRunning) {
     node = new SharedNode(executable);
@@ -33,7 +34,7 @@ class SharedNode {
   #failure: UnibusError | undefined;
 
   constructor(executable: string) {
-    const child = spawn(locate(executable), ['test-node'], { detached: true, env: { ...process.env, UNIBUS_PROFILE_SECRET: undefined } });
+    const child = spawnApart(executable, ['test-node'], { ...process.env, UNIBUS_PROFILE_SECRET: undefined });
     this.#child = child;
     this.#ready = this.#answer();
     this.#ready.catch(() => this.#stop('The test node did not start'));

@@ -5,13 +5,13 @@ from __future__ import annotations
 import asyncio
 import atexit
 import contextvars
-import os
 import threading
 from collections.abc import Awaitable, Callable
 from typing import TypeVar
 
 from .._connection import Connection, Settings
 from .._errors import GatewayError
+from .._platform import at_fork
 from .._services import GRACE_SECONDS
 from .._wire import Json
 from ._green import new_loop
@@ -27,7 +27,7 @@ class _LoopThread:
 
     def __init__(self) -> None:
         self._forget()
-        os.register_at_fork(after_in_child=self._forget)
+        at_fork(after_in_child=self._forget)
 
     def loop(self) -> asyncio.AbstractEventLoop:
         with self._lock:

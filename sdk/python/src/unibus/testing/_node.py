@@ -7,14 +7,13 @@ import contextlib
 import io
 import os
 import re
-import signal
 import subprocess
 import threading
 from typing import cast
 
 from .._errors import UnibusError
 from .._launch import SECRET_VARIABLE
-from .._process import locate
+from .._platform import command_line, kill_tree, require_posix
 from .._transport import keep_from_children
 
 _ANSWER_SECONDS = 300  # in a checkout, the first start builds the jar
@@ -26,24 +25,25 @@ _nodes: dict[tuple[int, str], _Node] = {}
 
 def ask(executable: str, request: str) -> str:
     """Sends a request to the node of this process, which it starts if none runs, and returns the result."""
+    require_posix("test-node", "a test bus", "use the fakes")
     key = os.getpid(), executable
     with _lock:
         if key not in _nodes or not _nodes[key].is_running():
-            _nodes[key] = _Node(locate(executable))
+            _nodes[key] = _Node(command_line(executable, "test-node"))
         return _nodes[key].ask(request)
 
 
 class _Node:
-    def __init__(self, executable: str) -> None:
+    def __init__(self, command: list[str]) -> None:
         pipe = subprocess.PIPE
         env = {name: value for name, value in os.environ.items() if name != SECRET_VARIABLE}
         try:
             self._process = subprocess.Popen(
-                [executable, "test-node"], bufsize=0, stdin=pipe, stdout=pipe, stderr=subprocess.STDOUT, start_new_session=True, env=env
+                command, bufsize=0, stdin=pipe, stdout=pipe, stderr=subprocess.STDOUT, start_new_session=True, env=env
             )
         except OSError as error:
             advice = "Install unibus (docs/operation/install.md) and put it on the PATH, or give TestBus(executable=...) its path"
-            raise UnibusError("test-node", f"cannot run {executable!r}: {error.strerror}. {advice}") from None
+            raise UnibusError("test-node", f"cannot run {command[0]!r}: {error.strerror}. {advice}") from None
         self._input = cast("io.FileIO", self._process.stdin)
         self._output = cast("io.FileIO", self._process.stdout)
         keep_from_children(self._input)
@@ -95,5 +95,4 @@ class _Node:
         self._output.close()
 
     def _kill(self) -> None:
-        with contextlib.suppress(ProcessLookupError):
-            os.killpg(self._process.pid, signal.SIGKILL)
+        kill_tree(self._process.pid)

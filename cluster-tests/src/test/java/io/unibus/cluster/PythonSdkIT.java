@@ -24,6 +24,7 @@ final class PythonSdkIT {
             "test_gateway",
             "test_hook",
             "test_package",
+            "test_platform",
             "test_questions",
             "test_queues",
             "test_rooms",
