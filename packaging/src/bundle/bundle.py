@@ -1,4 +1,7 @@
-"""Writes the small wheel, and the bundles: a tarball, a wheel and an npm package that contain the jar and a Java runtime."""
+"""Writes the small wheel, and the bundles: a tarball, a wheel and an npm package that contain the jar and a Java runtime.
+
+With a JDK for Windows, it writes only the bundled wheel and npm package. That works on each system.
+"""
 
 import argparse
 import json
@@ -12,9 +15,10 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from platform_tag import platform_tag
+from platform_tag import platform_tag, windows_cpu
 
 _HERE = Path(__file__).resolve().parent
+_WINDOWS_SOURCE = _HERE.parent / "windows"
 _PYTHON_SOURCE = _HERE.parents[2] / "sdk/python"
 _JAR_TIME = 1577836800  # as in bin/unibus
 _MODULES = [
@@ -30,7 +34,7 @@ _MODULES = [
     "jdk.security.auth",
     "jdk.unsupported",
 ]
-_COMMAND_FILES = ["bin/unibus", "lib", "runtime", "LICENSE", "NOTICE"]
+_COMMON_FILES = ["lib", "runtime", "LICENSE", "NOTICE"]
 _SYSTEM = platform.system().lower()
 _NPM_CPU = {"x86_64": "x64", "aarch64": "arm64"}.get(platform.machine(), platform.machine())
 
@@ -41,25 +45,51 @@ def main() -> None:
     parser.add_argument("tarball", type=Path, help="the small tarball")
     parser.add_argument("npm", type=Path, help="the small npm package")
     parser.add_argument("output", type=Path, help="an existing directory")
+    parser.add_argument("--linker", type=Path, help="for a JDK of another system: a JDK of this one with the same major version")
     args = parser.parse_args()
     os.umask(0o022)
-    with tempfile.TemporaryDirectory() as directory, ThreadPoolExecutor() as pool:
+    with tempfile.TemporaryDirectory() as directory:
         work = Path(directory)
-        _build_wheel(_copy_python_source(work / "small"), args.output)
-        home = _unpack(args.tarball, work / "tarball")
-        link_runtime(args.jdk, work / "runtime")
-        record_cache(home, work / "runtime")
-        shutil.copytree(work / "runtime", home / "runtime")  # resolves the links among its licences, which npm would drop
+        home, npm = _unpack(args.tarball, work / "tarball"), _unpack(args.npm, work / "npm")
+        link_runtime(args.jdk, work / "runtime", args.linker)
+        (_bundle_for_windows if _is_for_windows(args.jdk) else _bundle_for_posix)(work, home, npm, args.output)
+
+
+def _bundle_for_posix(work: Path, home: Path, npm: Path, output: Path) -> None:
+    _build_wheel(_copy_python_source(work / "small"), output)
+    record_cache(home, work / "runtime")
+    shutil.copytree(work / "runtime", home / "runtime")  # resolves the links among its licences, which npm would drop
+    wheel = _copy_python_source(work / "wheel")
+    _copy(home, ["bin/unibus"], wheel / "src/unibus_bundle")
+    tag = platform_tag(home / "runtime", home / "lib/unibus.jar")
+    with ThreadPoolExecutor() as pool:
         for packing in [
-            pool.submit(_pack, home, args.output / f"{home.name}-{_SYSTEM}-{platform.machine()}.tar.gz"),
-            pool.submit(_bundle_wheel, home, _copy_python_source(work / "wheel"), args.output),
-            pool.submit(_bundle_npm, home, _unpack(args.npm, work / "npm"), args.output),
+            pool.submit(_pack, home, output / f"{home.name}-{_SYSTEM}-{platform.machine()}.tar.gz"),
+            pool.submit(_bundle_wheel, home, wheel, _HERE / "command.py", tag, output),
+            pool.submit(_bundle_npm, home, npm, home / "bin/unibus", _SYSTEM, _NPM_CPU, output),
         ]:
             packing.result()
 
 
-def link_runtime(jdk: Path, runtime: Path) -> None:
-    _run(jdk / "bin/jlink", "--add-modules", ",".join(_MODULES), "--no-header-files", "--no-man-pages", "--output", runtime)
+def _bundle_for_windows(work: Path, home: Path, npm: Path, output: Path) -> None:
+    java = work / "runtime/bin/java.exe"
+    if _SYSTEM == "windows":
+        _run(java, "-Xshare:dump", "-Xlog:disable")
+    shutil.copytree(work / "runtime", home / "runtime", copy_function=shutil.copyfile)  # Windows cannot delete read-only files
+    shutil.copy(_WINDOWS_SOURCE / "java.options", home / "lib")
+    cpu = windows_cpu(java)
+    _bundle_wheel(home, _copy_python_source(work / "wheel"), _WINDOWS_SOURCE / "command.py", f"win_{cpu}", output)
+    _bundle_npm(home, npm, _WINDOWS_SOURCE / "unibus.mjs", "win32", {"amd64": "x64"}.get(cpu, cpu), output)
+
+
+def _is_for_windows(jdk: Path) -> bool:
+    return (jdk / "bin/java.exe").exists()
+
+
+def link_runtime(jdk: Path, runtime: Path, linker: Path | None = None) -> None:
+    jlink: list[str | Path] = [linker / "bin/jlink", "--module-path", jdk / "jmods"] if linker else [jdk / "bin/jlink"]
+    modules = [*_MODULES, "jdk.crypto.mscapi"] if _is_for_windows(jdk) else _MODULES
+    _run(*jlink, "--add-modules", ",".join(modules), "--no-header-files", "--no-man-pages", "--output", runtime)
     shutil.copy(jdk / "release", runtime / "legal/release")  # names the vendor and the sources
     if (jdk / "NOTICE").exists():
         shutil.copy(jdk / "NOTICE", runtime / "legal")
@@ -88,15 +118,15 @@ def _copy_python_source(project: Path) -> Path:
     return project
 
 
-def _bundle_wheel(home: Path, project: Path, output: Path) -> None:
+def _bundle_wheel(home: Path, project: Path, command: Path, tag: str, output: Path) -> None:
     package = project / "src/unibus_bundle"
-    _copy(home, _COMMAND_FILES, package)
-    shutil.copy(_HERE / "command.py", package / "__init__.py")
+    _copy(home, _COMMON_FILES, package)
+    shutil.copy(command, package / "__init__.py")
     shutil.copy(home / "NOTICE", project)
     with (project / "pyproject.toml").open("a") as settings:
         settings.write('\n[project.scripts]\nunibus = "unibus_bundle:main"\n')
     (project / "MANIFEST.in").write_text("graft src/unibus_bundle\n")
-    (project / "setup.cfg").write_text(f"[bdist_wheel]\nplat_name = {platform_tag(home / 'runtime', home / 'lib/unibus.jar')}\n")
+    (project / "setup.cfg").write_text(f"[bdist_wheel]\nplat_name = {tag}\n")
     _build_wheel(project, output)
 
 
@@ -114,16 +144,17 @@ def _has_backend(python: str) -> bool:
     return "bdist_wheel" in commands and "editable_wheel" in commands  # the second came with setuptools 64
 
 
-def _bundle_npm(home: Path, package: Path, output: Path) -> None:
-    _copy(home, _COMMAND_FILES, package / "bundle")
+def _bundle_npm(home: Path, package: Path, command: Path, system: str, cpu: str, output: Path) -> None:
+    _copy(home, _COMMON_FILES, package / "bundle")
+    _copy(command.parent, [command.name], package / "bundle/bin")
     manifest = json.loads((package / "package.json").read_text())
     del manifest["scripts"], manifest["devDependencies"]
     manifest["files"].append("bundle")
-    manifest.update(bin={"unibus": "bundle/bin/unibus"}, os=[_SYSTEM], cpu=[_NPM_CPU], license="SEE LICENSE IN bundle/NOTICE")
-    if _SYSTEM == "linux":
+    manifest.update(bin={"unibus": f"bundle/bin/{command.name}"}, os=[system], cpu=[cpu], license="SEE LICENSE IN bundle/NOTICE")
+    if system == "linux":
         manifest["libc"] = ["glibc" if platform.libc_ver()[0] == "glibc" else "musl"]
     (package / "package.json").write_text(json.dumps(manifest, indent=2) + "\n")
-    _pack(package, output / f"{home.name}-{_SYSTEM}-{_NPM_CPU}.tgz")
+    _pack(package, output / f"{home.name}-{system}-{cpu}.tgz")
 
 
 def _copy(source: Path, names: list[str], target: Path) -> None:
@@ -138,7 +169,9 @@ def _copy(source: Path, names: list[str], target: Path) -> None:
 def _unpack(archive: Path, directory: Path) -> Path:
     """Returns the archive's top directory."""
     directory.mkdir()
-    _run("tar", "-xzf", archive, "--no-same-owner", "-C", directory)
+    with tarfile.open(archive) as tar:
+        tar.extraction_filter = getattr(tarfile, "data_filter", None)  # early releases of Python 3.10 and 3.11 have none
+        tar.extractall(directory)
     (top,) = directory.iterdir()
     return top
 

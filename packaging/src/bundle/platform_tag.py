@@ -2,6 +2,7 @@
 
 import platform
 import re
+import struct
 import subprocess
 import sys
 import tempfile
@@ -13,6 +14,8 @@ from pathlib import Path
 _SYSTEM_LIBRARIES = {"libc.so.6", "libdl.so.2", "libm.so.6", "libpthread.so.0", "libresolv.so.2", "librt.so.1", "libz.so.1"}
 _OLDEST_GLIBC = 17
 _ELF_MACHINE = slice(18, 20)
+_PE_HEADER_POINTER = 0x3C
+_PE_MACHINES = {0x8664: "amd64", 0xAA64: "arm64"}
 
 
 def platform_tag(runtime: Path, jar: Path) -> str:
@@ -27,6 +30,14 @@ def platform_tag(runtime: Path, jar: Path) -> str:
         return f"linux_{platform.machine()}"
     glibc = max([_OLDEST_GLIBC, *map(int, re.findall(r"Name: GLIBC_2\.(\d+)", needs))])
     return f"manylinux_2_{glibc}_{platform.machine()}"
+
+
+def windows_cpu(program: Path) -> str:
+    """Returns the processor of a program for Windows, as a wheel's tag names it."""
+    content = program.read_bytes()
+    (header,) = struct.unpack_from("<I", content, _PE_HEADER_POINTER)
+    (machine,) = struct.unpack_from("<4xH", content, header)
+    return _PE_MACHINES.get(machine) or sys.exit("dist: this JDK is not for 64 bits: take one for x64 or arm64")
 
 
 def _contents(runtime: Path, jar: Path) -> Iterator[bytes]:
