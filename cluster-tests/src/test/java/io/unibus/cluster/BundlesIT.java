@@ -25,10 +25,6 @@ final class BundlesIT {
                         print((await room.request("ask", "ping")).text)
             asyncio.run(main())
             """;
-    private static final String JAVASCRIPT_WITHOUT_PROFILE = """
-            import { connect } from 'unibus';
-            await connect().catch((error) => console.log(error.code));
-            """;
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -39,15 +35,16 @@ final class BundlesIT {
     void pipAndNpmInstallAllThatABotNeeds(@TempDir Path directory) throws IOException, InterruptedException {
         Path project = Files.createDirectory(directory.resolve("my project"));
         Path jdk = newestJdk();
-        buildBundles(jdk, project);
+        tools.buildBundles(project, jdk.toString());
         Files.writeString(project.resolve("bot.py"), PYTHON_BOT);
-        Files.writeString(project.resolve("bot.mjs"), JAVASCRIPT_WITHOUT_PROFILE);
 
         withoutJava(project, "python -m pip install --no-index --find-links . --target site unibus");
         withoutJava(project, "npm install --offline --no-audit --prefix . ./unibus-*.tgz");
 
         assertThat(withoutJava(project, "python bot.py")).contains("pong");
-        assertThat(withoutJava(project, "node bot.mjs")).contains("no-identity");
+        String smoke = "python '" + Unibus.root().resolve("packaging/smoke/smoke.py") + "'";
+        assertThat(withoutJava(project, "PATH=$PWD/site/bin:$PATH " + smoke)).contains("ok blocking", "ok port");
+        assertThat(withoutJava(project, smoke + " --npm .")).contains("ok file", "ok port");
         assertThat(project.resolve("node_modules/unibus/bundle/runtime/legal/java.sql"))
                 .isNotEmptyDirectory();
         String source = featureOf(jdk) >= FIRST_JDK_WITH_CACHE ? "shared objects file" : "file:";
@@ -56,21 +53,6 @@ final class BundlesIT {
                             project, "UNIBUS_JAVA_OPTS=-Xlog:class+load " + command + " version | grep cli.Main"))
                     .contains("Main source: " + source);
         }
-    }
-
-    private void buildBundles(Path jdk, Path project) throws IOException, InterruptedException {
-        tools.installTypeScriptTools();
-        tools.buildTypeScriptInto(project.resolve("package"));
-        tools.run(project, "tar", "-czf", "small.tgz", "package");
-        tools.run(
-                project,
-                SdkTools.pinned("python").toString(),
-                "-B",
-                Unibus.root().resolve("packaging/src/bundle/bundle.py").toString(),
-                jdk.toString(),
-                BuiltPackages.tarball().toString(),
-                "small.tgz",
-                ".");
     }
 
     /** Runs a script. A launcher without a runtime of its own would fail, since {@code JAVA_HOME} has no Java. */

@@ -73,12 +73,28 @@ final class SdkTools {
         Files.copy(TYPESCRIPT.resolve("package.json"), directory.resolve("package.json"));
     }
 
+    /** Writes the bundles into a directory. The arguments name the JDK to {@code bundle.py}. */
+    void buildBundles(Path directory, String... jdk) throws IOException, InterruptedException {
+        installTypeScriptTools();
+        buildTypeScriptInto(directory.resolve("package"));
+        run(directory, "tar", "-czf", "small.tgz", "package");
+        Path script = Unibus.root().resolve("packaging/src/bundle/bundle.py");
+        ProcessBuilder bundle = builder(List.of(pinned("python").toString(), "-B", script.toString()));
+        bundle.command().addAll(List.of(jdk));
+        bundle.command().addAll(List.of(BuiltPackages.tarball().toString(), "small.tgz", "."));
+        run(bundle.directory(directory.toFile()));
+    }
+
     /** Runs a command to its end, requires its success, and returns all that it printed. */
     String run(Path directory, String... command) {
-        Unibus.Result result = scenario.unibus().run(builder(List.of(command)).directory(directory.toFile()), LIMIT);
+        return run(builder(List.of(command)).directory(directory.toFile()));
+    }
+
+    String run(ProcessBuilder builder) {
+        Unibus.Result result = scenario.unibus().run(builder, LIMIT);
         String printed = result.output() + result.errors();
         assertThat(result.exitCode())
-                .as("%s printed:%n%s", List.of(command), printed)
+                .as("%s printed:%n%s", builder.command(), printed)
                 .isZero();
         return printed;
     }

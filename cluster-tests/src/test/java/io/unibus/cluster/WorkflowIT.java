@@ -1,0 +1,17 @@
+package io.unibus.cluster;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Checks the workflow for GitHub's runners without running it. */
+final class WorkflowIT {
+    @RegisterExtension
+    final Scenario scenario = new Scenario();
+
+    @Test
+    void actionlintFindsNothing() {
+        String actionlint = SdkTools.pinned("WORKFLOW_TEST_TOOLS", "actionlint").toString();
+
+        new SdkTools(scenario).run(Unibus.root(), actionlint, ".github/workflows/bundles.yml");
+    }
+}
