@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 final class OneAddressNetwork extends DirectNetwork implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
     private static final Path EPHEMERAL_RANGE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
+    private static final String DYNAMIC_PORTS = "49152 65535"; // RFC 6335, which macOS follows
     private static final List<Integer> USUAL_PORTS = List.of(HTTP_PORT, ADMIN_PORT, NATS_PORT, CLUSTER_PORT);
     private static final int MOST_NODES = 5;
     private static final int BLOCK = 1 + MOST_NODES * USUAL_PORTS.size();
@@ -48,7 +49,8 @@ final class OneAddressNetwork extends DirectNetwork implements AutoCloseable {
     /** Returns the first port of each block. Blocks with ephemeral ports come last. */
     private static List<Integer> blocks() {
         try {
-            String[] range = Files.readAllLines(EPHEMERAL_RANGE).get(0).split("\\s+", -1);
+            String line = Files.exists(EPHEMERAL_RANGE) ? Files.readAllLines(EPHEMERAL_RANGE).get(0) : DYNAMIC_PORTS;
+            String[] range = line.split("\\s+", -1);
             int lowest = Integer.parseInt(range[0]);
             int highest = Integer.parseInt(range[1]);
             return IntStream.iterate(FIRST_PORT, first -> first + BLOCK <= LAST_PORT, first -> first + BLOCK)

@@ -15,15 +15,28 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * A process as {@code /proc} shows it. Its start time tells it from a later process with the same pid. Zombies are not
- * seen: they run nothing and hold nothing.
+ * A process as {@code /proc} shows it, or as Java does on other systems. Its start time tells it from a later process with
+ * the same pid. Zombies are not seen: they run nothing and hold nothing.
  */
 record Proc(long pid, long startTime, Path executable, String commandLine) {
     private static final int START_TIME = 19; // of the fields after the command's name; proc(5) calls it 22
     private static final String LISTEN = "0A";
-    private static final Path SELF = Path.of("/proc/self");
+    private static final boolean HAS_PROC = Files.exists(Path.of("/proc/self"));
 
     static Optional<Proc> of(long pid) {
+        return HAS_PROC ? fromProc(pid) : ProcessHandle.of(pid).flatMap(Proc::fromHandle);
+    }
+
+    private static Optional<Proc> fromHandle(ProcessHandle handle) {
+        ProcessHandle.Info info = handle.info();
+        String line = info.commandLine().orElse("");
+        return info.startInstant()
+                .flatMap(start ->
+                        info.command().map(program -> new Proc(handle.pid(), start.toEpochMilli(), Path.of(program), line)));
+    }
+
+    /** Reads the whole command line, of which Java on Linux shows only the first page. */
+    private static Optional<Proc> fromProc(long pid) {
         Path directory = Path.of("/proc", Long.toString(pid));
         try {
             String stat = Files.readString(directory.resolve("stat"), StandardCharsets.ISO_8859_1);
@@ -54,19 +67,12 @@ record Proc(long pid, long startTime, Path executable, String commandLine) {
     }
 
     private static List<Proc> all(Predicate<Proc> condition) {
-        List<Proc> found = new ArrayList<>();
-        try (DirectoryStream<Path> directories = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
-            String self = Files.readSymbolicLink(SELF).toString();
-            for (Path directory : directories) {
-                String pid = directory.getFileName().toString();
-                if (!pid.equals(self)) {
-                    of(Long.parseLong(pid)).filter(condition).ifPresent(found::add);
-                }
-            }
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
-        return found;
+        long self = ProcessHandle.current().pid();
+        return ProcessHandle.allProcesses()
+                .filter(handle -> handle.pid() != self)
+                .flatMap(handle -> of(handle.pid()).stream())
+                .filter(condition)
+                .toList();
     }
 
     boolean isRunning() {

@@ -2,8 +2,10 @@ package io.unibus.embeddednats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,13 +49,13 @@ class HeapGrowthTest {
     }
 
     @Test
-    void heapGrowsFreelyOnlyUpToHalfOfTheHostsMemory() throws IOException {
-        String total = Files.readAllLines(Path.of("/proc/meminfo")).get(0).replaceAll("\\D", "");
+    void heapGrowsFreelyOnlyUpToHalfOfTheHostsMemory() {
+        long total = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
         Map<String, String> environment = new TreeMap<>();
         HeapGrowth.addTo(environment);
         assertThat(environment).containsEntry("GOGC", "50");
         assertThat(Long.parseLong(environment.getOrDefault("GOMEMLIMIT", "0")))
-                .isBetween(Runtime.getRuntime().totalMemory() / 2, Long.parseLong(total) * 1024 / 2);
+                .isBetween(Runtime.getRuntime().totalMemory() / 2, total / 2);
     }
 
     private void writeBlock(String name, long length) throws IOException {

@@ -229,7 +229,8 @@ final class SqliteStoreTest {
 
     @Test
     void openRefusesAPlaceThatEvenRootCannotWrite() {
-        file = Path.of("/proc/unibus.db");
+        // A Mac has no /proc, but its root directory is read-only.
+        file = Path.of(Files.isDirectory(Path.of("/proc")) ? "/proc" : "/", "unibus.db");
         assertUnusable("may not read and write");
     }
 
