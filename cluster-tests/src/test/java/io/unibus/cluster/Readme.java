@@ -13,6 +13,16 @@ final class Readme {
 
     private Readme() {}
 
+    /** Returns the first {@code sh} block of the README that contains a text. */
+    static String blockWith(String text) throws IOException {
+        return BLOCK.matcher(Files.readString(Unibus.root().resolve("README.md")))
+                .results()
+                .map(block -> block.group(1))
+                .filter(block -> block.contains(text))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("the README has no commands with " + text));
+    }
+
     /** Returns all {@code sh} blocks of the tour in a page, in their order. */
     static String tour(String page) {
         try {
