@@ -1,15 +1,11 @@
 # Three nodes of one cluster, each in a container: for a look at it, or as the beginning of a file for three hosts.
+# docs/operation/install.md says how to start and join it.
 #
-#   mvn -pl node -am -DskipTests package
-#   bin/unibus cluster-key cluster.key && sudo chown root:8420 cluster.key && sudo chmod 0440 cluster.key
-#   docker compose -f packaging/compose.yaml up --build
-#   docker compose -f packaging/compose.yaml exec a unibus status
+# A node's first names are its ports on the host, and invitations lead there. Its last names are for peers in this network.
 
 x-node: &node
   image: unibus
-  build:
-    context: ..
-    dockerfile: packaging/Dockerfile
+  pull_policy: never # the service a builds it
   read_only: true
   tmpfs: /tmp
   cap_drop: [ALL]
@@ -29,20 +25,38 @@ x-options: &options
 services:
   a:
     <<: *node
+    build: {context: .., dockerfile: packaging/Dockerfile}
     hostname: a
-    environment: {<<: *options, UNIBUS_NAME: a, UNIBUS_CLUSTER: "a:6222", UNIBUS_HTTP_NAMES: "a:8420,localhost:8420"}
+    environment:
+      <<: *options
+      UNIBUS_NAME: a
+      UNIBUS_CLUSTER: a:6222
+      UNIBUS_HTTP_NAMES: 127.0.0.1:8420,localhost:8420,a:8420
+      UNIBUS_NATS_NAMES: 127.0.0.1:4222,a:4222
     volumes: ["a:/var/lib/unibus", "../cluster.key:/run/cluster.key:ro"]
     ports: ["127.0.0.1:8420:8420", "127.0.0.1:4222:4222"]
   b:
     <<: *node
     hostname: b
-    environment: {<<: *options, UNIBUS_NAME: b, UNIBUS_CLUSTER: "b:6222", UNIBUS_HTTP_NAMES: "b:8420"}
+    environment:
+      <<: *options
+      UNIBUS_NAME: b
+      UNIBUS_CLUSTER: b:6222
+      UNIBUS_HTTP_NAMES: 127.0.0.1:8421,localhost:8421,b:8420
+      UNIBUS_NATS_NAMES: 127.0.0.1:4223,b:4222
     volumes: ["b:/var/lib/unibus", "../cluster.key:/run/cluster.key:ro"]
+    ports: ["127.0.0.1:8421:8420", "127.0.0.1:4223:4222"]
   c:
     <<: *node
     hostname: c
-    environment: {<<: *options, UNIBUS_NAME: c, UNIBUS_CLUSTER: "c:6222", UNIBUS_HTTP_NAMES: "c:8420"}
+    environment:
+      <<: *options
+      UNIBUS_NAME: c
+      UNIBUS_CLUSTER: c:6222
+      UNIBUS_HTTP_NAMES: 127.0.0.1:8422,localhost:8422,c:8420
+      UNIBUS_NATS_NAMES: 127.0.0.1:4224,c:4222
     volumes: ["c:/var/lib/unibus", "../cluster.key:/run/cluster.key:ro"]
+    ports: ["127.0.0.1:8422:8420", "127.0.0.1:4224:4222"]
 
 volumes:
   a:

@@ -9,11 +9,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** Reads the files that run nodes in containers, as far as that is possible without an engine for containers. */
+/** Reads the files that run nodes in containers. {@code ContainersIT} replays them. */
 class ContainersTest {
     private static final Path ROOT = Path.of("..");
 
@@ -32,12 +33,24 @@ class ContainersTest {
     }
 
     @Test
-    void whatTheImageCopiesIsInItsBuildContext() throws IOException {
-        List<String> context = Files.readAllLines(ROOT.resolve(".dockerignore"));
-        assertThat(Files.readAllLines(ROOT.resolve("packaging/Dockerfile")))
-                .filteredOn(line -> line.startsWith("COPY "))
-                .isNotEmpty()
-                .allSatisfy(line -> assertThat(context).contains("!" + line.split(" ", -1)[1]));
+    void buildContextHasAllModulesButNoServerOfTheHost() throws IOException {
+        List<String> modules = Pattern.compile("<module>(.*)</module>")
+                .matcher(Files.readString(ROOT.resolve("pom.xml")))
+                .results()
+                .map(module -> "!" + module.group(1))
+                .toList();
+
+        assertThat(Files.readAllLines(ROOT.resolve(".dockerignore")))
+                .containsAll(modules)
+                .contains("!bin")
+                .endsWith("*/target", "*/src/test", "*/.nats-server");
+    }
+
+    @Test
+    void imageHasANumericUserAndAnInit() throws IOException {
+        assertThat(Files.readString(ROOT.resolve("packaging/Dockerfile")))
+                .containsPattern("apt-get install .* tini ")
+                .contains("\nUSER 8420:8420\n", "\nENTRYPOINT [\"tini\"");
     }
 
     private static Map<?, ?> compose() throws IOException {
