@@ -85,8 +85,9 @@ final Set<ServiceSlot> uncounted = new HashSet<>();
                     + " concurrency and the description may differ, so give both the same, or stop that program first");
         }
         Seat seat = new Seat(offer);
-        seat.unwatch = offer.program().watch(() -> change(() -> {}));
-        change(() -> seats.add(seat));
+        seat.unwatch = offer.program().watch(this::settle);
+        seats.add(seat);
+settle();
         return Optional.of(() -> withdraw(seat));
     }
 
@@ -106,9 +107,13 @@ final Set<ServiceSlot> uncounted = new HashSet<>();
         return () -> change(() -> seat.blocked--);
     }
 
-    /** Changes the seats, and lets the client's service follow. */
     private synchronized void change(Runnable action) {
-        action.run();
+action.run();
+settle();
+}
+
+/** Lets the client's service follow the seats. */
+private synchronized void settle() {
         boolean wasInterrupted = Thread.interrupted(); // as a cancelled handler is, which would fail the announcement
         resize();
         if (wasInterrupted) {

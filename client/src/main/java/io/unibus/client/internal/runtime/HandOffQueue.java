@@ -71,6 +71,7 @@ final class HandOffQueue extends LinkedBlockingQueue<Runnable> {
     }
 
     /** Returns false if a task is just being handed to this thread. */
+    @SuppressWarnings("CollectionUndefinedEquality") // its identity is meant
     private synchronized boolean withdraw(CompletableFuture<Runnable> next) {
         return idle.removeLastOccurrence(next);
     }
