@@ -30,16 +30,22 @@ jobs:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
       - uses: actions/setup-java@v5
-        with: { distribution: temurin, java-version: "25", cache: maven }
+        id: runtime
+        with: { distribution: temurin, java-version: "25" }
+      - uses: actions/setup-java@v5
+        with: { distribution: temurin, java-version: "17", cache: maven }
       - uses: actions/setup-python@v6
         with: { python-version: "3.12" }
       - uses: actions/setup-node@v5
         with: { node-version: "22" }
       - name: Build
-        run: BUNDLE_JDK=$JAVA_HOME bin/dist
+        env:
+          BUNDLE_JDK: ${{ steps.runtime.outputs.path }}
+        run: bin/dist
       - name: Install
         run: |
           python -m pip install --no-index --find-links dist unibus
+          mkdir target/project
           npm install --prefix target/project ./dist/unibus-*-*-*.tgz
       - name: Try the wheel
         run: python packaging/smoke/smoke.py
