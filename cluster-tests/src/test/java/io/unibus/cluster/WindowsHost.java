@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Runs Java for Windows under Wine, from {@code dev/install-windows-tools}. Closing it ends the processes that still run. */
+/** Runs programs for Windows under Wine, from {@code dev/install-windows-tools}. Closing it ends the processes that still run. */
 final class WindowsHost implements AutoCloseable {
     private static final Path TOOLS = Path.of(
             System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"), "unibus", "windows");
+
+    static final Path PROGRAMS = TOOLS.resolve("env");
 
     private final Scenario scenario;
     private final List<Process> started = new ArrayList<>();
@@ -37,12 +39,17 @@ final class WindowsHost implements AutoCloseable {
         return "--encoded-arguments=" + Base64.getUrlEncoder().withoutPadding().encodeToString(joined);
     }
 
-    /** Returns a command that runs in the scenario's directory, and keeps its profiles in {@code config}. */
     ProcessBuilder java(String... arguments) {
-        Path java = TOOLS.resolve("env/Library/lib/jvm/bin/java.exe");
-        assertThat(java).as("Java for Windows, from dev/install-windows-tools").exists();
-        ProcessBuilder builder = new ProcessBuilder("wine", pathOf(java), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData");
+        ProcessBuilder builder = wine(pathOf(PROGRAMS.resolve("Library/lib/jvm/bin/java.exe")), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData");
         builder.command().addAll(List.of(arguments));
+        return builder;
+    }
+
+    /** Returns a command that runs in the scenario's directory, and keeps its profiles in {@code config}. */
+    ProcessBuilder wine(String... command) {
+        assertThat(PROGRAMS).as("the programs of dev/install-windows-tools").exists();
+        ProcessBuilder builder = new ProcessBuilder("wine");
+        builder.command().addAll(List.of(command));
         builder.environment().keySet().retainAll(Set.of("PATH", "HOME", "TMPDIR", "XDG_RUNTIME_DIR"));
         builder.environment().put("LC_ALL", "C.UTF-8");
         builder.environment().put("WINEPREFIX", TOOLS.resolve("prefix").toString());
