@@ -29,7 +29,7 @@ final class SqliteLibraryTest {
 
     @BeforeEach
     void unpackOnce() throws IOException {
-        directory = parent.resolve("bin");
+        directory = parent.toRealPath().resolve("bin");
         library = SqliteLibrary.unpack(directory);
         packed = Files.readAllBytes(library);
     }
