@@ -29,6 +29,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** The options of a gateway that several programs share, and its run. */
 final class SocketOptions {
@@ -47,6 +49,12 @@ final class SocketOptions {
 
     @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "After --, a program that shares the gateway with its children. The gateway ends with its exit code.")
     private List<String> command = List.of();
+
+    /** Keeps the options of a command without {@code --} from being reported as misspelt ones of the gateway. */
+    @Spec(Spec.Target.MIXEE)
+    void stopAtCommand(CommandSpec gateway) {
+        gateway.parser().stopAtPositional(true);
+    }
 
     boolean isChosen() {
         return path != null || !command.isEmpty();
