@@ -69,7 +69,7 @@ public final class FileAccess {
     public static String restrictCommand(Path path) {
         boolean isDirectory = Files.isDirectory(path);
         return hasList(path)
-                ? "icacls \"" + path + "\" /inheritance:r /grant:r \"" + userName() + (isDirectory ? ":(OI)(CI)F\"" : ":F\"")
+                ? "icacls \"" + path + "\" /reset && icacls \"" + path + "\" /inheritance:r /grant:r \"" + userName() + (isDirectory ? ":(OI)(CI)F\"" : ":F\"")
                 : "chmod " + (isDirectory ? "700 " : "600 ") + path;
     }
 
