@@ -88,7 +88,7 @@ jobs:
         run: |
           python -m pip install --no-index --find-links dist unibus
           mkdir target/project
-          (cd target/project && npm init --yes && npm install ../../dist/*.tgz)
+          (cd target/project && npm init --yes && npm install ../../dist/*.tgz && node_modules/.bin/unibus.cmd version)
           wsl --install Ubuntu-24.04 --no-launch --web-download
       - name: Try the wheel and the npm package
         env:
