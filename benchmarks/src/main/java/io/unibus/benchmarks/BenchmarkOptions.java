@@ -31,10 +31,19 @@ record BenchmarkOptions(
         int rooms,
         CostOptions cost,
         boolean isJson) {
-    private static final BenchmarkOptions DEFAULT =
-            new BenchmarkOptions(List.of(), 3, 2, 10, List.of(1, 16, 128), 100_000, 100_000, 10_000, CostOptions.DEFAULT, false);
+    private static final BenchmarkOptions DEFAULT = new BenchmarkOptions(
+            List.of(), 3, 2, 10, List.of(1, 16, 128), 100_000, 100_000, 10_000, CostOptions.DEFAULT, false);
     private static final BenchmarkOptions QUICK = new BenchmarkOptions(
-            List.of(), 1, 1, 1, List.of(16), 1_000, 1_000, ManyHistoriesBenchmark.LEAST_ROOMS, CostOptions.QUICK, false);
+            List.of(),
+            1,
+            1,
+            1,
+            List.of(16),
+            1_000,
+            1_000,
+            ManyHistoriesBenchmark.LEAST_ROOMS,
+            CostOptions.QUICK,
+            false);
 
     /**
      * Parses a command line.

@@ -37,7 +37,8 @@ record BundleUnderTest(BenchmarkRun run, Path tree, NodeUnderTest node, BusAdmin
     static BundleUnderTest of(BenchmarkRun run, Path tree, NodeUnderTest node)
             throws IOException, InterruptedException {
         BusAdmin admin = BusAdmin.of(run, node);
-        return new BundleUnderTest(run, tree, node, admin, admin.newProfile(node.data().resolveSibling("worker")));
+        return new BundleUnderTest(
+                run, tree, node, admin, admin.newProfile(node.data().resolveSibling("worker")));
     }
 
     Profile owner() {

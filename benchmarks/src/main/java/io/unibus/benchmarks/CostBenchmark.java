@@ -40,8 +40,10 @@ final class CostBenchmark {
 
     static void run(BenchmarkRun run) throws Exception {
         Path release = BenchmarkRun.release();
-        try (NodeUnderTest node = BundleUnderTest.startNode(run.root(), run.scratch().child("own"));
-                NodeUnderTest oldNode = BundleUnderTest.startNode(release, run.scratch().child("old"))) {
+        try (NodeUnderTest node =
+                        BundleUnderTest.startNode(run.root(), run.scratch().child("own"));
+                NodeUnderTest oldNode =
+                        BundleUnderTest.startNode(release, run.scratch().child("old"))) {
             new CostBenchmark(run, BundleUnderTest.of(run, run.root(), node), BundleUnderTest.of(run, release, oldNode))
                     .measure(run.options().cost().rows());
         }
@@ -66,16 +68,23 @@ final class CostBenchmark {
     }
 
     private void measureFiles() throws Exception {
-        String file = FileBenchmark.write(run.scratch().path().resolve("file"), options.mebibytes()).toString();
+        String file = FileBenchmark.write(run.scratch().path().resolve("file"), options.mebibytes())
+                .toString();
         run.eachRound("a file", round -> {
             String room = own.newRoom(JobSetup.HISTORY);
             String oldRoom = old.newRoom(JobSetup.HISTORY);
-            compareTransfers("put", inTurns(
-                    round, () -> own.costOf("file", "put", room, file), () -> old.costOf("file", "put", oldRoom, file)));
-            compareTransfers("get", inTurns(
-                    round,
-                    () -> own.costOf("file", "get", room, "file", "-o", file),
-                    () -> old.costOf("file", "get", oldRoom, "file", "-o", file)));
+            compareTransfers(
+                    "put",
+                    inTurns(
+                            round,
+                            () -> own.costOf("file", "put", room, file),
+                            () -> old.costOf("file", "put", oldRoom, file)));
+            compareTransfers(
+                    "get",
+                    inTurns(
+                            round,
+                            () -> own.costOf("file", "get", room, "file", "-o", file),
+                            () -> old.costOf("file", "get", oldRoom, "file", "-o", file)));
             own.deleteRoom(room);
             old.deleteRoom(oldRoom);
         });
@@ -102,7 +111,8 @@ final class CostBenchmark {
                     starts.add(inTurns(round + i, start, oldStart));
                 }
                 double alone = Stats.of(starts.stream().map(Pair::own).toList()).median();
-                double release = Stats.of(starts.stream().map(Pair::old).toList()).median();
+                double release =
+                        Stats.of(starts.stream().map(Pair::old).toList()).median();
                 double shared = millisToFirstReply(sharing, room);
                 run.report().compare(what + "shared", MeasureUnit.MILLIS, shared, RELEASE, release);
                 run.report().compare(what + "private", MeasureUnit.MILLIS, alone, RELEASE, release);
@@ -138,7 +148,9 @@ final class CostBenchmark {
             Optional<ProcessBuilder> bullProbe = bullMq.command();
             Optional<LineProcess> bullSubmitter =
                     bullProbe.isPresent() ? Optional.of(group.start(bullProbe.get())) : Optional.empty();
-            for (Row row : Stream.of(Row.ONE, Row.FOUR).filter(options.rows()::contains).toList()) {
+            for (Row row : Stream.of(Row.ONE, Row.FOUR)
+                    .filter(options.rows()::contains)
+                    .toList()) {
                 boolean isShared = row == Row.FOUR;
                 int workers = isShared ? 4 : 1;
                 String what = isShared ? "four workers, shared" : "one worker, private";
@@ -150,7 +162,8 @@ final class CostBenchmark {
                     compareWork(what, costs.own(), RELEASE, costs.old());
                     if (bullSubmitter.isPresent()) {
                         try (ProcessGroup crew = new ProcessGroup()) {
-                            WorkCost bull = work(row.label() + round, bullSubmitter.get(), crew, bullProbe.orElseThrow(), workers);
+                            WorkCost bull = work(
+                                    row.label() + round, bullSubmitter.get(), crew, bullProbe.orElseThrow(), workers);
                             compareWork(what, costs.own(), "BullMQ", bull);
                         }
                     }
@@ -191,7 +204,12 @@ final class CostBenchmark {
         BenchmarkReport report = run.report();
         report.compare(what + "jobs", MeasureUnit.PER_SECOND, cost.perSecond(), baseline, other.perSecond());
         report.compare(what + "memory", MeasureUnit.MEBIBYTES, cost.mebibytes(), baseline, other.mebibytes());
-        report.compare(what + "processor time for a job", MeasureUnit.MICROS, cost.processorMicros(), baseline, other.processorMicros());
+        report.compare(
+                what + "processor time for a job",
+                MeasureUnit.MICROS,
+                cost.processorMicros(),
+                baseline,
+                other.processorMicros());
     }
 
     private void measureCalls() throws Exception {
@@ -200,11 +218,13 @@ final class CostBenchmark {
             LineProcess oldCaller = startIn(startEcho(group, old), group, old.probe(old.worker()));
             run.say("calls, warm-up");
             for (LineProcess each : List.of(caller, oldCaller)) {
-                each.ask("call " + CALLS_IN_FLIGHT + " " + (2_000L * run.options().warmUp()));
+                each.ask("call " + CALLS_IN_FLIGHT + " "
+                        + (2_000L * run.options().warmUp()));
             }
             run.eachRound("calls", round -> {
                 for (int inFlight : List.of(1, CALLS_IN_FLIGHT)) {
-                    String turn = "call " + inFlight + " " + (1_000L * run.options().seconds());
+                    String turn =
+                            "call " + inFlight + " " + (1_000L * run.options().seconds());
                     Pair<String> rates = inTurns(round, () -> caller.ask(turn), () -> oldCaller.ask(turn));
                     compare("calls, " + inFlight + " in flight", MeasureUnit.PER_SECOND, rates, Double::parseDouble);
                 }
@@ -224,7 +244,9 @@ final class CostBenchmark {
             Duration turn = Duration.ofSeconds(run.options().seconds()).dividedBy(2);
             run.eachRound("a port", round -> {
                 Pair<Speed> speeds = inTurns(
-                        round, () -> PortBenchmark.measurePort(port, turn), () -> PortBenchmark.measurePort(oldPort, turn));
+                        round,
+                        () -> PortBenchmark.measurePort(port, turn),
+                        () -> PortBenchmark.measurePort(oldPort, turn));
                 compare("a port, MiB through one connection", MeasureUnit.PER_SECOND, speeds, Speed::mebibytes);
                 compare("a port, a round trip, p50", MeasureUnit.MICROS, speeds, Speed::roundTripMicros);
                 compare("a port, new connections", MeasureUnit.PER_SECOND, speeds, Speed::openings);

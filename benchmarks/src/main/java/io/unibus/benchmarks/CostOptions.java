@@ -39,6 +39,8 @@ record CostOptions(Set<Row> rows, int jobs, int after, int mebibytes) {
         if (!known.containsAll(wanted)) {
             throw new IllegalArgumentException("--rows needs some of " + String.join(",", known) + ", not " + text);
         }
-        return Stream.of(Row.values()).filter(row -> wanted.contains(row.label())).collect(Collectors.toSet());
+        return Stream.of(Row.values())
+                .filter(row -> wanted.contains(row.label()))
+                .collect(Collectors.toSet());
     }
 }

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 
 /** Shows whether the live heap and the threads of a Python worker's gateway level off, while flows pass through a small queue. */
 final class FlowMemoryBenchmark {
-    private static final RoomPolicy QUEUE = RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofDays(1), 8 << 20));
+    private static final RoomPolicy QUEUE =
+            RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofDays(1), 8 << 20));
     private static final int SAMPLES = 10;
 
     /** A parent and its children in {@code flow_load.py}. */
@@ -29,7 +30,8 @@ final class FlowMemoryBenchmark {
             try (LineProcess worker = LineProcess.start(command, Duration.ofSeconds(120 + 2L * flows))) {
                 for (int sample = 1; sample <= SAMPLES; sample++) {
                     worker.ask(Integer.toString(flows));
-                    long gateway = worker.handle().children().findFirst().orElseThrow().pid();
+                    long gateway =
+                            worker.handle().children().findFirst().orElseThrow().pid();
                     measure(run, gateway, sample * flows * JOBS_OF_A_FLOW);
                 }
             }

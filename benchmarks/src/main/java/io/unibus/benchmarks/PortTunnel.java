@@ -41,8 +41,14 @@ final class PortTunnel implements AutoCloseable {
         String room = bundle.newRoom(RoomPolicy.DEFAULT);
         int port = freePort();
         String listen = "--listen=" + HOST + ":" + port;
-        start("port expose", bundle.unibus(bundle.owner(), "port", "expose", room, "bench", HOST + ":" + target), "serving ");
-        start("port connect", bundle.unibus(bundle.worker(), "port", "connect", room, "bench", listen), "listening on ");
+        start(
+                "port expose",
+                bundle.unibus(bundle.owner(), "port", "expose", room, "bench", HOST + ":" + target),
+                "serving ");
+        start(
+                "port connect",
+                bundle.unibus(bundle.worker(), "port", "connect", room, "bench", listen),
+                "listening on ");
         return port;
     }
 

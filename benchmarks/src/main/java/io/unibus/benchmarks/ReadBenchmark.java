@@ -57,8 +57,7 @@ final class ReadBenchmark {
     }
 
     /** Measures Undertow once, between the two rooms: their answers differ only in the length of the id. */
-    private void measureReads(String name, URI node, HttpLoad.Request bare, int connections)
-            throws Exception {
+    private void measureReads(String name, URI node, HttpLoad.Request bare, int connections) throws Exception {
         double large = perSecond(room(node, LARGE_ROOM), connections);
         double undertow = perSecond(bare, connections);
         double small = perSecond(room(node, SMALL_ROOM), connections);

@@ -57,7 +57,8 @@ final class WriteBenchmark {
         }
         run.eachRound(name + ", creations at once", round -> {
             for (int connections : run.options().connections()) {
-                double created = load.perSecond(creation(node), connections, run.options().seconds());
+                double created = load.perSecond(
+                        creation(node), connections, run.options().seconds());
                 run.report().add(name + ", POST /rooms, " + connections + " at once", MeasureUnit.PER_SECOND, created);
             }
         });

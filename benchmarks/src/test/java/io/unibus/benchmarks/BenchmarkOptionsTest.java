@@ -18,11 +18,7 @@ final class BenchmarkOptionsTest {
     @Test
     void partsRunInTheirOwnOrderAndTheFirstFourByDefault() {
         assertThat(BenchmarkOptions.parse(List.of()).parts())
-                .containsExactly(
-                        BenchmarkPart.START,
-                        BenchmarkPart.READS,
-                        BenchmarkPart.WRITES,
-                        BenchmarkPart.GROWTH);
+                .containsExactly(BenchmarkPart.START, BenchmarkPart.READS, BenchmarkPart.WRITES, BenchmarkPart.GROWTH);
         assertThat(BenchmarkOptions.parse(List.of("history", "--json", "reads")).parts())
                 .containsExactly(BenchmarkPart.READS, BenchmarkPart.HISTORY);
     }
@@ -50,7 +46,8 @@ final class BenchmarkOptionsTest {
 
     @Test
     void costTakesOnlyItsOwnRows() {
-        CostOptions cost = BenchmarkOptions.parse(List.of("--rows", "four,one", "--after", "9")).cost();
+        CostOptions cost = BenchmarkOptions.parse(List.of("--rows", "four,one", "--after", "9"))
+                .cost();
 
         assertThat(cost.rows()).containsExactlyInAnyOrder(CostOptions.Row.ONE, CostOptions.Row.FOUR);
         assertThat(cost.after()).isEqualTo(9);

@@ -37,10 +37,14 @@ final class ArmIT {
     void nodeAndPeerPassTheSmokeTest() throws IOException {
         Path tools = SdkTools.pinned("ARM_TEST_TOOLS", "java").resolve("../..").normalize();
         Map<String, String> arm = Map.of(
-                "JAVA_HOME", tools.toString(),
-                "PATH", tools.resolve("bin") + ":" + System.getenv("PATH"),
-                "UNIBUS_JAR", jarWith(tools.resolve("servers/linux-arm64")).toString(),
-                "UNIBUS_JAVA_OPTS", THRIFTY_JAVA);
+                "JAVA_HOME",
+                tools.toString(),
+                "PATH",
+                tools.resolve("bin") + ":" + System.getenv("PATH"),
+                "UNIBUS_JAR",
+                jarWith(tools.resolve("servers/linux-arm64")).toString(),
+                "UNIBUS_JAVA_OPTS",
+                THRIFTY_JAVA);
         // qemu tells a process a wrong start time, so commands cannot find the running node through its data directory.
         Path admin = scenario.directory("admin.seed");
         Unibus.runInProcess("identity", "new", admin.toString());

@@ -32,8 +32,8 @@ final class ContainersIT {
 
     @BeforeEach
     void assumeTools() {
-        String problem =
-                Command.problemOf(inNamespaces("sh", "-ec", "tini --version; socat -V; /usr/bin/python3 -c 'import yaml'"));
+        String problem = Command.problemOf(
+                inNamespaces("sh", "-ec", "tini --version; socat -V; /usr/bin/python3 -c 'import yaml'"));
         assumeTrue(problem.isEmpty(), "this test needs root, and dev/install-test-tools --full: " + problem);
     }
 
@@ -132,7 +132,9 @@ final class ContainersIT {
 
     /** Runs commands on a new host, requires their success, and returns their standard output. */
     private String type(String... commands) {
-        String script = Unibus.root().resolve("cluster-tests/src/test/containers/host.sh").toString();
+        String script = Unibus.root()
+                .resolve("cluster-tests/src/test/containers/host.sh")
+                .toString();
         ProcessBuilder host = new SdkTools(scenario).builder(inNamespaces("bash", script, String.join("\n", commands)));
         host.environment().keySet().removeIf(name -> name.matches("(?i)https?_proxy"));
         host.environment().putAll(variables);

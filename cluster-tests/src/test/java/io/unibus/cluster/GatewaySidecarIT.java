@@ -59,7 +59,8 @@ final class GatewaySidecarIT {
         Files.writeString(shell.home().resolve("worker.py"), WORKER);
         shell.type("mkdir -m 755 app; unibus room create team.jobs --queue");
         shell.start("unibus gateway --socket app/unibus.sock --socket-group 23456");
-        Await.until("the socket", GuideShell.LIMIT, () -> Files.exists(shell.home().resolve("app/unibus.sock")));
+        Await.until(
+                "the socket", GuideShell.LIMIT, () -> Files.exists(shell.home().resolve("app/unibus.sock")));
         String inGroup = "unshare --net --pid --kill-child --mount-proc sh -eu container.sh ";
 
         assertThat(shell.type("! " + inGroup + "34567 2>&1")).contains("Permission denied", "--socket-group");

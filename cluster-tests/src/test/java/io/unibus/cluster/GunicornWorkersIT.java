@@ -25,7 +25,9 @@ final class GunicornWorkersIT {
         shell.export("TOOLS", SdkTools.pinned("gunicorn").resolveSibling("").toString());
         shell.joinNewBus("--bus-auth", "enforce", "--tls", "auto");
         shell.type("unibus room create team.jobs --queue");
-        Files.copy(SdkTools.PYTHON.resolve("tests/gunicorn_workers.py"), shell.home().resolve("app.py"));
+        Files.copy(
+                SdkTools.PYTHON.resolve("tests/gunicorn_workers.py"),
+                shell.home().resolve("app.py"));
 
         // Without a time-out, gunicorn does not kill the frozen worker.
         GuideShell.Background server = shell.start("unibus gateway -- \"$TOOLS/gunicorn\" --workers 8 --timeout 0"

@@ -49,7 +49,9 @@ final class OneAddressNetwork extends DirectNetwork implements AutoCloseable {
     /** Returns the first port of each block. Blocks with ephemeral ports come last. */
     private static List<Integer> blocks() {
         try {
-            String line = Files.exists(EPHEMERAL_RANGE) ? Files.readAllLines(EPHEMERAL_RANGE).get(0) : DYNAMIC_PORTS;
+            String line = Files.exists(EPHEMERAL_RANGE)
+                    ? Files.readAllLines(EPHEMERAL_RANGE).get(0)
+                    : DYNAMIC_PORTS;
             String[] range = line.split("\\s+", -1);
             int lowest = Integer.parseInt(range[0]);
             int highest = Integer.parseInt(range[1]);

@@ -31,8 +31,8 @@ record Proc(long pid, long startTime, Path executable, String commandLine) {
         ProcessHandle.Info info = handle.info();
         String line = info.commandLine().orElse("");
         return info.startInstant()
-                .flatMap(start ->
-                        info.command().map(program -> new Proc(handle.pid(), start.toEpochMilli(), Path.of(program), line)));
+                .flatMap(start -> info.command()
+                        .map(program -> new Proc(handle.pid(), start.toEpochMilli(), Path.of(program), line)));
     }
 
     /** Reads the whole command line, of which Java on Linux shows only the first page. */

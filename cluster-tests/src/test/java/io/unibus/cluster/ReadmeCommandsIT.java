@@ -49,7 +49,8 @@ final class ReadmeCommandsIT {
     void trialClusterNeedsOnlyOneAddress() throws IOException {
         OneAddressNetwork network = OneAddressNetwork.reserve();
         scenario.closeAfterwards(network);
-        // Only dev/like-a-mac has a network of its own, in which the default ports are free. Later commands must remember the port.
+        // Only dev/like-a-mac has a network of its own, in which the default ports are free. Later commands must
+        // remember the port.
         boolean hasOwnNetwork = Files.exists(Path.of("/Proc"));
         int port = hasOwnNetwork ? 18_421 : network.port(1, ClusterNetwork.HTTP_PORT);
         String commands = Readme.blockWith("unibus-cluster up")

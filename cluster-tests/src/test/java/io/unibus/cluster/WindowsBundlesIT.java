@@ -14,7 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Builds the bundles for Windows, installs them under Wine, and tries them against a node with {@code enforce} and TLS. */
 final class WindowsBundlesIT {
-    private static final List<String> STEPS = List.of("ok join", "ok message", "ok call", "ok job", "ok file", "ok port");
+    private static final List<String> STEPS =
+            List.of("ok join", "ok message", "ok call", "ok job", "ok file", "ok port");
     private static final String WITH_WINDOWS_PIPES = """
             import subprocess, sys
             done = subprocess.run(sys.argv[1:], input=b"", capture_output=True)
@@ -54,10 +55,19 @@ final class WindowsBundlesIT {
     static void buildBundlesAndStartNode(@TempDir Path directory) throws IOException, InterruptedException {
         project = Files.createDirectory(directory.resolve("my project"));
         String jdk = WindowsHost.PROGRAMS.resolve("Library/lib/jvm").toString();
-        tools.buildBundles(project, "--linker", tools.run(Unibus.root(), "dev/bundle-jdk", jdk).strip(), jdk);
-        scenario.aNode().in(scenario.directory("data")).with("--bus-auth", "enforce", "--tls", "auto").start().awaitReady();
+        tools.buildBundles(
+                project,
+                "--linker",
+                tools.run(Unibus.root(), "dev/bundle-jdk", jdk).strip(),
+                jdk);
+        scenario.aNode()
+                .in(scenario.directory("data"))
+                .with("--bus-auth", "enforce", "--tls", "auto")
+                .start()
+                .awaitReady();
         // Wine 8 poses as Windows 7, which Node.js does not support.
-        tools.run(windows.wine("reg", "add", "HKCU\\Software\\Wine\\AppDefaults\\node.exe", "/v", "Version", "/d", "win10", "/f"));
+        tools.run(windows.wine(
+                "reg", "add", "HKCU\\Software\\Wine\\AppDefaults\\node.exe", "/v", "Version", "/d", "win10", "/f"));
     }
 
     @Test
@@ -66,7 +76,9 @@ final class WindowsBundlesIT {
         run(PYTHON, "-m", "venv", "venv");
         run(python, "-m", "pip", "install", "--no-index", "--find-links", ".", "unibus");
 
-        assertThat(run(python, SMOKE, invitationFor("python"))).contains(STEPS).contains("ok selector loop", "ok blocking");
+        assertThat(run(python, SMOKE, invitationFor("python")))
+                .contains(STEPS)
+                .contains("ok selector loop", "ok blocking");
         assertThat(run(python, "-c", PYTHON_REFUSALS)).contains("bad-options True", "test-node True");
         awaitNoJava();
     }
@@ -87,18 +99,24 @@ final class WindowsBundlesIT {
     /** Checks that the launchers of the ports, which the smoke test kills, take Java with them. */
     private static void awaitNoJava() {
         String directory = project.getName(project.getNameCount() - 2).toString();
-        Polling.everyMillis(100).await("the end of each Java", () -> !Command.problemOf(List.of("pgrep", "-f", directory + ".*java.exe")).isEmpty());
+        Polling.everyMillis(100)
+                .await(
+                        "the end of each Java",
+                        () -> !Command.problemOf(List.of("pgrep", "-f", directory + ".*java.exe"))
+                                .isEmpty());
     }
 
     private static String invitationFor(String name) throws IOException {
-        String invitation = Unibus.runInProcess("invite", "--name=" + name, "--admin", "--data-dir=" + scenario.directory("data"));
+        String invitation =
+                Unibus.runInProcess("invite", "--name=" + name, "--admin", "--data-dir=" + scenario.directory("data"));
         return "--invitation=" + WindowsHost.pathOf(Files.writeString(scenario.directory(name + ".txt"), invitation));
     }
 
     private static String run(String... command) {
         ProcessBuilder builder = windows.wine(PYTHON, "-c", WITH_WINDOWS_PIPES).directory(project.toFile());
         builder.command().addAll(List.of(command));
-        builder.environment().merge("WINEDLLOVERRIDES", ";wbemprox=", String::concat); // pip's query of WMI crashes Wine 8
+        builder.environment()
+                .merge("WINEDLLOVERRIDES", ";wbemprox=", String::concat); // pip's query of WMI crashes Wine 8
         builder.environment().put("WINEPATH", WindowsHost.pathOf(WindowsHost.PROGRAMS));
         builder.environment().put("UNIBUS_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
         // Under Wine, Python cannot write to a file that Linux has opened, nor Node.js to such a pipe.

@@ -18,7 +18,9 @@ import java.util.regex.Pattern;
 /** Runs programs for Windows under Wine, from {@code dev/install-windows-tools}. Closing it ends the processes that still run. */
 final class WindowsHost implements AutoCloseable {
     private static final Path TOOLS = Path.of(
-            System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"), "unibus", "windows");
+            System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"),
+            "unibus",
+            "windows");
 
     static final Path PROGRAMS = TOOLS.resolve("env");
 
@@ -40,7 +42,11 @@ final class WindowsHost implements AutoCloseable {
     }
 
     ProcessBuilder java(String... arguments) {
-        ProcessBuilder builder = wine(pathOf(PROGRAMS.resolve("Library/lib/jvm/bin/java.exe")), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData");
+        ProcessBuilder builder = wine(
+                pathOf(PROGRAMS.resolve("Library/lib/jvm/bin/java.exe")),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-XX:-UsePerfData");
         builder.command().addAll(List.of(arguments));
         return builder;
     }
@@ -66,7 +72,8 @@ final class WindowsHost implements AutoCloseable {
 
     /** Returns a program of the tests, with the library. */
     ProcessBuilder program(Class<?> main) {
-        Path classes = Path.of(URI.create(main.getProtectionDomain().getCodeSource().getLocation().toString()));
+        Path classes = Path.of(URI.create(
+                main.getProtectionDomain().getCodeSource().getLocation().toString()));
         return java("-cp", pathOf(Unibus.jar()) + ";" + pathOf(classes), main.getName());
     }
 
@@ -79,7 +86,8 @@ final class WindowsHost implements AutoCloseable {
 
     Running start(ProcessBuilder command) throws IOException {
         Path log = Files.createTempFile(scenario.logs(), "windows-", ".log");
-        Process process = command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        Process process =
+                command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
         started.add(process);
         return new Running(process, log);
     }
@@ -94,7 +102,11 @@ final class WindowsHost implements AutoCloseable {
         /** Waits until the output has a pattern, and returns the text that matches. */
         String await(String regex) throws IOException {
             Pattern pattern = Pattern.compile(regex);
-            Polling.everyMillis(50).await(regex + " in " + log, () -> !process.isAlive() || pattern.matcher(output()).find());
+            Polling.everyMillis(50)
+                    .await(
+                            regex + " in " + log,
+                            () -> !process.isAlive()
+                                    || pattern.matcher(output()).find());
             assertThat(output()).containsPattern(pattern);
             return pattern.matcher(output()).results().findFirst().orElseThrow().group();
         }
@@ -105,14 +117,17 @@ final class WindowsHost implements AutoCloseable {
         }
 
         private String output() throws IOException {
-            return StandardCharsets.UTF_8.decode(ByteBuffer.wrap(Files.readAllBytes(log))).toString(); // it may end within a character
+            return StandardCharsets.UTF_8
+                    .decode(ByteBuffer.wrap(Files.readAllBytes(log)))
+                    .toString(); // it may end within a character
         }
     }
 
     @Override
     public void close() {
         started.forEach(Process::destroyForcibly);
-        Polling.everyMillis(50).await("the end of the programs", () -> started.stream().noneMatch(Process::isAlive));
+        Polling.everyMillis(50)
+                .await("the end of the programs", () -> started.stream().noneMatch(Process::isAlive));
         started.clear();
     }
 }

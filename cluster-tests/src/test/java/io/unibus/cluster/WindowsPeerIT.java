@@ -39,9 +39,16 @@ final class WindowsPeerIT {
     @BeforeAll
     static void join() throws IOException {
         Path data = scenario.directory("data");
-        scenario.aNode().in(data).with("--bus-auth", "enforce", "--tls", "auto").start().awaitReady();
+        scenario.aNode()
+                .in(data)
+                .with("--bus-auth", "enforce", "--tls", "auto")
+                .start()
+                .awaitReady();
         Files.writeString(scenario.directory("a.txt"), TEXT);
-        run("join", Unibus.runInProcess("invite", "--name=alice", "--admin", "--data-dir=" + data).strip());
+        run(
+                "join",
+                Unibus.runInProcess("invite", "--name=alice", "--admin", "--data-dir=" + data)
+                        .strip());
         run("room", "create", "team", "--history=1h");
     }
 
@@ -54,7 +61,8 @@ final class WindowsPeerIT {
     void messageKeepsItsText() {
         run("send", "team", TEXT);
 
-        assertThat(run("listen", "team", "--from=saved", "--else=all", "--until-end")).contains(": " + TEXT + "\n");
+        assertThat(run("listen", "team", "--from=saved", "--else=all", "--until-end"))
+                .contains(": " + TEXT + "\n");
     }
 
     @Test
@@ -63,7 +71,8 @@ final class WindowsPeerIT {
 
         assertThat(refusal(windows.java("-jar", jar, "send", "team", "日本語"))).contains("code page");
         assertThat(refusal(windows.java("-jar", jar, "send", "team", "*.txt"))).contains("wildcard");
-        Unibus.Result plain = scenario.unibus().run(windows.java("-jar", jar, "send", "team", "2 * 3"), HangLimit.DURATION);
+        Unibus.Result plain =
+                scenario.unibus().run(windows.java("-jar", jar, "send", "team", "2 * 3"), HangLimit.DURATION);
         assertThat(plain.exitCode()).as(plain.errors()).isZero();
         assertThat(plain.errors()).contains("may have removed accents");
     }
@@ -99,10 +108,13 @@ final class WindowsPeerIT {
     @Test
     void secretsArePrivate() throws IOException {
         run("identity", "new", "bob.seed");
-        List.of("bob.seed", "config/unibus/default", "config/unibus/default.state").forEach(WindowsPeerIT::assertPrivate);
+        List.of("bob.seed", "config/unibus/default", "config/unibus/default.state")
+                .forEach(WindowsPeerIT::assertPrivate);
 
         Path seed = Files.copy(scenario.directory("bob.seed"), scenario.directory("open.seed"));
-        assertThat(run("identity", "show", "open.seed")).as("with an entry for SYSTEM").startsWith("U");
+        assertThat(run("identity", "show", "open.seed"))
+                .as("with an entry for SYSTEM")
+                .startsWith("U");
         Files.setPosixFilePermissions(seed, PosixFilePermissions.fromString("rw-r--r--"));
         assertThat(refusal(windows.unibus("identity", "show", "open.seed"))).contains("other users", "icacls");
     }
@@ -119,10 +131,14 @@ final class WindowsPeerIT {
 
     @Test
     void gatewayAndChatServeHttp() throws Exception {
-        String gateway = start("gateway", "--http=127.0.0.1:0", "--token-file=token").await(ADDRESS);
+        String gateway =
+                start("gateway", "--http=127.0.0.1:0", "--token-file=token").await(ADDRESS);
         assertPrivate("token");
         fetch(request(gateway + "/rooms/team/messages")
-                .header("Authorization", "Bearer " + Files.readString(scenario.directory("token")).strip())
+                .header(
+                        "Authorization",
+                        "Bearer "
+                                + Files.readString(scenario.directory("token")).strip())
                 .POST(HttpRequest.BodyPublishers.ofString("over HTTP")));
 
         assertThat(fetch(request(start("chat").await(ADDRESS) + "/"))).contains("<html");
@@ -145,16 +161,24 @@ final class WindowsPeerIT {
         String target = "127.0.0.1:" + server.getAddress().getPort();
 
         start("port", "expose", "team", "web", target).await("serving web");
-        assertThat(fetch(request(start("port", "connect", "team", "web", "--listen=127.0.0.1:0").await(ADDRESS)))).isEqualTo(answer);
+        assertThat(fetch(request(start("port", "connect", "team", "web", "--listen=127.0.0.1:0")
+                        .await(ADDRESS))))
+                .isEqualTo(answer);
 
         start("serve", "team", "ask", "--http=http://" + target).await("serving ask");
         assertThat(run("call", "team", "ask", "why")).isEqualTo(answer);
 
         start("mcp", "expose", "team", "wiki", "--http=http://" + target).await("exposing wiki");
-        String relay = start("mcp", "connect", "team", "wiki", "--http=127.0.0.1:0", "--token-file=mcp.token").await(ADDRESS);
-        String large = "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"ping\",\"params\":{\"text\":\"" + "x".repeat(200_000) + "\"}}";
+        String relay = start("mcp", "connect", "team", "wiki", "--http=127.0.0.1:0", "--token-file=mcp.token")
+                .await(ADDRESS);
+        String large = "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"ping\",\"params\":{\"text\":\"" + "x".repeat(200_000)
+                + "\"}}";
         assertThat(fetch(request(relay + "/mcp")
-                        .header("Authorization", "Bearer " + Files.readString(scenario.directory("mcp.token")).strip())
+                        .header(
+                                "Authorization",
+                                "Bearer "
+                                        + Files.readString(scenario.directory("mcp.token"))
+                                                .strip())
                         .header("Content-Type", "application/json")
                         .POST(HttpRequest.BodyPublishers.ofString(large))))
                 .isEqualTo(answer);
@@ -164,8 +188,17 @@ final class WindowsPeerIT {
     void mcpConnectReachesAServerOnLinux() throws IOException {
         Path profile = Files.copy(scenario.directory("config/unibus/default"), scenario.directory("on-linux"));
         Files.setPosixFilePermissions(profile, PosixFilePermissions.fromString("rw-------"));
-        Running server = windows.start(scenario.unibus().builder(List.of("mcp", "expose", "team", "tools", "--profile=" + profile,
-                "--", "sed", "-u", "s/\"method\":\"initialize\",\"params\"/\"result\"/")));
+        Running server = windows.start(scenario.unibus()
+                .builder(List.of(
+                        "mcp",
+                        "expose",
+                        "team",
+                        "tools",
+                        "--profile=" + profile,
+                        "--",
+                        "sed",
+                        "-u",
+                        "s/\"method\":\"initialize\",\"params\"/\"result\"/")));
         server.await("exposing tools");
 
         Running client = windows.startPiped(windows.unibus("mcp", "connect", "team", "tools"));
@@ -179,7 +212,8 @@ final class WindowsPeerIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"node", "test-node", "gateway --socket s", "serve team sum -- sort", "job step one -- sort"})
+    @ValueSource(
+            strings = {"node", "test-node", "gateway --socket s", "serve team sum -- sort", "job step one -- sort"})
     void whatNeedsUnixNamesWsl(String command) {
         assertThat(refusal(windows.unibus(command.split(" ", -1)))).contains("WSL");
     }
@@ -193,7 +227,9 @@ final class WindowsPeerIT {
     /** Checks the mode, into which Wine turns an access control list. It gives a user's rights to the group too. */
     private static void assertPrivate(String name) {
         try {
-            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(scenario.directory(name)))).as(name).endsWith("---");
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(scenario.directory(name))))
+                    .as(name)
+                    .endsWith("---");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -209,7 +245,8 @@ final class WindowsPeerIT {
     private static String refusal(ProcessBuilder command) {
         Unibus.Result result = scenario.unibus().run(command, HangLimit.DURATION);
         assertThat(result.exitCode()).as(result.errors()).isIn(2, 78);
-        assertThat(result.errors().lines().filter(line -> !line.startsWith("wine: "))).hasSize(1);
+        assertThat(result.errors().lines().filter(line -> !line.startsWith("wine: ")))
+                .hasSize(1);
         return result.errors();
     }
 
@@ -218,11 +255,14 @@ final class WindowsPeerIT {
     }
 
     private static HttpRequest.Builder request(String place) {
-        return HttpRequest.newBuilder(URI.create("http://" + place)).version(HttpClient.Version.HTTP_1_1).timeout(HangLimit.DURATION);
+        return HttpRequest.newBuilder(URI.create("http://" + place))
+                .version(HttpClient.Version.HTTP_1_1)
+                .timeout(HangLimit.DURATION);
     }
 
     private static String fetch(HttpRequest.Builder request) throws IOException, InterruptedException {
-        HttpResponse<String> response = HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> response =
+                HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofString());
         assertThat(response.statusCode()).as(response.body()).isBetween(200, 299);
         return response.body();
     }

@@ -50,7 +50,8 @@ class HeapGrowthTest {
 
     @Test
     void heapGrowsFreelyOnlyUpToHalfOfTheHostsMemory() {
-        long total = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+        long total =
+                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
         Map<String, String> environment = new TreeMap<>();
         HeapGrowth.addTo(environment);
         assertThat(environment).containsEntry("GOGC", "50");

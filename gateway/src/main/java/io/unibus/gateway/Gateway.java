@@ -39,9 +39,15 @@ public final class Gateway implements AutoCloseable {
     private static final Duration DRAIN_LIMIT = Duration.ofSeconds(5);
 
     private final GatewayContext context;
-    
+
     /** Its threads end by themselves, so that a task that comes after the end still frees what it holds. */
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_THREAD_LIFE.toSeconds(), TimeUnit.SECONDS, new SynchronousQueue<>(), DaemonThreads.named("gateway-worker"));
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            IDLE_THREAD_LIFE.toSeconds(),
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            DaemonThreads.named("gateway-worker"));
 
     private final Set<GatewaySession> sessions = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<UnibusClient> client = new CompletableFuture<>();
@@ -80,8 +86,6 @@ public final class Gateway implements AutoCloseable {
         gateway.threads.execute(() -> gateway.run(connect));
         return gateway;
     }
-
-    
 
     private void run(Function<ClientListener, UnibusClient> connect) {
         try (UnibusClient connected = connect.apply(context.events())) {
@@ -186,7 +190,6 @@ public final class Gateway implements AutoCloseable {
             }
             sessions.forEach(GatewaySession::close);
             threads.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
-            
         }
     }
 }

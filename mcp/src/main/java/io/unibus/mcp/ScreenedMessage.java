@@ -56,8 +56,11 @@ public record ScreenedMessage(InputStream content, long length) implements Close
 
     /** Opens a file that Unix unlinks at once, and that Windows deletes with its last handle. */
     private static FileChannel openUnnamedFile() throws IOException {
-        return FileChannel.open(Files.createTempFile("unibus-mcp", null),
-                StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
+        return FileChannel.open(
+                Files.createTempFile("unibus-mcp", null),
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE);
     }
 
     /** Filters the file. It moves pieces, since each thread keeps a native buffer as large as its largest read or write. */

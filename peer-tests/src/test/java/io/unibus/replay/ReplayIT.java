@@ -106,9 +106,7 @@ final class ReplayIT {
     private static LongStream seeds(int count) {
         Long first = Long.getLong("unibus.seed");
         return first == null
-                ? LongStream.concat(
-                                LongStream.rangeClosed(1, count),
-                                LongStream.of(RESPAWN_BEFORE_WAIT))
+                ? LongStream.concat(LongStream.rangeClosed(1, count), LongStream.of(RESPAWN_BEFORE_WAIT))
                         .distinct()
                 : LongStream.range(first, first + Long.getLong("unibus.seeds", 1));
     }

@@ -55,7 +55,8 @@ public final class DesktopBrowser {
     static Path writeRedirect(Path home, String link) throws IOException {
         String target = link.replace("&", "&amp;").replace("\"", "&quot;");
         return Files.writeString(
-                FileAccess.createTempFile(home.toAbsolutePath(), "unibus-link-", ".html"), """
+                FileAccess.createTempFile(home.toAbsolutePath(), "unibus-link-", ".html"),
+                """
                 <!doctype html>
                 <meta charset="utf-8">
                 <meta http-equiv="refresh" content="0;url=%s">
@@ -69,5 +70,4 @@ public final class DesktopBrowser {
         CompletableFuture.delayedExecutor(PAGE_LIFE_SECONDS, TimeUnit.SECONDS, Runnable::run)
                 .execute(page::delete);
     }
-
 }

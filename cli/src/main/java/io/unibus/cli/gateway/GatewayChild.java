@@ -30,24 +30,29 @@ final class GatewayChild {
     static GatewayChild start(List<String> command, Path socket) {
         ProcessBuilder builder = ChildPrograms.builder(command).inheritIO();
         UserLocale.restoreIn(builder.environment());
-builder.environment().put("UNIBUS_GATEWAY", socket.toAbsolutePath().toString());
+        builder.environment().put("UNIBUS_GATEWAY", socket.toAbsolutePath().toString());
         CompletableFuture<GatewayChild> child = new CompletableFuture<>();
         SIGNALS.forEach(name -> ProcessSignals.handle(name, () -> child.join().pass(name)));
         try {
             child.complete(new GatewayChild(builder.start()));
             return child.join();
         } catch (IOException e) {
-            throw new FatalException(ExitCode.CONFIGURATION,
-                "cannot run " + command.get(0) + ": check that it is on the PATH, and executable", e);
+            throw new FatalException(
+                    ExitCode.CONFIGURATION,
+                    "cannot run " + command.get(0) + ": check that it is on the PATH, and executable",
+                    e);
         }
     }
 
     private void pass(String signal) {
         if (signal.equals("TERM")) {
             process.destroy();
-        } else if (process.isAlive() && !(signal.equals("INT") && ProcessStatus.isInForeground())) { // Ctrl-C reaches both
+        } else if (process.isAlive()
+                && !(signal.equals("INT") && ProcessStatus.isInForeground())) { // Ctrl-C reaches both
             try {
-                ChildPrograms.builder("/bin/sh", "-c", "kill -s " + signal + " " + process.pid()).inheritIO().start();
+                ChildPrograms.builder("/bin/sh", "-c", "kill -s " + signal + " " + process.pid())
+                        .inheritIO()
+                        .start();
             } catch (IOException e) {
                 System.err.println("cannot pass SIG" + signal + " to the command: " + e.getMessage());
             }
@@ -68,7 +73,10 @@ builder.environment().put("UNIBUS_GATEWAY", socket.toAbsolutePath().toString());
             return end.join();
         } catch (CompletionException e) {
             process.destroy();
-            process.onExit().completeOnTimeout(process, STOP_SECONDS, TimeUnit.SECONDS).join().destroyForcibly();
+            process.onExit()
+                    .completeOnTimeout(process, STOP_SECONDS, TimeUnit.SECONDS)
+                    .join()
+                    .destroyForcibly();
             throw e.getCause() instanceof RuntimeException failure ? failure : e;
         }
     }

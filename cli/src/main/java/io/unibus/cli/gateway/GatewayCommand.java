@@ -43,8 +43,8 @@ import picocli.CommandLine.ParameterException;
         footer = {
             "",
             "Examples:",
-"  unibus gateway -- gunicorn -w 8 app:app",
-"  unibus gateway --socket /run/app/unibus.sock",
+            "  unibus gateway -- gunicorn -w 8 app:app",
+            "  unibus gateway --socket /run/app/unibus.sock",
             "  unibus gateway --stdio --profile bot",
             "  unibus gateway --http 127.0.0.1:8421 --token-file token"
         })
@@ -65,9 +65,9 @@ public final class GatewayCommand extends BaseCommand implements IExitCodeGenera
     private @Nullable Path tokenFile;
 
     @Mixin
-private final SocketOptions socket = new SocketOptions();
+    private final SocketOptions socket = new SocketOptions();
 
-@Mixin
+    @Mixin
     private final PeerOptions options = new PeerOptions();
 
     @Mixin
@@ -77,10 +77,15 @@ private final SocketOptions socket = new SocketOptions();
 
     @Override
     public void run() {
-        long ways = Stream.of(stdio, http != null, socket.isChosen()).filter(given -> given).count();
-        if (ways != 1 || (http == null) != (tokenFile == null) || socket.hasStrayArgument(spec.commandLine().getParseResult().originalArgs())) {
-            throw new ParameterException(spec.commandLine(),
-                "say how the program reaches the gateway: give --stdio, or else --http with --token-file, or else --socket FILE or -- COMMAND");
+        long ways = Stream.of(stdio, http != null, socket.isChosen())
+                .filter(given -> given)
+                .count();
+        if (ways != 1
+                || (http == null) != (tokenFile == null)
+                || socket.hasStrayArgument(spec.commandLine().getParseResult().originalArgs())) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "say how the program reaches the gateway: give --stdio, or else --http with --token-file, or else --socket FILE or -- COMMAND");
         }
         if (stdio) {
             serveStdio();

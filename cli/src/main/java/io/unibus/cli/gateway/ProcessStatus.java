@@ -41,7 +41,9 @@ record ProcessStatus(char state, String group, String cpuTime, String foreground
 
     /** Returns whether Ctrl-C in a terminal reaches the group of this process. */
     static boolean isInForeground() {
-        return of(ProcessHandle.current().pid()).filter(own -> own.group.equals(own.foreground)).isPresent();
+        return of(ProcessHandle.current().pid())
+                .filter(own -> own.group.equals(own.foreground))
+                .isPresent();
     }
 
     /** Reads the fields 3, 5, 8, 14 and 15 of proc_pid_stat(5). The name before them may hold any character. */
@@ -51,7 +53,8 @@ record ProcessStatus(char state, String group, String cpuTime, String foreground
             String[] fields = line.substring(line.lastIndexOf(')') + 1).strip().split(" ", 14);
             return fields.length < 14
                     ? Optional.empty()
-                    : Optional.of(new ProcessStatus(fields[0].charAt(0), fields[2], fields[11] + " " + fields[12], fields[5]));
+                    : Optional.of(new ProcessStatus(
+                            fields[0].charAt(0), fields[2], fields[11] + " " + fields[12], fields[5]));
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -60,7 +63,17 @@ record ProcessStatus(char state, String group, String cpuTime, String foreground
     static Optional<ProcessStatus> fromPs(long pid) {
         try {
             Process ps = ChildPrograms.builder(
-                            "/bin/ps", "-o", "state=", "-o", "pgid=", "-o", "time=", "-o", "tpgid=", "-p", String.valueOf(pid))
+                            "/bin/ps",
+                            "-o",
+                            "state=",
+                            "-o",
+                            "pgid=",
+                            "-o",
+                            "time=",
+                            "-o",
+                            "tpgid=",
+                            "-p",
+                            String.valueOf(pid))
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
             try {
@@ -68,7 +81,7 @@ record ProcessStatus(char state, String group, String cpuTime, String foreground
                         ? new String(ps.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1)
                         : "";
                 String[] fields = line.strip().split(" +", 4);
-return fields.length < 4
+                return fields.length < 4
                         ? Optional.empty()
                         : Optional.of(new ProcessStatus(fields[0].charAt(0), fields[1], fields[2], fields[3]));
             } finally {

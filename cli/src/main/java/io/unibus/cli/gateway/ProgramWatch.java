@@ -30,8 +30,10 @@ final class ProgramWatch implements Runnable {
 
     /** Returns the watch of a program that has told its id; empty if that id means another process here, as in another container. */
     static Optional<Runnable> of(long pid, String space, Consumer<Boolean> setFrozen, Runnable onEnd) {
-        return Optional.of(pid).filter(id -> id > 0 && space.equals(ProcessStatus.ownSpace())).flatMap(ProcessHandle::of)
-            .map(handle -> new ProgramWatch(new ProgramProcess(handle), setFrozen, onEnd));
+        return Optional.of(pid)
+                .filter(id -> id > 0 && space.equals(ProcessStatus.ownSpace()))
+                .flatMap(ProcessHandle::of)
+                .map(handle -> new ProgramWatch(new ProgramProcess(handle), setFrozen, onEnd));
     }
 
     @Override

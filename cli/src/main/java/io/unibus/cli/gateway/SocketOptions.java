@@ -27,27 +27,40 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine.Model.CommandSpec;
 
 /** The options of a gateway that several programs share, and its run. */
 final class SocketOptions {
     private static final Duration DEFAULT_SILENCE = Duration.ofSeconds(60);
     private static final Duration SHORTEST_SILENCE = Duration.ofSeconds(1);
 
-    @Option(names = "--socket", paramLabel = "FILE", description = "Serve many programs on this Unix socket. They find it in UNIBUS_GATEWAY.")
+    @Option(
+            names = "--socket",
+            paramLabel = "FILE",
+            description = "Serve many programs on this Unix socket. They find it in UNIBUS_GATEWAY.")
     private @Nullable Path path;
 
-    @Option(names = "--socket-group", paramLabel = "GROUP", description = "Let this group connect too, and so act as the identity. It is a name or a number.")
+    @Option(
+            names = "--socket-group",
+            paramLabel = "GROUP",
+            description = "Let this group connect too, and so act as the identity. It is a name or a number.")
     private @Nullable String group;
 
-    @Option(names = "--frozen-after", paramLabel = "TIME", converter = ArgumentConverters.ToTimeout.class,
-        description = "Take the work from a program in another container after this much silence. Default: 60s.")
+    @Option(
+            names = "--frozen-after",
+            paramLabel = "TIME",
+            converter = ArgumentConverters.ToTimeout.class,
+            description = "Take the work from a program in another container after this much silence. Default: 60s.")
     private @Nullable Duration frozenAfter;
 
-    @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "After --, a program that shares the gateway with its children. The gateway ends with its exit code.")
+    @Parameters(
+            paramLabel = "COMMAND",
+            arity = "0..*",
+            description =
+                    "After --, a program that shares the gateway with its children. The gateway ends with its exit code.")
     private List<String> command = List.of();
 
     /** Keeps the options of a command without {@code --} from being reported as misspelt ones of the gateway. */
@@ -63,7 +76,7 @@ final class SocketOptions {
     /** Returns whether an option lacks the socket that it is about, or a word lacks the {@code --} that makes it a command. */
     boolean hasStrayArgument(List<String> arguments) {
         return (!isChosen() && (group != null || frozenAfter != null))
-            || (!command.isEmpty() && arguments.indexOf("--") != arguments.size() - command.size() - 1);
+                || (!command.isEmpty() && arguments.indexOf("--") != arguments.size() - command.size() - 1);
     }
 
     /** Serves until a signal or the end of the command, and returns the exit code. */
@@ -74,7 +87,8 @@ final class SocketOptions {
             throw new FatalException(ExitCode.USAGE, "--frozen-after must be at least 1s");
         }
         CompletableFuture<Peer> peer = new CompletableFuture<>();
-        SocketSettings settings = new SocketSettings(() -> peer.join().identity().seedDigest(), ProgramWatch::of, silence);
+        SocketSettings settings =
+                new SocketSettings(() -> peer.join().identity().seedDigest(), ProgramWatch::of, silence);
         Path file = path == null ? temporaryPath() : path;
         try (SocketFile socket = bind(file);
                 Gateway gateway = Gateway.start(Version.current(), listener -> {
@@ -107,7 +121,10 @@ final class SocketOptions {
             }
             return directory.resolve("socket");
         } catch (IOException e) {
-            throw new FatalException(ExitCode.CONFIGURATION, "cannot create " + e.getMessage() + " for the socket: give --socket FILE", e);
+            throw new FatalException(
+                    ExitCode.CONFIGURATION,
+                    "cannot create " + e.getMessage() + " for the socket: give --socket FILE",
+                    e);
         }
     }
 
@@ -115,8 +132,11 @@ final class SocketOptions {
         try {
             return SocketFile.bind(file, Optional.ofNullable(group));
         } catch (IOException e) {
-            String reason = e instanceof FileSystemException ? "its directory must exist, and be writable for " + HostUser.name() : e.getMessage();
-            throw new FatalException(ExitCode.CONFIGURATION, "cannot create the socket " + file + ", since " + reason, e);
+            String reason = e instanceof FileSystemException
+                    ? "its directory must exist, and be writable for " + HostUser.name()
+                    : e.getMessage();
+            throw new FatalException(
+                    ExitCode.CONFIGURATION, "cannot create the socket " + file + ", since " + reason, e);
         }
     }
 }

@@ -38,7 +38,10 @@ public final class Platform {
             boolean hasDesktop = System.getenv("DISPLAY") != null || System.getenv("WAYLAND_DISPLAY") != null;
             return hasDesktop ? Optional.of("xdg-open") : Optional.empty();
         }
-        return Optional.of(isUnix() ? "open" : windowsDirectory().resolve("explorer.exe").toString())
+        return Optional.of(
+                        isUnix()
+                                ? "open"
+                                : windowsDirectory().resolve("explorer.exe").toString())
                 .filter(local -> System.getenv("SSH_CONNECTION") == null);
     }
 

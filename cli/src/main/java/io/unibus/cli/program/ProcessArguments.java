@@ -12,7 +12,8 @@ import java.util.Optional;
  */
 public final class ProcessArguments {
     private static final String ENCODED = "--encoded-arguments=";
-    private static final String ADVICE = "use the command `unibus` of the Python or npm package, or give text on standard input";
+    private static final String ADVICE =
+            "use the command `unibus` of the Python or npm package, or give text on standard input";
 
     private ProcessArguments() {}
 
@@ -40,7 +41,9 @@ public final class ProcessArguments {
             return Arrays.copyOf(words, words.length - 1);
         } catch (IllegalArgumentException e) {
             throw new FatalException(
-                    ExitCode.USAGE, "--encoded-arguments is malformed: give base64url of the arguments in UTF-8, each followed by a NUL", e);
+                    ExitCode.USAGE,
+                    "--encoded-arguments is malformed: give base64url of the arguments in UTF-8, each followed by a NUL",
+                    e);
         }
     }
 
@@ -48,11 +51,15 @@ public final class ProcessArguments {
     static void requireUnchanged(List<String> received, String javaCommand, boolean isUnicode) {
         String line = String.join(" ", received);
         if (!isUnicode && (line.contains("?") || javaCommand.contains("?"))) {
-            throw new FatalException(ExitCode.USAGE, "an argument has a ?, which Java on Windows also puts for each character that the"
-                    + " code page lacks: " + ADVICE);
+            throw new FatalException(
+                    ExitCode.USAGE,
+                    "an argument has a ?, which Java on Windows also puts for each character that the"
+                            + " code page lacks: " + ADVICE);
         }
         if ((javaCommand.contains("*") || javaCommand.contains("?")) && !javaCommand.endsWith(" " + line)) {
-            throw new FatalException(ExitCode.USAGE, "Java on Windows has replaced a wildcard in an argument by names of files: " + ADVICE);
+            throw new FatalException(
+                    ExitCode.USAGE,
+                    "Java on Windows has replaced a wildcard in an argument by names of files: " + ADVICE);
         }
     }
 

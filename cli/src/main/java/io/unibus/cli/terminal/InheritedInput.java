@@ -22,7 +22,9 @@ public final class InheritedInput {
 
     /** Returns its length if it is a file, and 0 otherwise. */
     public static long length() {
-        return !Platform.isUnix() || wasClosed() || !Files.isRegularFile(PATH) ? 0 : PATH.toFile().length();
+        return !Platform.isUnix() || wasClosed() || !Files.isRegularFile(PATH)
+                ? 0
+                : PATH.toFile().length();
     }
 
     /** Returns whether a file or a pipe has bytes ready. Takes none of them. */
@@ -61,7 +63,8 @@ public final class InheritedInput {
     /** Returns whether the process began without it. Then the JVM's own class library has taken the free descriptor. */
     private static boolean wasClosed() {
         try {
-            return Platform.isUnix() && Files.isSameFile(PATH, Path.of(System.getProperty("java.home"), "lib", "modules"));
+            return Platform.isUnix()
+                    && Files.isSameFile(PATH, Path.of(System.getProperty("java.home"), "lib", "modules"));
         } catch (IOException e) {
             return false;
         }

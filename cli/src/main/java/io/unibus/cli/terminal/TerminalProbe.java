@@ -29,9 +29,11 @@ public final class TerminalProbe {
 
     /** Returns whether a standard stream of this process is a terminal. */
     public static boolean isTerminal(int descriptor) {
-        return known.computeIfAbsent(descriptor, unknown -> Platform.isUnix()
-                ? probe(Path.of("/proc/self/fd"), unknown)
-                : WindowsConsole.isAt(unknown) || (unknown != ERROR && hasConsole()));
+        return known.computeIfAbsent(
+                descriptor,
+                unknown -> Platform.isUnix()
+                        ? probe(Path.of("/proc/self/fd"), unknown)
+                        : WindowsConsole.isAt(unknown) || (unknown != ERROR && hasConsole()));
     }
 
     /** Decides by the descriptor's link in a directory if that is conclusive, which saves starting a shell. */
@@ -72,7 +74,8 @@ public final class TerminalProbe {
     private static boolean hasConsole() {
         Console console = System.console();
         try {
-            return console != null && Boolean.TRUE.equals(Console.class.getMethod("isTerminal").invoke(console));
+            return console != null
+                    && Boolean.TRUE.equals(Console.class.getMethod("isTerminal").invoke(console));
         } catch (ReflectiveOperationException beforeJava22) {
             return true;
         }

@@ -23,10 +23,12 @@ public final class WindowsConsole {
     /** Lets a console at standard output use UTF-8 until this process ends. Does nothing on other systems. */
     public static void useUtf8() {
         if (!Platform.isUnix()) {
-            codePage(System.getProperties(), "stdout").filter(page -> !page.equals(UTF_8_PAGE)).ifPresent(page -> {
-                Runtime.getRuntime().addShutdownHook(new Thread(() -> change(page), "console-restore"));
-                change(UTF_8_PAGE);
-            });
+            codePage(System.getProperties(), "stdout")
+                    .filter(page -> !page.equals(UTF_8_PAGE))
+                    .ifPresent(page -> {
+                        Runtime.getRuntime().addShutdownHook(new Thread(() -> change(page), "console-restore"));
+                        change(UTF_8_PAGE);
+                    });
         }
     }
 
@@ -54,7 +56,8 @@ public final class WindowsConsole {
                     .onExit()
                     .get(CHANGE_SECONDS, TimeUnit.SECONDS);
         } catch (IOException | ExecutionException | TimeoutException e) {
-            System.err.println("unibus: cannot set the console's code page, so it may show wrong letters: run `chcp " + page + "`");
+            System.err.println("unibus: cannot set the console's code page, so it may show wrong letters: run `chcp "
+                    + page + "`");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

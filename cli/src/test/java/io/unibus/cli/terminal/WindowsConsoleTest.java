@@ -8,8 +8,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class WindowsConsoleTest {
     @ParameterizedTest
-    @CsvSource({"sun.stdout,cp850,850", "sun.stdout,UTF-8,65001", "stdout,ms932,932", "stdout,MS932,''", "stdout,Cp1252,''",
-        "stdout,UTF-8,''", "sun.stdout,cp0,''", "sun.stderr,cp850,''"})
+    @CsvSource({
+        "sun.stdout,cp850,850",
+        "sun.stdout,UTF-8,65001",
+        "stdout,ms932,932",
+        "stdout,MS932,''",
+        "stdout,Cp1252,''",
+        "stdout,UTF-8,''",
+        "sun.stdout,cp0,''",
+        "sun.stderr,cp850,''"
+    })
     void onlyAConsoleHasACodePage(String stream, String encoding, String page) {
         Properties system = new Properties();
         system.setProperty(stream + ".encoding", encoding);

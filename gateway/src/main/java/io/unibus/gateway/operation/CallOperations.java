@@ -73,7 +73,7 @@ final class CallOperations {
         BusRoom room = request.room(params);
         OutgoingCall call = isTwoWay ? room.call(target) : room.stream(target);
         request.onCutShort(call::cancel);
-request.whenFrozenFor(FROZEN_LIMIT, call::cancel); // or it would keep the slot of its worker
+        request.whenFrozenFor(FROZEN_LIMIT, call::cancel); // or it would keep the slot of its worker
         request.sendTo(sinkOf(call));
         request.items().open();
         call.whenReadable(() -> {
@@ -156,11 +156,14 @@ request.whenFrozenFor(FROZEN_LIMIT, call::cancel); // or it would keep the slot 
         ServiceOffer offer = Params.offer(params);
         boolean confirmsEnd = params.bool("confirms_end").orElse(false);
         BusRoom room = request.roomUntilItEnds(params);
-        ProgramOffer<IncomingCall> own = new ProgramOffer<>(offer, request.gateway().program(),
-            (terms, handler) -> room.serve(terms, handler::accept),
-            (call, slot) -> handle(request, call, slot, confirmsEnd),
-            reason -> IncomingStream.refuse(request, reason));
-        IncomingStream.offer(request, () -> request.gateway().callServices().add(room.id(), /* isQueued= */ false, own));
+        ProgramOffer<IncomingCall> own = new ProgramOffer<>(
+                offer,
+                request.gateway().program(),
+                (terms, handler) -> room.serve(terms, handler::accept),
+                (call, slot) -> handle(request, call, slot, confirmsEnd),
+                reason -> IncomingStream.refuse(request, reason));
+        IncomingStream.offer(
+                request, () -> request.gateway().callServices().add(room.id(), /* isQueued= */ false, own));
     }
 
     /** Returns false if the program was not told of the call. */
@@ -181,7 +184,7 @@ request.whenFrozenFor(FROZEN_LIMIT, call::cancel); // or it would keep the slot 
             incoming.awaitEnd();
             Thread.currentThread().interrupt();
         }
-return true;
+        return true;
     }
 
     private static JsonMap describe(IncomingCall call) {

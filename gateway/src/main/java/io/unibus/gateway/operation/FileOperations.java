@@ -99,7 +99,8 @@ final class FileOperations {
         if (path.isPresent() && !request.session().outlet().mayNamePaths()) {
             throw GatewayException.invalidParams("only the program that has started the gateway may name a path");
         }
-        if (path.filter(text -> (text.endsWith("/") || text.endsWith(File.separator)) && !Files.isDirectory(Path.of(text)))
+        if (path.filter(text ->
+                        (text.endsWith("/") || text.endsWith(File.separator)) && !Files.isDirectory(Path.of(text)))
                 .isPresent()) {
             throw new UncheckedIOException(new IOException(
                     path.get() + " ends in a slash, but there is no such directory: create it, or name a file"));

@@ -66,7 +66,7 @@ final class IncomingStream {
     static void offer(OpenRequest request, Supplier<Runnable> add) {
         try {
             request.onEnd(add.get());
-request.onEnd(request.gateway().program().watch(request.items()::pump));
+            request.onEnd(request.gateway().program().watch(request.items()::pump));
             request.items().openWithoutAcks();
         } catch (IllegalStateException e) {
             refuse(request, e);
@@ -74,8 +74,10 @@ request.onEnd(request.gateway().program().watch(request.items()::pump));
     }
 
     static void refuse(OpenRequest offer, RuntimeException reason) {
-        offer.abort(reason instanceof IllegalStateException
-            ? new GatewayException("conflict", String.valueOf(reason.getMessage())) : GatewayException.of(reason));
+        offer.abort(
+                reason instanceof IllegalStateException
+                        ? new GatewayException("conflict", String.valueOf(reason.getMessage()))
+                        : GatewayException.of(reason));
     }
 
     private void answered(Answer given) {
@@ -90,21 +92,26 @@ request.onEnd(request.gateway().program().watch(request.items()::pump));
     /** Tells the program of an incoming call or job, and returns false if the offer has ended first, or the program is frozen. */
     static boolean announce(OpenRequest service, OpenRequest stream, ServiceSlot slot, JsonMap fields, int bytes)
             throws InterruptedException {
-        
-boolean isTold = false;
+
+        boolean isTold = false;
         try {
             isTold = !stream.isEnded()
                     && service.items()
-                            .put(new Item(
-                                    Json.object().with("stream", stream.id()).withAll(fields), bytes), service.gateway().program()::isFrozen);
+                            .put(
+                                    new Item(
+                                            Json.object()
+                                                    .with("stream", stream.id())
+                                                    .withAll(fields),
+                                            bytes),
+                                    service.gateway().program()::isFrozen);
         } finally {
             if (isTold) {
                 stream.items().openSilently();
             } else {
-if (service.isEnded() || stream.isEnded()) {
-slot.withdraw();
-}
-stream.cancel();
+                if (service.isEnded() || stream.isEnded()) {
+                    slot.withdraw();
+                }
+                stream.cancel();
             }
         }
         return isTold;
@@ -153,7 +160,7 @@ stream.cancel();
         if (!answer.isDone()) {
             stream.onEnd(slot.block());
             lost(new CallException(CallException.CANCELLED, "the call was cancelled while this program was frozen"));
-call.cancel();
+            call.cancel();
             answer.complete(Optional.empty());
         }
     }

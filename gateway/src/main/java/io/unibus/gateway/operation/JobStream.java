@@ -24,7 +24,7 @@ final class JobStream implements PartSink {
     private final IncomingJob job;
     private final OpenRequest service;
     private final OpenRequest stream;
-private final ServiceSlot slot;
+    private final ServiceSlot slot;
     private final Optional<StartWatch> starts;
     private final JoinPager joins = new JoinPager();
     private final CompletableFuture<Boolean> started = new CompletableFuture<>();
@@ -40,7 +40,7 @@ private final ServiceSlot slot;
      * @param starts is present if the program reports the start of each handler
      */
     JobStream(OpenRequest service, IncomingJob job, ServiceSlot slot, Optional<StartWatch> starts) {
-this.slot = slot;
+        this.slot = slot;
         this.starts = starts;
         this.job = job;
         this.service = service;
@@ -72,14 +72,15 @@ this.slot = slot;
                         "job {0} is handed back, since the program does not start its handler: something blocks its event loop",
                         job.id());
                 job.handBack();
-abandon(timeout);
+                abandon(timeout);
             }
         } catch (InterruptedException e) {
             awaitStop(timeout);
             job.giveUp();
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
-            throw new IllegalStateException(e); }
+            throw new IllegalStateException(e);
+        }
         return true;
     }
 

@@ -41,7 +41,8 @@ final class MessageOperations {
         From start = Params.start(params, From.now());
         BusRoom room = request.roomUntilItEnds(params);
         if (room.info().policy().history().isPresent()) {
-            Optional<Runnable> free = params.text("saved").map(name -> request.gateway().savedPositions().reserve(room.id(), name, request::isEnded));
+            Optional<Runnable> free = params.text("saved")
+                    .map(name -> request.gateway().savedPositions().reserve(room.id(), name, request::isEnded));
             try {
                 tellStart(request, params, () -> startPosition(room, start));
                 followHistory(request, room, start);
@@ -87,8 +88,6 @@ final class MessageOperations {
         confirmations.connect(subscription::confirm);
         request.items().connect(confirmations::acknowledge, subscription::resume);
     }
-
-    
 
     private static void failWhenOverrun(OpenRequest request, RoomId watched) {
         request.watch(new ClientEvents.Watcher() {

@@ -20,10 +20,19 @@ public final class SocketOperations {
     public Operation find(String name) {
         return switch (name) {
             case "hello" -> new Operation(OpenRequest.Kind.SHORT, Operation.Place.WORKER, this::hello);
-            case "pulse" -> new Operation(OpenRequest.Kind.SHORT, Operation.Place.AT_ONCE, (request, params) -> request.succeed(Json.object()));
-            case "stage" -> new Operation(OpenRequest.Kind.STREAM, Operation.Place.STAGES,
-                (request, params) -> StagedFile.open(request), (request, params) -> request.expectParts());
-            case "files.get" -> new Operation(OpenRequest.Kind.WAITING, Operation.Place.OWN_THREAD, SocketOperations::describeFile);
+            case "pulse" ->
+                new Operation(
+                        OpenRequest.Kind.SHORT,
+                        Operation.Place.AT_ONCE,
+                        (request, params) -> request.succeed(Json.object()));
+            case "stage" ->
+                new Operation(
+                        OpenRequest.Kind.STREAM,
+                        Operation.Place.STAGES,
+                        (request, params) -> StagedFile.open(request),
+                        (request, params) -> request.expectParts());
+            case "files.get" ->
+                new Operation(OpenRequest.Kind.WAITING, Operation.Place.OWN_THREAD, SocketOperations::describeFile);
             default -> Operations.find(name);
         };
     }

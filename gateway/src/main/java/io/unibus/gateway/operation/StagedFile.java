@@ -42,7 +42,8 @@ final class StagedFile implements PartSink {
             if (request.session().findSink(stream).orElse(null) instanceof StagedFile file && !file.isBroken) {
                 return file.path;
             }
-            throw GatewayException.invalidParams("the field staged names no open stream of stage that has all its parts");
+            throw GatewayException.invalidParams(
+                    "the field staged names no open stream of stage that has all its parts");
         });
     }
 
@@ -62,9 +63,11 @@ final class StagedFile implements PartSink {
     }
 
     @Override
-public boolean servesOtherRequests() { return true; }
+    public boolean servesOtherRequests() {
+        return true;
+    }
 
-private void delete() {
+    private void delete() {
         try {
             Files.deleteIfExists(path);
         } catch (IOException e) {
@@ -73,7 +76,9 @@ private void delete() {
     }
 
     private static UncheckedIOException failure(IOException cause) {
-        return new UncheckedIOException(new IOException("the gateway cannot keep a copy of the file (" + cause.getMessage()
-                + "): give it space in " + System.getProperty("java.io.tmpdir"), cause));
+        return new UncheckedIOException(new IOException(
+                "the gateway cannot keep a copy of the file (" + cause.getMessage() + "): give it space in "
+                        + System.getProperty("java.io.tmpdir"),
+                cause));
     }
 }

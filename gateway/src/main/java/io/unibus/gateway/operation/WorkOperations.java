@@ -29,27 +29,29 @@ final class WorkOperations {
 
     private static final int MAX_STEP_NAME = 256;
 
-private WorkOperations() {}
+    private WorkOperations() {}
 
     static void work(OpenRequest request, JsonMap params) {
         ServiceOffer offer = JobParams.offer(params);
         boolean confirmsEnd = params.bool("confirms_end").orElse(false);
         boolean takesFiles = JobParams.takesFiles(params);
         BusRoom room = request.roomUntilItEnds(params);
-JobQueue jobs = room.jobs();
+        JobQueue jobs = room.jobs();
         Duration unconfirmed = jobs.isQueue() ? UNCONFIRMED_STOP : Duration.ZERO;
         Duration timeout = confirmsEnd ? Params.LONGEST : unconfirmed;
         Optional<StartWatch> starts = params.bool("confirms_start").orElse(false) && jobs.isQueue()
                 ? Optional.of(new StartWatch(StartWatch.PATIENCE))
                 : Optional.empty();
         RunningJobs running = request.gateway().jobs();
-        ProgramOffer<IncomingJob> own = new ProgramOffer<>(offer, request.gateway().program(),
-            (terms, handler) -> jobs.work(terms, handler::accept),
-            (job, slot) -> running.run(() -> {
-                Item item = JobViews.incoming(job, takesFiles);
-                return new JobStream(request, job, slot, starts).run(item, timeout);
-            }),
-            reason -> IncomingStream.refuse(request, reason));
+        ProgramOffer<IncomingJob> own = new ProgramOffer<>(
+                offer,
+                request.gateway().program(),
+                (terms, handler) -> jobs.work(terms, handler::accept),
+                (job, slot) -> running.run(() -> {
+                    Item item = JobViews.incoming(job, takesFiles);
+                    return new JobStream(request, job, slot, starts).run(item, timeout);
+                }),
+                reason -> IncomingStream.refuse(request, reason));
         IncomingStream.offer(request, () -> {
             Runnable withdrawal = request.gateway().jobServices().add(room.id(), jobs.isQueue(), own);
             running.add(withdrawal);
@@ -94,13 +96,16 @@ JobQueue jobs = room.jobs();
 
     static JsonMap findStep(IncomingJob job, JsonMap params) {
         String name = params.requiredText("name");
-        return job.findStep(name).map(value -> Json.object().with("value", JsonViews.part(value).value())).orElseGet(() -> missingStep(job, name));
+        return job.findStep(name)
+                .map(value -> Json.object().with("value", JsonViews.part(value).value()))
+                .orElseGet(() -> missingStep(job, name));
     }
 
     /** Spares the libraries a second request for each new step, with which they would look for its kept failure. */
     private static JsonMap missingStep(IncomingJob job, String name) {
         String failure = name + " ↻failed";
-        boolean isAbsent = failure.length() <= MAX_STEP_NAME && job.findStep(failure).isEmpty();
+        boolean isAbsent =
+                failure.length() <= MAX_STEP_NAME && job.findStep(failure).isEmpty();
         return isAbsent ? Json.object().with("also_absent", failure) : Json.object();
     }
 

@@ -13,9 +13,9 @@ public final class ProgramState {
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
 
     private final Map<Runnable, Duration> alarms = new ConcurrentHashMap<>();
-private volatile long awakeAt = System.nanoTime();
+    private volatile long awakeAt = System.nanoTime();
 
-public boolean isFrozen() {
+    public boolean isFrozen() {
         return isFrozen.get();
     }
 

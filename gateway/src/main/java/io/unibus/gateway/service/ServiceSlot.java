@@ -4,7 +4,7 @@ import java.util.function.Supplier;
 
 /** The place of one call or job at one program. Thread-safe. */
 public final class ServiceSlot {
-    
+
     private final Runnable withdraw;
     private final Supplier<Runnable> block;
 
@@ -18,12 +18,8 @@ public final class ServiceSlot {
         withdraw.run();
     }
 
-    
-
     /** Keeps one slot of the program empty, and returns the action that ends this. A handler may outlive its lost work. */
     public Runnable block() {
         return block.get();
     }
-
-    
 }

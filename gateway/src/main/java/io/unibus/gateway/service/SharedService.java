@@ -50,14 +50,16 @@ final class SharedService<T> {
         int blocked;
 
         /** The running handlers of a service that was closed in between. Only a queue goes on counting them. */
-final Set<ServiceSlot> uncounted = new HashSet<>();
+        final Set<ServiceSlot> uncounted = new HashSet<>();
 
         Seat(ProgramOffer<T> offer) {
             this.offer = offer;
         }
 
         int slots() {
-            return isWithdrawn || offer.program().isFrozen() ? 0 : Math.max(0, offer.terms().concurrency() - blocked);
+            return isWithdrawn || offer.program().isFrozen()
+                    ? 0
+                    : Math.max(0, offer.terms().concurrency() - blocked);
         }
 
         int free() {
@@ -81,26 +83,26 @@ final Set<ServiceSlot> uncounted = new HashSet<>();
             throw new IllegalStateException("this program offers " + name + " in the room already: close that first");
         }
         if (seats.stream().anyMatch(other -> !other.isWithdrawn && !other.offer.agreesWith(offer))) {
-            throw new IllegalStateException("another program of this gateway offers " + name + " with other options: only the"
-                    + " concurrency and the description may differ, so give both the same, or stop that program first");
+            throw new IllegalStateException(
+                    "another program of this gateway offers " + name + " with other options: only the"
+                            + " concurrency and the description may differ, so give both the same, or stop that program first");
         }
         Seat seat = new Seat(offer);
         seat.unwatch = offer.program().watch(this::settle);
         seats.add(seat);
-settle();
+        settle();
         return Optional.of(() -> withdraw(seat));
     }
 
     @GuardedBy("this")
     private boolean isOfferedBy(ProgramState program) {
-        return seats.stream().anyMatch(seat -> !seat.isWithdrawn && seat.offer.program().equals(program));
+        return seats.stream()
+                .anyMatch(seat -> !seat.isWithdrawn && seat.offer.program().equals(program));
     }
 
     private void withdraw(Seat seat) {
         change(() -> seat.isWithdrawn = true);
     }
-
-    
 
     private Runnable block(Seat seat) {
         change(() -> seat.blocked++);
@@ -108,12 +110,12 @@ settle();
     }
 
     private synchronized void change(Runnable action) {
-action.run();
-settle();
-}
+        action.run();
+        settle();
+    }
 
-/** Lets the client's service follow the seats. */
-private synchronized void settle() {
+    /** Lets the client's service follow the seats. */
+    private synchronized void settle() {
         boolean wasInterrupted = Thread.interrupted(); // as a cancelled handler is, which would fail the announcement
         resize();
         if (wasInterrupted) {
@@ -160,8 +162,8 @@ private synchronized void settle() {
         for (Seat seat : seats) {
             boolean isReplaced = seat.isWithdrawn && isOfferedBy(seat.offer.program());
             seat.uncounted.retainAll(seat.running);
-int slots = seat.slots() == 0 && !isReplaced ? seat.running.size() : seat.slots();
-sum += Math.max(0, slots - seat.uncounted.size());
+            int slots = seat.slots() == 0 && !isReplaced ? seat.running.size() : seat.slots();
+            sum += Math.max(0, slots - seat.uncounted.size());
         }
         return Math.min(MAX_SLOTS, sum);
     }
@@ -235,7 +237,7 @@ sum += Math.max(0, slots - seat.uncounted.size());
     private ServiceSlot take(Seat seat) {
         ServiceSlot slot = new ServiceSlot(() -> withdraw(seat), () -> block(seat));
         seat.running.add(slot);
-        
+
         seats.remove(seat);
         seats.add(seat);
         return slot;

@@ -32,7 +32,8 @@ public final class SharedServices<T> {
         Key key = new Key(room, offer.terms().name());
         Optional<Runnable> withdrawal = Optional.empty();
         while (withdrawal.isEmpty()) {
-            withdrawal = services.computeIfAbsent(key, first -> new SharedService<>(isQueued, refuse, () -> services.remove(key)))
+            withdrawal = services.computeIfAbsent(
+                            key, first -> new SharedService<>(isQueued, refuse, () -> services.remove(key)))
                     .add(offer);
         }
         return withdrawal.get();

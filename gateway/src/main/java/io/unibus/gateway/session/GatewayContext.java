@@ -22,7 +22,10 @@ public record GatewayContext(
         Executor threads,
         Executor workers,
         KeyedExecutor queues,
-        GatewayLimits limits, ProgramState program, SharedServices<IncomingCall> callServices, SharedServices<IncomingJob> jobServices,
+        GatewayLimits limits,
+        ProgramState program,
+        SharedServices<IncomingCall> callServices,
+        SharedServices<IncomingJob> jobServices,
         ClientEvents events,
         RoomNames rooms,
         RunningJobs jobs,
@@ -36,7 +39,10 @@ public record GatewayContext(
                 threads,
                 workers,
                 new KeyedExecutor(threads),
-                new GatewayLimits(), new ProgramState(), new SharedServices<>(IncomingCall::cancel), new SharedServices<>(IncomingJob::handBack),
+                new GatewayLimits(),
+                new ProgramState(),
+                new SharedServices<>(IncomingCall::cancel),
+                new SharedServices<>(IncomingJob::handBack),
                 new ClientEvents(),
                 new RoomNames(),
                 new RunningJobs(),
@@ -46,7 +52,20 @@ public record GatewayContext(
 
     /** Returns the state for a further program. It has its own limits and queues of tasks, so that it holds up no other. */
     public GatewayContext forProgram(Executor ownWorkers) {
-        return new GatewayContext(version, client, threads, ownWorkers, new KeyedExecutor(threads), limits.forProgram(),
-            new ProgramState(), callServices, jobServices, events, rooms, jobs, savedPositions, isClosed);
+        return new GatewayContext(
+                version,
+                client,
+                threads,
+                ownWorkers,
+                new KeyedExecutor(threads),
+                limits.forProgram(),
+                new ProgramState(),
+                callServices,
+                jobServices,
+                events,
+                rooms,
+                jobs,
+                savedPositions,
+                isClosed);
     }
 }

@@ -41,7 +41,7 @@ public final class GatewayLimits {
     private final Semaphore transfers = new Semaphore(TRANSFERS, true);
     private final Semaphore reads = new Semaphore(READS);
     private final PartBudget parts;
-private final HeapShare heap;
+    private final HeapShare heap;
 
     @GuardedBy("this")
     private int requests;
@@ -91,7 +91,7 @@ private final HeapShare heap;
      * @throws GatewayException {@code overloaded}
      */
     synchronized Runnable admit(int bytes, boolean isStream) {
-        if (requests >= REQUESTS || requestBytes + bytes > REQUEST_BYTES  || (isStream && streams >= STREAMS)) {
+        if (requests >= REQUESTS || requestBytes + bytes > REQUEST_BYTES || (isStream && streams >= STREAMS)) {
             throw new GatewayException(
                     "overloaded",
                     "the gateway has " + requests + " open requests of " + requestBytes + " bytes, " + streams
@@ -104,13 +104,15 @@ private final HeapShare heap;
     /** Refuses a large request while other programs fill the heap. */
     void requireHeap(int bytes) {
         if (bytes > RESULT_WAIT_BYTES && !heap.fits(bytes)) {
-            throw new GatewayException("overloaded", "other programs fill the memory of this gateway: try again, or give it a larger heap");
+            throw new GatewayException(
+                    "overloaded",
+                    "other programs fill the memory of this gateway: try again, or give it a larger heap");
         }
     }
 
     private synchronized void count(int sign, int bytes, boolean isStream) {
         requests += sign;
-heap.add((long) sign * bytes);
+        heap.add((long) sign * bytes);
         requestBytes += (long) sign * bytes;
         streams += isStream ? sign : 0;
     }
@@ -129,22 +131,27 @@ heap.add((long) sign * bytes);
 
     private synchronized void countWaiting(int sign, int bytes) {
         waitingCalls += sign;
-heap.add((long) sign * bytes);
+        heap.add((long) sign * bytes);
         waitingBytes += (long) sign * bytes;
     }
 
     /** Counts a wait for the result of a job like {@link #admit}, but apart, so that such waits keep no other request out. */
     Runnable admitResultWait() {
-        return take(resultWaits, "the gateway waits for " + WAITING_RESULTS + " results, and takes no more: wait for the others in turns");
+        return take(
+                resultWaits,
+                "the gateway waits for " + WAITING_RESULTS
+                        + " results, and takes no more: wait for the others in turns");
     }
 
     /** Counts a stream of output or of values like {@link #admit}, but apart, so that such streams keep no other request out. */
     Runnable admitFollow() {
-        return take(follows, "the gateway has " + FOLLOWS + " streams of output or values, and takes no more: close some");
+        return take(
+                follows, "the gateway has " + FOLLOWS + " streams of output or values, and takes no more: close some");
     }
 
     Runnable admitStage() {
-        return take(stages, "the gateway has " + STAGES + " staged files, and takes no more: cancel those that were used");
+        return take(
+                stages, "the gateway has " + STAGES + " staged files, and takes no more: cancel those that were used");
     }
 
     public Runnable admitRead() {
@@ -170,7 +177,7 @@ heap.add((long) sign * bytes);
 
     void addBacklog(long bytes) {
         backlogBytes.addAndGet(bytes);
-heap.add(bytes);
+        heap.add(bytes);
     }
 
     boolean isBacklogFull() {

@@ -34,8 +34,8 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
             new AtomicLong(ThreadLocalRandom.current().nextLong(1L << 48));
 
     private volatile boolean isClosed;
-private volatile boolean isDraining;
-private volatile boolean hasEndedWaits;
+    private volatile boolean isDraining;
+    private volatile boolean hasEndedWaits;
 
     /** The number of requests whose code waits or runs, and that the end of the gateway waits for. */
     @GuardedBy("this")
@@ -161,9 +161,9 @@ private volatile boolean hasEndedWaits;
     }
 
     private Runnable admit(Operation operation, JsonMap params, int bytes) {
-if (params.get("stream").isEmpty()) { // a running handler must be able to store what it has done
-gateway.limits().requireHeap(bytes);
-}
+        if (params.get("stream").isEmpty()) { // a running handler must be able to store what it has done
+            gateway.limits().requireHeap(bytes);
+        }
         if (operation.place() == Operation.Place.RESULTS && bytes <= GatewayLimits.RESULT_WAIT_BYTES) {
             return gateway.limits().admitResultWait();
         }
@@ -215,7 +215,8 @@ gateway.limits().requireHeap(bytes);
 
     private OpenRequest add(OpenRequest request) {
         open.put(request.id(), request);
-        if (isClosed || gateway.isClosed().get() || (hasEndedWaits && request.kind() != OpenRequest.Kind.SHORT)) { request.abort(GatewayException.closed());
+        if (isClosed || gateway.isClosed().get() || (hasEndedWaits && request.kind() != OpenRequest.Kind.SHORT)) {
+            request.abort(GatewayException.closed());
         }
         return request;
     }
@@ -252,7 +253,8 @@ gateway.limits().requireHeap(bytes);
     }
 
     @Override
-    public Optional<PartSink> findSink(Json stream) { return Optional.ofNullable(open.get(stream)).flatMap(OpenRequest::findSink);
+    public Optional<PartSink> findSink(Json stream) {
+        return Optional.ofNullable(open.get(stream)).flatMap(OpenRequest::findSink);
     }
 
     /** Keeps new work, and so its answer, from adding to what a program does not read. */
@@ -312,11 +314,11 @@ gateway.limits().requireHeap(bytes);
     @Override
     public void ended(OpenRequest request) {
         open.remove(request.id(), request);
-}
+    }
 
-@Override
-public void answered() {
-if (isDraining) {
+    @Override
+    public void answered() {
+        if (isDraining) {
             synchronized (this) {
                 notifyAll();
             }
@@ -326,7 +328,9 @@ if (isDraining) {
     /** Waits until the short requests that are open now have ended, or until a time of {@link System#nanoTime}. */
     public synchronized void awaitAnswers(long deadline) {
         isDraining = true;
-List<OpenRequest> awaited = open.values().stream().filter(request -> request.kind() == OpenRequest.Kind.SHORT).toList();
+        List<OpenRequest> awaited = open.values().stream()
+                .filter(request -> request.kind() == OpenRequest.Kind.SHORT)
+                .toList();
         long left = deadline - System.nanoTime();
         while (awaited.stream().anyMatch(request -> !request.isAnswered()) && left > 0 && waitFor(left)) {
             left = deadline - System.nanoTime();
@@ -335,12 +339,13 @@ List<OpenRequest> awaited = open.values().stream().filter(request -> request.kin
 
     /** Ends the requests that would not end by themselves. An incoming one that the program has finished sends its parts first. */
     public void endWaiting() {
-hasEndedWaits = true;
+        hasEndedWaits = true;
         GatewayException reason = GatewayException.closed();
         open.values().stream()
                 .filter(request -> request.kind() != OpenRequest.Kind.SHORT)
                 .filter(request -> !request.isIncoming() || request.takesParts())
-.filter(request -> request.findSink().filter(PartSink::servesOtherRequests).isEmpty())
+                .filter(request ->
+                        request.findSink().filter(PartSink::servesOtherRequests).isEmpty())
                 .forEach(request -> request.abort(reason));
     }
 

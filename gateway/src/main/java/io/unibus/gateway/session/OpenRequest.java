@@ -49,8 +49,8 @@ public final class OpenRequest {
         /** Frees the id of a request. */
         void ended(OpenRequest request);
 
-/** Notes that the outlet has the end of a request. */
-void answered();
+        /** Notes that the outlet has the end of a request. */
+        void answered();
     }
 
     private final Owner session;
@@ -71,7 +71,7 @@ void answered();
     private final AtomicBoolean isReleased = new AtomicBoolean();
     private volatile boolean hasCodeReturned;
     private volatile boolean isEnded;
-private volatile boolean isAnswered;
+    private volatile boolean isAnswered;
     private volatile boolean isCancelled;
     private volatile boolean takesParts;
 
@@ -101,9 +101,11 @@ private volatile boolean isAnswered;
         return origin == Origin.INCOMING;
     }
 
-    boolean isAnswered() { return isAnswered; }
+    boolean isAnswered() {
+        return isAnswered;
+    }
 
-public boolean isEnded() {
+    public boolean isEnded() {
         return isEnded;
     }
 
@@ -292,8 +294,8 @@ public boolean isEnded() {
             cleaner.execute(() -> due.forEach(OpenRequest::cleanUp));
         }
         answer.run();
-isAnswered = true;
-session.answered();
+        isAnswered = true;
+        session.answered();
     }
 
     private static void cleanUp(Runnable cleanup) {

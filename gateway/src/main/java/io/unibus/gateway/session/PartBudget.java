@@ -16,11 +16,11 @@ public final class PartBudget {
     /** On its way into JSON a part takes about eight times its length. The longest fits with the launcher's heap. */
     private static final long ALL_BYTES = Runtime.getRuntime().maxMemory() / 12;
 
-private static final long LEAST_PROGRAM_BYTES = Math.min(ALL_BYTES, 20L << 20);
+    private static final long LEAST_PROGRAM_BYTES = Math.min(ALL_BYTES, 20L << 20);
 
-private final long mostBytes;
+    private final long mostBytes;
 
-private final HeapShare heap;
+    private final HeapShare heap;
 
     @GuardedBy("this")
     private long heldBytes;
@@ -30,7 +30,7 @@ private final HeapShare heap;
     }
 
     private PartBudget(long mostBytes, HeapShare heap) {
-this.mostBytes = mostBytes;
+        this.mostBytes = mostBytes;
         this.heap = heap;
     }
 
@@ -58,7 +58,7 @@ this.mostBytes = mostBytes;
                     return false;
                 }
                 heldBytes += length - bytes;
-heap.add((long) length - bytes);
+                heap.add((long) length - bytes);
                 bytes = length;
                 return true;
             }
@@ -67,7 +67,7 @@ heap.add((long) length - bytes);
         public void release() {
             synchronized (PartBudget.this) {
                 heldBytes -= bytes;
-heap.add(-bytes);
+                heap.add(-bytes);
                 bytes = 0;
                 isReleased = true;
             }

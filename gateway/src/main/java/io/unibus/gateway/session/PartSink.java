@@ -13,9 +13,11 @@ public interface PartSink {
     void finish(Optional<Content> last, Optional<HandlerError> error);
 
     /** Returns whether its stream must last until the last requests of its session are answered. */
-default boolean servesOtherRequests() { return false; }
+    default boolean servesOtherRequests() {
+        return false;
+    }
 
-/** Ends the reply to an incoming call, while the program goes on reading. */
+    /** Ends the reply to an incoming call, while the program goes on reading. */
     default void halfClose(Optional<Content> last) {
         throw GatewayException.invalidParams("only an incoming call can finish with half_close");
     }

@@ -27,7 +27,7 @@ public final class RunningJobs {
     }
 
     /** Runs a handler on this thread, and returns its result. */
-public boolean run(BooleanSupplier handler) {
+    public boolean run(BooleanSupplier handler) {
         count(1);
         try {
             return handler.getAsBoolean();

@@ -21,11 +21,15 @@ public final class SavedPositions {
         String key = room + " " + name;
         Use earlier = uses.get(key);
         if (earlier != null && earlier.isEnding().getAsBoolean()) {
-            boolean unused = earlier.freed().completeOnTimeout(false, HAND_OVER_SECONDS, TimeUnit.SECONDS).join();
+            boolean unused = earlier.freed()
+                    .completeOnTimeout(false, HAND_OVER_SECONDS, TimeUnit.SECONDS)
+                    .join();
         }
         Use own = new Use(isEnding, new CompletableFuture<>());
         if (uses.putIfAbsent(key, own) != null) {
-            throw new GatewayException("state-in-use", "another subscription uses the saved position " + name + ": cancel it, or choose another name");
+            throw new GatewayException(
+                    "state-in-use",
+                    "another subscription uses the saved position " + name + ": cancel it, or choose another name");
         }
         return () -> {
             uses.remove(key);

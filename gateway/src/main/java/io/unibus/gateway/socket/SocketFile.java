@@ -38,18 +38,21 @@ public final class SocketFile implements AutoCloseable {
         // The socket gets its mode in a private directory, so that nobody can connect before that.
         Path hidden = path.resolveSibling("." + Integer.toHexString(new SecureRandom().nextInt() | Integer.MIN_VALUE));
         Path draft = hidden.resolve("s");
-        if (Stream.of(path, draft).anyMatch(one -> one.toString().getBytes(StandardCharsets.UTF_8).length > MAX_PATH_BYTES)) {
+        if (Stream.of(path, draft)
+                .anyMatch(one -> one.toString().getBytes(StandardCharsets.UTF_8).length > MAX_PATH_BYTES)) {
             throw new IOException("its path is too long for a socket: choose one of at most 88 bytes");
         }
         removeStale(path);
-        Files.createDirectory(hidden, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectory(
+                hidden, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         ServerSocketChannel channel = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         try {
             channel.bind(UnixDomainSocketAddress.of(draft), BACKLOG);
             if (group.isPresent()) {
                 giveTo(group.get(), draft);
             }
-            Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString(group.isPresent() ? "rw-rw----" : "rw-------"));
+            Files.setPosixFilePermissions(
+                    draft, PosixFilePermissions.fromString(group.isPresent() ? "rw-rw----" : "rw-------"));
             return new SocketFile(Files.move(draft, path), channel);
         } catch (IOException | RuntimeException e) {
             channel.close();
@@ -62,9 +65,13 @@ public final class SocketFile implements AutoCloseable {
 
     private static void giveTo(String group, Path socket) throws IOException {
         try {
-            Files.setAttribute(socket, "posix:group", socket.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName(group));
+            Files.setAttribute(
+                    socket,
+                    "posix:group",
+                    socket.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName(group));
         } catch (IOException e) {
-            throw new IOException("it cannot be given to the group " + group + ": name a group of this user, as `id` lists them", e);
+            throw new IOException(
+                    "it cannot be given to the group " + group + ": name a group of this user, as `id` lists them", e);
         }
     }
 

@@ -33,13 +33,19 @@ final class SocketProgram {
     SocketProgram(Gateway gateway, SocketChannel channel, SocketSettings settings, boolean isAdmitted) {
         this.channel = channel;
         this.settings = settings;
-        Function<String, Operation> operations = isAdmitted ? new SocketOperations(this::greet)::find : method -> refuse();
-        this.lines = new LineSession(outlet -> gateway.openForProgram(outlet, operations),
-            ChannelStreams.input(channel), ChannelStreams.output(channel), /* mayNamePaths= */ false);
+        Function<String, Operation> operations =
+                isAdmitted ? new SocketOperations(this::greet)::find : method -> refuse();
+        this.lines = new LineSession(
+                outlet -> gateway.openForProgram(outlet, operations),
+                ChannelStreams.input(channel),
+                ChannelStreams.output(channel),
+                /* mayNamePaths= */ false);
     }
 
     private static Operation refuse() {
-        throw new GatewayException("overloaded", "the gateway has as many connections as it takes: connect once in each process, or start another gateway");
+        throw new GatewayException(
+                "overloaded",
+                "the gateway has as many connections as it takes: connect once in each process, or start another gateway");
     }
 
     /** Serves the program until it has gone, and closes the connection. */
@@ -78,8 +84,10 @@ final class SocketProgram {
         JsonMap fields = Json.object().with("seed_sha256", settings.seedDigest().get());
         String space = params.text("pid_space").orElse("");
         Optional<Long> pid = params.integer("pid");
-        Consumer<Boolean> setFrozen = frozen -> setFrozen(pid.map(String::valueOf).orElse("unknown"), frozen);
-        Optional<Runnable> watch = pid.flatMap(id -> settings.processes().watch(id, space, setFrozen, lines::programEnded));
+        Consumer<Boolean> setFrozen =
+                frozen -> setFrozen(pid.map(String::valueOf).orElse("unknown"), frozen);
+        Optional<Runnable> watch =
+                pid.flatMap(id -> settings.processes().watch(id, space, setFrozen, lines::programEnded));
         if (watch.isEmpty() && params.bool("pulses").orElse(false)) {
             long millis = settings.frozenAfter().toMillis() / PULSES_UNTIL_FROZEN;
             watch = Optional.of(() -> watchPulse(millis, setFrozen));
@@ -107,8 +115,10 @@ final class SocketProgram {
 
     private void setFrozen(String pid, boolean isFrozen) {
         if (lines.session().gateway().program().setFrozen(isFrozen) && isFrozen) {
-            GatewayException.LOG.log(System.Logger.Level.WARNING,
-                "the program with the process id {0} is frozen: it gets no work, and loses its jobs after their leases", pid);
+            GatewayException.LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the program with the process id {0} is frozen: it gets no work, and loses its jobs after their leases",
+                    pid);
         }
     }
 }

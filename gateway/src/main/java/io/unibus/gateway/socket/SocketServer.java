@@ -75,7 +75,7 @@ public final class SocketServer implements AutoCloseable {
         socket.close();
         gateway.finishJobs();
         long deadline = System.nanoTime() + END_LIMIT.toNanos();
-endAll(program -> program.leave(deadline));
+        endAll(program -> program.leave(deadline));
     }
 
     /** Ends for good, and gives the programs their last answers. */
@@ -83,12 +83,14 @@ endAll(program -> program.leave(deadline));
     public void close() {
         socket.close();
         endAll(SocketProgram::end);
-}
+    }
 
-private void endAll(Function<SocketProgram, CompletableFuture<Boolean>> end) {
-CompletableFuture<?>[] ends = programs.stream().map(end).toArray(CompletableFuture<?>[]::new);
-        boolean unused = CompletableFuture.allOf(ends).thenApply(all -> true)
-            .completeOnTimeout(false, END_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
+    private void endAll(Function<SocketProgram, CompletableFuture<Boolean>> end) {
+        CompletableFuture<?>[] ends = programs.stream().map(end).toArray(CompletableFuture<?>[]::new);
+        boolean unused = CompletableFuture.allOf(ends)
+                .thenApply(all -> true)
+                .completeOnTimeout(false, END_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
         gateway.close();
     }
 }

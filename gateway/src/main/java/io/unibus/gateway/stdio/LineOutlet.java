@@ -25,9 +25,11 @@ final class LineOutlet extends QueuedOutlet<byte[]> {
     private static final Duration IDLE_WAIT = Duration.ofMinutes(1);
 
     private final OutputStream output;
-private final boolean mayNamePaths;
+    private final boolean mayNamePaths;
 
-    LineOutlet(OutputStream output, boolean mayNamePaths) { super(CONGESTED_BYTES, CONGESTED_BYTES); this.mayNamePaths = mayNamePaths;
+    LineOutlet(OutputStream output, boolean mayNamePaths) {
+        super(CONGESTED_BYTES, CONGESTED_BYTES);
+        this.mayNamePaths = mayNamePaths;
         this.output = new BufferedOutputStream(output, BUFFER_BYTES);
     }
 
@@ -99,7 +101,7 @@ private final boolean mayNamePaths;
                 for (var line = next(IDLE_WAIT, onSpace); line.isPresent(); line = next(Duration.ZERO, onSpace)) {
                     if (line.get().length == 0) {
                         isFinished = true;
-} else {
+                    } else {
                         output.write(line.get());
                         output.write('\n');
                     }

@@ -44,7 +44,8 @@ public final class LineSession implements AutoCloseable {
     private final CountDownLatch written = new CountDownLatch(1);
 
     /** Takes the function that opens the session, and whether the program may name the gateway's local files. */
-    public LineSession(Function<Outlet, GatewaySession> open, InputStream input, OutputStream output, boolean mayNamePaths) {
+    public LineSession(
+            Function<Outlet, GatewaySession> open, InputStream input, OutputStream output, boolean mayNamePaths) {
         this.input = new LineInput(input, Content.LINE_BYTES);
         this.outlet = new LineOutlet(output, mayNamePaths);
         this.session = open.apply(outlet);
@@ -68,7 +69,7 @@ public final class LineSession implements AutoCloseable {
             session.endWaiting(); // nobody is left to finish its jobs
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } 
+        }
     }
 
     /** Lets {@link #run} end as at the end of the input, which a forked child of a dead program may hold open. */
@@ -85,7 +86,7 @@ public final class LineSession implements AutoCloseable {
         try {
             while (JsonRpc.serveNext(input, this::handle, this::refuse)) {
                 hasSpoken.set(true);
-outlet.awaitFewLines();
+                outlet.awaitFewLines();
             }
         } catch (IOException | InterruptedException e) {
             // The program is gone, as at the end of the input.

@@ -35,7 +35,10 @@ public final class Main {
             PathEncoding.problem(args).ifPresent(problem -> {
                 throw new FatalException(ExitCode.CONFIGURATION, problem);
             });
-            return RootCommand.commandLineFor(args).setOut(utf8(System.out)).setErr(err).execute(args);
+            return RootCommand.commandLineFor(args)
+                    .setOut(utf8(System.out))
+                    .setErr(err)
+                    .execute(args);
         } catch (FatalException e) {
             err.println("unibus: " + e.getMessage());
             return e.exitCode().code();

@@ -86,7 +86,8 @@ public final class PeerTrainingRun {
         runCommand("send", profile, state, "calls", "text");
         runCommand("room", "create", profile, state, "kept", "--history=1h", "--history-bytes=1M");
         runCommand("send", profile, state, "--transport=websocket", "kept", "text");
-        String file = Files.write(directory.resolve("file"), new byte[FILE_BYTES]).toString();
+        String file =
+                Files.write(directory.resolve("file"), new byte[FILE_BYTES]).toString();
         runCommand("file", "put", profile, state, "kept", file);
         runCommand("file", "get", profile, state, "kept", "file", "-o", file);
 

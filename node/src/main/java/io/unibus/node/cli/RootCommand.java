@@ -248,8 +248,9 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
         } else if (e instanceof ClientException) { // may repeat what a node or a peer has sent
             command.getErr().println(PrintableText.of("unibus: " + e.getMessage()));
         } else if (e instanceof InvalidPathException path) {
-            command.getErr().println(PrintableText.of("unibus: no file can have the name '" + TokenText.redact(path.getInput())
-                    + "' on this system (" + path.getReason() + "): give another one"));
+            command.getErr()
+                    .println(PrintableText.of("unibus: no file can have the name '" + TokenText.redact(path.getInput())
+                            + "' on this system (" + path.getReason() + "): give another one"));
         } else if (hasReadableMessage(e)) {
             command.getErr().println("unibus: " + e.getMessage());
         } else {

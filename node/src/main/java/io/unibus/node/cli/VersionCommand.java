@@ -70,7 +70,8 @@ final class VersionCommand extends BaseCommand {
 
     private static String line() {
         return "unibus " + Version.current() + " ("
-                + serverVersion().map(version -> "nats-server " + version).orElse("no nats-server for this platform") + ", Java " + Runtime.version()
+                + serverVersion().map(version -> "nats-server " + version).orElse("no nats-server for this platform")
+                + ", Java " + Runtime.version()
                 + Version.commit().map(commit -> ", commit " + commit).orElse("") + ")";
     }
 

@@ -39,7 +39,7 @@ public final class OptionValues {
             "UNIBUS_PROFILE",
             "UNIBUS_PROFILE_SECRET",
             "UNIBUS_STATE",
-"UNIBUS_GATEWAY",
+            "UNIBUS_GATEWAY",
             "UNIBUS_CA",
             "UNIBUS_TRANSPORT",
             "UNIBUS_JAVA_OPTS",

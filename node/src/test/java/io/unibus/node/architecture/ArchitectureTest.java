@@ -174,7 +174,8 @@ class ArchitectureTest {
                 .resideInAPackage("io.unibus.(node|cli)..")
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.unibus.client.internal..")
-                        .and(resideOutsideOfPackage("io.unibus.client.internal.(host|http|invitation|state|text|token)")))
+                        .and(resideOutsideOfPackage(
+                                "io.unibus.client.internal.(host|http|invitation|state|text|token)")))
                 .because("they read the same files and invitations, but use the bus as any program does")
                 .check(unibus);
     }

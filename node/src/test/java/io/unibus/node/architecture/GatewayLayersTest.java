@@ -16,7 +16,8 @@ final class GatewayLayersTest {
             List.of(".session", ".port"),
             List.of(".operation", ".port.http"),
             List.of("", ".port.a2a"),
-            List.of(".stdio", ".http", ".chat"), List.of(".socket"));
+            List.of(".stdio", ".http", ".chat"),
+            List.of(".socket"));
 
     private static final List<List<String>> MCP = List.of(List.of(""), List.of(".stdio", ".http", ".rooms"));
 

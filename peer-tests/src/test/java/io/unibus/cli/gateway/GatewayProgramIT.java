@@ -130,9 +130,16 @@ final class GatewayProgramIT {
 
     @Test
     void commandGetsTheSocketAndTheSignalsAndGivesItsExitCode() throws Exception {
-        ProcessBuilder builder = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "io.unibus.node.cli.Main", "gateway", "--url=" + node.http(), "--identity=" + seed, "--", "sh", "-c",
-            "trap 'echo USR1' USR1; trap 'test -S $UNIBUS_GATEWAY && exit 7' TERM; echo $UNIBUS_GATEWAY; while sleep 0.1; do :; done");
+        ProcessBuilder builder = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "io.unibus.node.cli.Main",
+                "gateway",
+                "--url=" + node.http(),
+                "--identity=" + seed,
+                "--",
+                "sh",
+                "-c",
+                "trap 'echo USR1' USR1; trap 'test -S $UNIBUS_GATEWAY && exit 7' TERM; echo $UNIBUS_GATEWAY; while sleep 0.1; do :; done");
         builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
         Process gateway = builder.redirectError(Path.of(seed + ".log").toFile()).start();
         processes.add(gateway.toHandle());

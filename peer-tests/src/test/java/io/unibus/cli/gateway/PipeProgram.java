@@ -8,11 +8,11 @@ import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.json.LineInput;
 import io.unibus.gateway.view.Content;
 import io.unibus.testsupport.HangLimit;
-import java.nio.channels.ClosedChannelException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.ClosedChannelException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -45,8 +45,8 @@ final class PipeProgram implements AutoCloseable {
                         .add(message);
             }
         } catch (ClosedChannelException e) {
-// The test has closed its socket.
-} catch (IOException e) {
+            // The test has closed its socket.
+        } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }

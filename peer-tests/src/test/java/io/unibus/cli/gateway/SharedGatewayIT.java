@@ -66,12 +66,22 @@ final class SharedGatewayIT {
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         node = TestNode.start(directory.resolve("data"), Map.of());
-        bob = UnibusClient.builder(node.http()).identity(Identity.create(directory.resolve("bob.seed"))).stateless().connect();
+        bob = UnibusClient.builder(node.http())
+                .identity(Identity.create(directory.resolve("bob.seed")))
+                .stateless()
+                .connect();
         seed = directory.resolve("alice.seed");
         socket = directory.resolve("socket");
-        SocketSettings settings = new SocketSettings(Identity.create(seed)::seedDigest,
-            (pid, space, setFrozen, onEnd) -> Optional.of(() -> FREEZERS.add(setFrozen)), Duration.ofSeconds(1));
-        Gateway gateway = Gateway.start("test", listener -> UnibusClient.builder(node.http()).identity(seed).listener(listener).connect());
+        SocketSettings settings = new SocketSettings(
+                Identity.create(seed)::seedDigest,
+                (pid, space, setFrozen, onEnd) -> Optional.of(() -> FREEZERS.add(setFrozen)),
+                Duration.ofSeconds(1));
+        Gateway gateway = Gateway.start(
+                "test",
+                listener -> UnibusClient.builder(node.http())
+                        .identity(seed)
+                        .listener(listener)
+                        .connect());
         server = SocketServer.start(gateway, SocketFile.bind(socket, Optional.empty()), settings);
     }
 
@@ -127,8 +137,14 @@ final class SharedGatewayIT {
     }
 
     private void awaitSlots(int slots) throws Exception {
-        Polling.everyMillis(10).await(slots + " slots", () -> room.present().stream().flatMap(one -> one.services().stream())
-            .mapToInt(ServiceInfo::capacity).sum() == slots);
+        Polling.everyMillis(10)
+                .await(
+                        slots + " slots",
+                        () -> room.present().stream()
+                                        .flatMap(one -> one.services().stream())
+                                        .mapToInt(ServiceInfo::capacity)
+                                        .sum()
+                                == slots);
     }
 
     @ParameterizedTest
@@ -248,15 +264,22 @@ final class SharedGatewayIT {
         offer(first, "work", 1);
 
         assertThat(first.errorCode(first.begin("work", target))).isEqualTo("conflict");
-        for (String option : List.of("'rate_starts':1,'rate_period_ms':1000", "'drop_old_results':true", "'inline_limit':65536",
+        for (String option : List.of(
+                "'rate_starts':1,'rate_period_ms':1000",
+                "'drop_old_results':true",
+                "'inline_limit':65536",
                 "'allow':['" + bob.endpoint().nkey() + "']")) {
-            assertThat(second.errorCode(second.begin("work", target + "," + option))).as(option).isEqualTo("conflict");
+            assertThat(second.errorCode(second.begin("work", target + "," + option)))
+                    .as(option)
+                    .isEqualTo("conflict");
         }
     }
 
     @Test
     void programThatFloodsAndNeverReadsHoldsUpNoOther() throws Exception {
-        String job = room.jobs().submit(JobRequest.to("sum").text("x".repeat(500_000))).id();
+        String job = room.jobs()
+                .submit(JobRequest.to("sum").text("x".repeat(500_000)))
+                .id();
         PipeProgram deaf = new PipeProgram(ChannelStreams.output(channel()), InputStream.nullInputStream());
         for (int i = 0; i < 5_000; i++) {
             deaf.begin("jobs.content", target + ",'id':'" + job + "'");
@@ -265,20 +288,23 @@ final class SharedGatewayIT {
 
         second.tell("finish", take(second, offer(second, "work", 1)), "'text':'done'");
 
-        assertThat(second.ask("jobs.wait", target + ",'id':'" + job + "'").text("text")).contains("done");
+        assertThat(second.ask("jobs.wait", target + ",'id':'" + job + "'").text("text"))
+                .contains("done");
     }
 
     @Test
     void programNamesNoFileOfTheGatewayAndStagesItsOwn() throws Exception {
         String file = target + ",'name':'a.txt'";
         for (String method : List.of("files.put", "files.get", "jobs.submit")) {
-            assertThat(first.errorCode(first.begin(method, file + ",'path':'" + seed + "'"))).isEqualTo("invalid-params");
+            assertThat(first.errorCode(first.begin(method, file + ",'path':'" + seed + "'")))
+                    .isEqualTo("invalid-params");
         }
         Json staged = first.open("stage", "");
         first.ask("send", "'text':'one','stream':" + staged);
         first.ask("send", "'text':'two','stream':" + staged);
 
-        assertThat(second.errorCode(second.begin("files.put", file + ",'staged':" + staged))).isEqualTo("invalid-params");
+        assertThat(second.errorCode(second.begin("files.put", file + ",'staged':" + staged)))
+                .isEqualTo("invalid-params");
         first.ask("files.put", file + ",'staged':" + staged);
 
         assertThat(room.files().open("a.txt")).hasContent("onetwo");

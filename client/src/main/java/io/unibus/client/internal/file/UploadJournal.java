@@ -47,8 +47,7 @@ final class UploadJournal implements AutoCloseable {
         deleteBefore(now.minus(LIFETIME), directory);
         Path file = directory.resolve(
                 room + "." + BinaryId.digestOf(upload.name().getBytes(StandardCharsets.UTF_8)) + SUFFIX);
-        return WorkFiles.lock(file, FileAccess.ofPrivateFile(file))
-                .map(channel -> new UploadJournal(file, channel));
+        return WorkFiles.lock(file, FileAccess.ofPrivateFile(file)).map(channel -> new UploadJournal(file, channel));
     }
 
     private static void deleteBefore(Instant time, Path directory) {

@@ -19,11 +19,15 @@ record AccessList(List<AclEntry> entries) implements FileAttribute<List<AclEntry
     private static final List<String> TRUSTED = List.of("S-1-5-18", "S-1-5-32-544", "S-1-3-0", "S-1-3-4");
 
     private static final Set<AclEntryPermission> HARMLESS = Set.of(
-            AclEntryPermission.READ_ATTRIBUTES, AclEntryPermission.READ_NAMED_ATTRS, AclEntryPermission.READ_ACL,
-            AclEntryPermission.EXECUTE, AclEntryPermission.SYNCHRONIZE);
+            AclEntryPermission.READ_ATTRIBUTES,
+            AclEntryPermission.READ_NAMED_ATTRS,
+            AclEntryPermission.READ_ACL,
+            AclEntryPermission.EXECUTE,
+            AclEntryPermission.SYNCHRONIZE);
 
     static AccessList read(Path path) throws IOException {
-        return new AccessList(Files.getFileAttributeView(path, AclFileAttributeView.class).getAcl());
+        return new AccessList(
+                Files.getFileAttributeView(path, AclFileAttributeView.class).getAcl());
     }
 
     /** Returns the list for one user alone. A directory passes it on, since Windows checks only the list of the file itself. */

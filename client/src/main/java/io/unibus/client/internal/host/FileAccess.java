@@ -17,7 +17,8 @@ public final class FileAccess {
     }
 
     private static boolean hasList(Path path) {
-        return !hasModes(path) && path.getFileSystem().supportedFileAttributeViews().contains("acl");
+        return !hasModes(path)
+                && path.getFileSystem().supportedFileAttributeViews().contains("acl");
     }
 
     /** Returns the attributes of a new private file. Call {@link #dropInherited} before writing to it. */
@@ -69,7 +70,8 @@ public final class FileAccess {
     public static String restrictCommand(Path path) {
         boolean isDirectory = Files.isDirectory(path);
         return hasList(path)
-                ? "icacls \"" + path + "\" /reset && icacls \"" + path + "\" /inheritance:r /grant:r \"" + userName() + (isDirectory ? ":(OI)(CI)F\"" : ":F\"")
+                ? "icacls \"" + path + "\" /reset && icacls \"" + path + "\" /inheritance:r /grant:r \"" + userName()
+                        + (isDirectory ? ":(OI)(CI)F\"" : ":F\"")
                 : "chmod " + (isDirectory ? "700 " : "600 ") + path;
     }
 
@@ -78,7 +80,9 @@ public final class FileAccess {
             String mode = isDirectory ? "rwx------" : "rw-------";
             return new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))};
         }
-        return hasList(path) ? new FileAttribute<?>[] {AccessList.only(user(path), isDirectory)} : new FileAttribute<?>[0];
+        return hasList(path)
+                ? new FileAttribute<?>[] {AccessList.only(user(path), isDirectory)}
+                : new FileAttribute<?>[0];
     }
 
     private static UserPrincipal user(Path path) throws IOException {

@@ -89,7 +89,8 @@ public final class PresenceAnnouncer {
 
     /** Announces another capacity unless the service was removed, and returns the service as it is now. */
     public Announcement.Service resize(Announcement.Service service, int capacity) {
-        Announcement.Service resized = new Announcement.Service(service.name(), service.description(), capacity, service.takesJobs());
+        Announcement.Service resized =
+                new Announcement.Service(service.name(), service.description(), capacity, service.takesJobs());
         if (Collections.replaceAll(services, service, resized)) {
             announce();
         }

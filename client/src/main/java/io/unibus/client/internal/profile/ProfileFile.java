@@ -36,10 +36,9 @@ public final class ProfileFile {
             throw new IOException("it is a directory, as Docker makes one for a mounted file that does not exist");
         }
         if (!SecretFile.isPrivate(file, HostUser.id()) && !isMountedSecret(file)) {
-            throw new IOException(
-                    "it is accessible to other users: run `" + FileAccess.restrictCommand(file)
-                            + "`, and if others may have read it, join with a new profile"
-                            + (FileAccess.hasModes(file) ? ". In a container, mount it read-only with mode 0644 or 0444" : ""));
+            throw new IOException("it is accessible to other users: run `" + FileAccess.restrictCommand(file)
+                    + "`, and if others may have read it, join with a new profile"
+                    + (FileAccess.hasModes(file) ? ". In a container, mount it read-only with mode 0644 or 0444" : ""));
         }
     }
 
@@ -49,7 +48,8 @@ public final class ProfileFile {
      */
     private static boolean isMountedSecret(Path file) {
         try {
-            return FileAccess.hasModes(file) && MountTable.isReadOnly(file)
+            return FileAccess.hasModes(file)
+                    && MountTable.isReadOnly(file)
                     && (Collections.disjoint(
                                     Files.getPosixFilePermissions(file), PosixFilePermissions.fromString("----w--w-"))
                             || (Files.getFileStore(file).type().equals("tmpfs") && SecretFile.ownerOf(file) == 0));

@@ -134,7 +134,8 @@ public record ProfilePlaces(Map<String, String> environment) {
 
     /** Prefers HOME, as other programs do. Java reports "?" for a user without an entry, as in containers. */
     private Path home() {
-        Path home = variable("HOME").map(Path::of)
+        Path home = variable("HOME")
+                .map(Path::of)
                 .filter(named -> named.isAbsolute() || !HostSystem.isWindows()) // a Unix shell there may name no drive
                 .orElseGet(() -> Path.of(System.getProperty("user.home", "")));
         return home.isAbsolute() ? home : Path.of("/");

@@ -38,7 +38,8 @@ public final class StoredTimes {
     private long secondOf(String text) {
         Second known = last;
         if (!text.startsWith(known.text())) {
-            known = new Second(text.substring(0, SECOND_LENGTH), Instant.parse(text).getEpochSecond());
+            known = new Second(
+                    text.substring(0, SECOND_LENGTH), Instant.parse(text).getEpochSecond());
             last = known;
         }
         return known.epochSecond();

@@ -132,5 +132,4 @@ public final class DurableFiles {
         int zero = text.indexOf(0);
         return text.substring(0, text.lastIndexOf('\n', zero < 0 ? text.length() : zero) + 1);
     }
-
 }

@@ -18,10 +18,21 @@ final class AccessListTest {
     private final UserPrincipal bob = () -> "bob";
 
     @ParameterizedTest
-    @CsvSource({"ALLOW,READ_DATA,false", "ALLOW,WRITE_DATA,false", "ALLOW,WRITE_ACL,false", "ALLOW,READ_ATTRIBUTES,true", "DENY,READ_DATA,true"})
-    void anotherUserMayNeitherReadNorChangeAPrivateFile(AclEntryType type, AclEntryPermission permission, boolean isPrivate) {
+    @CsvSource({
+        "ALLOW,READ_DATA,false",
+        "ALLOW,WRITE_DATA,false",
+        "ALLOW,WRITE_ACL,false",
+        "ALLOW,READ_ATTRIBUTES,true",
+        "DENY,READ_DATA,true"
+    })
+    void anotherUserMayNeitherReadNorChangeAPrivateFile(
+            AclEntryType type, AclEntryPermission permission, boolean isPrivate) {
         List<AclEntry> entries = new ArrayList<>(AccessList.only(alice, false).entries());
-        entries.add(AclEntry.newBuilder().setType(type).setPrincipal(bob).setPermissions(permission).build());
+        entries.add(AclEntry.newBuilder()
+                .setType(type)
+                .setPrincipal(bob)
+                .setPermissions(permission)
+                .build());
 
         assertThat(new AccessList(entries).admitsOnly(List.of(alice))).isEqualTo(isPrivate);
     }

@@ -12,8 +12,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class HostSystemTest {
     @ParameterizedTest
-    @CsvSource({"why?.txt,why_.txt", "a\"<>|*,a_____", "'end ',end_", "end.,end_", "NUL,_NUL", "com1 .tar.gz,_com1 .tar.gz",
-        "CONOUT$,_CONOUT$", "null.txt,null.txt", "日本語.txt,日本語.txt"})
+    @CsvSource({
+        "why?.txt,why_.txt",
+        "a\"<>|*,a_____",
+        "'end ',end_",
+        "end.,end_",
+        "NUL,_NUL",
+        "com1 .tar.gz,_com1 .tar.gz",
+        "CONOUT$,_CONOUT$",
+        "null.txt,null.txt",
+        "日本語.txt,日本語.txt"
+    })
     void onlyWindowsChangesTheNamesThatItForbids(String name, String onWindows) {
         assertThat(HostSystem.WINDOWS.legalName(name)).isEqualTo(onWindows);
         assertThat(HostSystem.UNIX.legalName(name)).isEqualTo(name);

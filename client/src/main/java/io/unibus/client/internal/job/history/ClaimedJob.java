@@ -54,9 +54,11 @@ record ClaimedJob(RecordOrigin origin, JobRecord.Job job, int attempt, HandlerRu
     }
 
     @Override
-public Duration lease() { return job.lease(); }
+    public Duration lease() {
+        return job.lease();
+    }
 
-@Override
+    @Override
     public void giveUp() {
         run.discard(lost());
     }

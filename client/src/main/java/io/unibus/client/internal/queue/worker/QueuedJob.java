@@ -201,9 +201,11 @@ final class QueuedJob implements IncomingJob {
     }
 
     @Override
-public Duration lease() { return Duration.ofMillis(job.terms().leaseMillis()); }
+    public Duration lease() {
+        return Duration.ofMillis(job.terms().leaseMillis());
+    }
 
-@Override
+    @Override
     public void giveUp() {
         attempt.leave("the handler has given the job up", new QueueRecord.Evict(job.id(), attempt.token, 0));
     }
