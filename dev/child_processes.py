@@ -51,6 +51,8 @@ def execute(command: list[str], log: Path) -> str | None:
 
 def build(log: Path) -> None:
     """Builds all that a run with -Pprebuilt needs, or exits. The launcher records class data, which halves each start."""
+    for archive in Path("packaging/target").glob("*.tar.gz"):
+        archive.unlink()  # Maven does not rewrite an unchanged one, which the tests would take for older than the jar
     for command in (["mvn", "-B", "package", "-Ppackages", "-DskipTests"], ["bin/unibus", "version"]):
         if problem := execute(command, log):
             sys.exit(f"The build failed, since {problem}. See {log}.")
