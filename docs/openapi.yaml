@@ -394,7 +394,7 @@ paths:
       tags: [rooms]
       summary: Read the signed chain of a room's members
       description: |
-        For its members. Links never change. `docs/crypto.md` describes their format, and the rules for consecutive links.
+        For its members. Links never change. `docs/internals/crypto.md` describes their format, and the rules for consecutive links.
       parameters:
         - name: from
           in: query
@@ -3111,7 +3111,7 @@ components:
       description: |
         The link of the request is missing, breaks a rule of the chain, or contradicts the request. `link-does-not-match`,
         with a stable `reason`: `link-missing`, `not-encrypted`, `author-not-caller`, `room-differs`, `epoch-differs`,
-        `members-differ`, `keys-differ`, or the rule, as `docs/crypto.md` names them.
+        `members-differ`, `keys-differ`, or the rule, as `docs/internals/crypto.md` names them.
       content:
         application/problem+json:
           schema:

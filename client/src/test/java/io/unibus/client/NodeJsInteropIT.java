@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests that links, sealed keys and frames can be exchanged in both directions with an implementation in Node.js that
- * follows {@code docs/crypto.md}. Skipped without Node.js.
+ * follows {@code docs/internals/crypto.md}. Skipped without Node.js.
  */
 final class NodeJsInteropIT {
     private static final Path PROTOCOL_VECTORS =

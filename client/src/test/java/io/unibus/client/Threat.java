@@ -6,7 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Names the rows of the tables in {@code docs/crypto.md} that a test shows to be true, by the words of their first
+ * Names the rows of the tables in {@code docs/internals/crypto.md} that a test shows to be true, by the words of their first
  * column.
  */
 @Retention(RetentionPolicy.RUNTIME)

@@ -67,7 +67,7 @@ final class PackagesIT {
     private static void assertManualIsWhole(Path top) throws IOException {
         assertThat(List.of(
                         "README.md",
-                        "docs/adr/README.md",
+                        "docs/internals/adr/README.md",
                         "gateway/PROTOCOL.md",
                         "client/examples/RoomHost.java",
                         "sdk/python/examples/ask.py",

@@ -15,11 +15,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that the tables of attacks in {@code docs/crypto.md} say only what a test has shown, and leave out none of
+ * Tests that the tables of attacks in {@code docs/internals/crypto.md} say only what a test has shown, and leave out none of
  * these attacks.
  */
 final class ThreatTableTest {
-    private static final Path DOCUMENT = Path.of("..", "docs", "crypto.md");
+    private static final Path DOCUMENT = Path.of("..", "docs", "internals", "crypto.md");
 
     @Test
     void eachRowHasATest() throws IOException {

@@ -45,7 +45,7 @@
  *   <li>If owners change it: a rule, a route and a method of {@code client.Rooms}. {@code node.control.LinkCheck}
  *       refuses changes of an encrypted room without a signed link. Either {@code ControlPlane} does not call it for
  *       the new change, and then a node can forge the field; or the link has the field, which is a new version of its
- *       form: {@code LinkContent}, {@code ChainTransition}, the vectors, {@code docs/crypto.md} and
+ *       form: {@code LinkContent}, {@code ChainTransition}, the vectors, {@code docs/internals/crypto.md} and
  *       {@code client/src/test/interop}.
  *   <li>Compile all modules once: tests and benchmarks make rooms too.
  * </ol>

@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Encodes announcements as messages of a frame whose content is a list of fields, as {@code docs/crypto.md} specifies. */
+/** Encodes announcements as messages of a frame whose content is a list of fields, as {@code docs/internals/crypto.md} specifies. */
 public final class AnnouncementCodec {
     private static final MessageType HERE = new MessageType("unibus/here");
     private static final MessageType WHO = new MessageType("unibus/who");

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Encodes the content of a direct frame, as {@code docs/crypto.md} specifies. Each message is the length of its fields in two
+ * Encodes the content of a direct frame, as {@code docs/internals/crypto.md} specifies. Each message is the length of its fields in two
  * bytes, the fields, the length of its body in four bytes, and the body, which only a part has.
  */
 public final class CallMessageCodec {

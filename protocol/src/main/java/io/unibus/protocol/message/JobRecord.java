@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A record of a queue of jobs, as {@code docs/reference/job-records.md} specifies. Arrays are not copied.
+ * A record of a queue of jobs, as {@code docs/internals/job-records.md} specifies. Arrays are not copied.
  * A ticket is a random number below 2^53 by which a sender recognizes its own job or attempt.
  * A method that requires something throws {@link MalformedException}, or returns its argument.
  */

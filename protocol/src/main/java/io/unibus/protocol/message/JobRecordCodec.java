@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Encodes the records of jobs as messages whose content is a list of fields, as {@code docs/reference/job-records.md} specifies. */
+/** Encodes the records of jobs as messages whose content is a list of fields, as {@code docs/internals/job-records.md} specifies. */
 public final class JobRecordCodec {
     private static final MessageType JOB = new MessageType("unibus/job");
     private static final MessageType CLAIM = new MessageType("unibus/claim");

@@ -120,7 +120,7 @@ final class RightsTest {
 
     @Test
     void linkIsThatOfTheSpecification() throws IOException {
-        String page = Files.readString(Path.of("../docs/reference/link-v2.md")).replaceAll("\\s", "");
+        String page = Files.readString(Path.of("../docs/internals/link-v2.md")).replaceAll("\\s", "");
 
         assertThat(page).contains(HexFormat.of().formatHex(chain.state().link().bytes()));
         assertThat(RoomLink.parse(chain.state().link().bytes()).content())

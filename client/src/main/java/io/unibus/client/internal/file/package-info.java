@@ -1,4 +1,4 @@
-/** The format of stored files, and their transfers. {@code docs/crypto.md} specifies the format. */
+/** The format of stored files, and their transfers. {@code docs/internals/crypto.md} specifies the format. */
 @NullMarked
 package io.unibus.client.internal.file;
 

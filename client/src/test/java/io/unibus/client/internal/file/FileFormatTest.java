@@ -53,7 +53,7 @@ final class FileFormatTest {
     }
 
     private static byte[] vector(String name) throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "crypto.md"));
+        String page = Files.readString(Path.of("..", "docs", "internals", "crypto.md"));
         Matcher row = Pattern.compile("\\| " + name + " \\| `(\\w+)`").matcher(page);
         assertThat(row.find(page.indexOf("\n## Files"))).as(name).isTrue();
         return HexFormat.of().parseHex(row.group(1));

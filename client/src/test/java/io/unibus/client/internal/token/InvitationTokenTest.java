@@ -49,7 +49,7 @@ final class InvitationTokenTest {
 
     @Test
     void vectorOfTheSpecificationHolds() throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "crypto.md"));
+        String page = Files.readString(Path.of("..", "docs", "internals", "crypto.md"));
         String vector = page.substring(page.indexOf("\ninvitation:\n"));
 
         InvitationToken read = InvitationToken.parse(vector);

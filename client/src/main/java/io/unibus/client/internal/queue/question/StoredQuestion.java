@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A question as a step holds it. {@code docs/reference/queue-flows.md} specifies its bytes and names.
+ * A question as a step holds it. {@code docs/internals/queue-flows.md} specifies its bytes and names.
  *
  * @param use the stored name of the handler's {@code ask}
  * @param number counts from 1 how often that use was asked

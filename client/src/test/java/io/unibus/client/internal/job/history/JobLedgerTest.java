@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests the rules of {@code docs/reference/job-records.md} with records that no honest client writes. */
+/** Tests the rules of {@code docs/internals/job-records.md} with records that no honest client writes. */
 final class JobLedgerTest {
     private static final Endpoint ALICE = Identity.generate(new SecureRandom()).endpoint();
     private static final Endpoint BOB = Identity.generate(new SecureRandom()).endpoint();

@@ -107,7 +107,7 @@ final class FlowRulesTest {
     void recordsHaveTheBytesOfTheSpecification() throws IOException {
         BinaryId id = BinaryId.parse("11".repeat(16));
         QueueContent x = new QueueContent(new MessageType("a/b"), new byte[] {'x'});
-        String page = Files.readString(Path.of("../docs/reference/queue-flows.md"))
+        String page = Files.readString(Path.of("../docs/internals/queue-flows.md"))
                 .replace("JOB", id.toString())
                 .replace(" X`", "03612f62017800`")
                 .replace(" ", "");

@@ -50,7 +50,7 @@ final class QueueVectorsTest {
     private void write(JsonWriter json) {
         json.field(
                 "about",
-                "A queue of 1 MiB and 1h whose log is one frame. Bytes are hexadecimal. See docs/reference/queue-ledger.md.");
+                "A queue of 1 MiB and 1h whose log is one frame. Bytes are hexadecimal. See docs/internals/queue-ledger.md.");
         json.field("sender", QueueSamples.ALICE.endpoint.nkey());
         json.field("room", samples.chain.room().toString());
         json.field("room_key", HEX.formatHex(QueueSamples.ROOM_KEY));
