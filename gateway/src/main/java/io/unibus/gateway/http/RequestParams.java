@@ -31,10 +31,10 @@ final class RequestParams {
     static JsonMap read(Route route, Exchange exchange, byte[] body) {
         JsonMap params = query(route, exchange.query());
         Optional<String> last = exchange.header("Last-Event-ID").filter(id -> !id.isEmpty());
-        if (last.isPresent() && route.query().contains("after")) {
+        if (last.isPresent() && route.query().containsKey("after")) {
             params = params.without("from").without("ago_ms").with("after", last.get());
         }
-        if (route.query().contains("error") && !params.fields().isEmpty()) { // its whole query describes the error
+        if (route.query().containsKey("error") && !params.fields().isEmpty()) { // its whole query describes the error
             JsonMap failure = params.without("error").withOptional("code", params.text("error"));
             return params.with("error", body.length == 0 ? failure : failure.with("message", new String(body, UTF_8)));
         }
@@ -70,52 +70,42 @@ final class RequestParams {
             }
             String[] parts = pair.split("=", 2);
             String name = decode(parts[0]);
-            if (!route.query().contains(name)) {
+            Route.QueryType type = route.query().get(name);
+            if (type == null) {
                 throw GatewayException.invalidParams(
-                        "the query has an unknown name; this route takes " + route.query());
+                        "the query has an unknown name; this route takes " + route.query().keySet());
             }
-            params = add(params, name, parts.length == 1 ? "" : decode(parts[1]));
+            String value = parts.length == 1 ? "" : decode(parts[1]);
+            params = name.equals("header") ? addHeader(params, value) : add(params, name, type, value);
         }
         return params;
     }
 
-    private static JsonMap add(JsonMap params, String name, String value) {
-        return switch (name) {
-            case "workers", "allow", "phases" -> {
-                List<Json> elements = new ArrayList<>(params.array(name));
-                Arrays.stream(value.split(",", -1)).forEach(element -> elements.add(Json.of(element)));
-                yield params.with(name, Json.array(elements));
-            }
-            case "header" -> {
-                String[] header = value.split(":", 2);
-                if (header.length < 2) {
-                    throw GatewayException.invalidParams("give a header as header=NAME:VALUE");
-                }
-                yield params.with(
-                        "headers",
-                        params.object("headers").orElse(Json.object()).with(header[0], header[1]));
-            }
-            default -> {
-                if (params.get(name).isPresent()) {
-                    throw GatewayException.invalidParams("the query has " + name + " twice");
-                }
-                yield params.with(name, typed(name, value));
-            }
-        };
+    private static JsonMap addHeader(JsonMap params, String value) {
+        String[] header = value.split(":", 2);
+        if (header.length < 2) {
+            throw GatewayException.invalidParams("give a header as header=NAME:VALUE");
+        }
+        return params.with(
+                "headers", params.object("headers").orElse(Json.object()).with(header[0], header[1]));
     }
 
-    /** Leaves a value that does not fit its name as text, which the operation refuses. */
-    private static Json typed(String name, String value) {
-        if (name.matches(".*_ms|limit|inline_limit|concurrency|attempts|seq|priority|rate_starts|if_version|step_try")
-                && value.matches("-?\\d{1,18}")) {
-            return Json.of(Long.parseLong(value));
+    /** Leaves a value that does not fit its type as text, which the operation refuses. */
+    private static JsonMap add(JsonMap params, String name, Route.QueryType type, String value) {
+        if (type != Route.QueryType.STRINGS && params.get(name).isPresent()) {
+            throw GatewayException.invalidParams("the query has " + name + " twice");
         }
-        if (name.matches(
-                        "all|drop_old_results|two_way|half_close|idempotent|wait|permanent|takes_files|confirms_start|confirms_end")
-                && value.matches("true|false|")) {
-            return Json.of(!value.equals("false"));
-        }
-        return Json.of(value);
+        Json typed = switch (type) {
+            case STRING -> Json.of(value);
+            case INTEGER -> value.matches("-?\\d{1,18}") ? Json.of(Long.parseLong(value)) : Json.of(value);
+            case BOOLEAN -> value.matches("true|false|") ? Json.of(!value.equals("false")) : Json.of(value);
+            case STRINGS -> {
+                List<Json> elements = new ArrayList<>(params.array(name));
+                Arrays.stream(value.split(",", -1)).forEach(element -> elements.add(Json.of(element)));
+                yield Json.array(elements);
+            }
+        };
+        return params.with(name, typed);
     }
 
     private static JsonMap fields(byte[] body) {

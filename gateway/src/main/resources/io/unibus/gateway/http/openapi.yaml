@@ -1,3 +1,4 @@
+# Generated from api/gateway.txt and api/gateway-http.yaml. Do not edit.
 openapi: 3.1.0
 info:
   title: unibus gateway
@@ -21,28 +22,23 @@ info:
 
     A comment comes after 15 s of silence. A client that takes nothing of what is sent for 60 s is dropped.
 servers:
-  - url: http://127.0.0.1:8421
+- url: http://127.0.0.1:8421
 security:
-  - token: []
+- token: []
 paths:
   /hello:
     get:
       operationId: hello
-      summary: Get the versions, the endpoint and the limits of the gateway
+      summary: "Get the versions, the endpoint and the limits of the gateway"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Hello"}}}
-        default: {$ref: "#/components/responses/Problem"}
-  /events:
-    get:
-      operationId: events
-      summary: Follow the events of the client; gateway/PROTOCOL.md lists their further fields
-      responses:
-        "200":
-          description: Events.
-          content: {text/event-stream: {x-item: {$ref: "#/components/schemas/ClientEvent"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Hello"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms:
     get:
       operationId: rooms.list
@@ -50,120 +46,195 @@ paths:
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Rooms"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Rooms"
+        default:
+          $ref: "#/components/responses/Problem"
     post:
       operationId: rooms.create
-      summary: Create a room, encrypted by default
-      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/NewRoom"}}}}
+      summary: "Create a room, encrypted by default"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/NewRoom"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Room"}}}
-        default: {$ref: "#/components/responses/Problem"}
-  /rooms/{room}:
-    delete:
-      operationId: rooms.delete
-      summary: Delete a room
-      parameters:
-        - $ref: "#/components/parameters/room"
-      responses:
-        "200":
-          description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Room"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/join:
     post:
       operationId: rooms.join
-      summary: Join a room, as any route that names it does
+      summary: "Join a room, as any route that names it does"
       parameters:
-        - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/room"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Room"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Room"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/leave:
     post:
       operationId: rooms.leave
       summary: Leave a room
       parameters:
-        - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/room"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
+  /rooms/{room}:
+    delete:
+      operationId: rooms.delete
+      summary: Delete a room
+      parameters:
+      - $ref: "#/components/parameters/room"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/rekey:
     post:
       operationId: rooms.rekey
       summary: Give a room a new key
       parameters:
-        - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/room"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
+  /rooms/{room}/upgrade:
+    post:
+      operationId: rooms.upgrade
+      summary: "Upgrade a queue for children, signals and values; all its members then need 0.4"
+      parameters:
+      - $ref: "#/components/parameters/room"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Room"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/members:
     get:
       operationId: members.list
       summary: List the members
       parameters:
-        - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/room"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Members"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Members"
+        default:
+          $ref: "#/components/responses/Problem"
     post:
       operationId: members.invite
       summary: Invite an endpoint
       parameters:
-        - $ref: "#/components/parameters/room"
-      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/NewMember"}}}}
+      - $ref: "#/components/parameters/room"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/NewMember"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Member"}}}
-        default: {$ref: "#/components/responses/Problem"}
-  /rooms/{room}/members/{endpoint}:
-    delete:
-      operationId: members.remove
-      summary: Remove a member
-      parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/endpoint"
-      responses:
-        "200":
-          description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Removal"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Member"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/members/{endpoint}/allow:
     post:
       operationId: members.allow
       summary: Replace the rights of a member
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/endpoint"
-      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Rights"}}}}
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/endpoint"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Rights"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/allow:
     post:
       operationId: rooms.allow
       summary: Replace the rights of the members who have none of their own
       parameters:
-        - $ref: "#/components/parameters/room"
-      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/DefaultRights"}}}}
+      - $ref: "#/components/parameters/room"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/DefaultRights"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
+  /rooms/{room}/members/{endpoint}:
+    delete:
+      operationId: members.remove
+      summary: Remove a member
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/endpoint"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Removal"
+        default:
+          $ref: "#/components/responses/Problem"
   /invitations:
     get:
       operationId: invitations.list
@@ -171,122 +242,192 @@ paths:
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Invitations"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Invitations"
+        default:
+          $ref: "#/components/responses/Problem"
   /invitations/accept:
     post:
       operationId: invitations.accept
       summary: Accept the invitations of these endpoints from now on
-      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Inviters"}}}}
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Inviters"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
   /strings:
+    post:
+      operationId: strings.create
+      summary: Make an invitation string; only this answer has the secret
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/NewString"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/InvitationString"
+        default:
+          $ref: "#/components/responses/Problem"
     get:
       operationId: strings.list
       summary: List the invitation strings
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/InvitationStrings"}}}
-        default: {$ref: "#/components/responses/Problem"}
-    post:
-      operationId: strings.create
-      summary: Make an invitation string; only this answer has the secret
-      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/NewString"}}}}
-      responses:
-        "200":
-          description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/InvitationString"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/InvitationStrings"
+        default:
+          $ref: "#/components/responses/Problem"
   /strings/{id}:
     delete:
       operationId: strings.revoke
       summary: Revoke an invitation string
       parameters:
-        - $ref: "#/components/parameters/id"
+      - $ref: "#/components/parameters/id"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/InvitationString"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/InvitationString"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/messages:
     post:
       operationId: publish
       summary: Publish a message
       parameters:
-        - $ref: "#/components/parameters/room"
-      requestBody: {$ref: "#/components/requestBodies/Content"}
+      - $ref: "#/components/parameters/room"
+      requestBody:
+        $ref: "#/components/requestBodies/Content"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Receipt"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Receipt"
+        default:
+          $ref: "#/components/responses/Problem"
     get:
       operationId: subscribe
-      summary: Follow the messages, by default from now
+      summary: "Follow the messages, by default from now"
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/from"
-        - $ref: "#/components/parameters/after"
-        - $ref: "#/components/parameters/ago_ms"
-        - $ref: "#/components/parameters/max_age_ms"
-        - $ref: "#/components/parameters/saved"
-        - $ref: "#/components/parameters/Last-Event-ID"
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/from"
+      - $ref: "#/components/parameters/after"
+      - $ref: "#/components/parameters/ago_ms"
+      - $ref: "#/components/parameters/max_age_ms"
+      - $ref: "#/components/parameters/saved"
+      - $ref: "#/components/parameters/Last-Event-ID"
       responses:
         "200":
           description: Events.
-          content: {text/event-stream: {x-item: {$ref: "#/components/schemas/Message"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            text/event-stream:
+              x-item:
+                $ref: "#/components/schemas/Message"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/history:
     get:
       operationId: history
-      summary: Read the history up to its end, by default from the beginning
+      summary: "Read the history up to its end, by default from the beginning"
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/from"
-        - $ref: "#/components/parameters/after"
-        - $ref: "#/components/parameters/ago_ms"
-        - $ref: "#/components/parameters/max_age_ms"
-        - $ref: "#/components/parameters/saved"
-        - $ref: "#/components/parameters/limit"
-        - $ref: "#/components/parameters/Last-Event-ID"
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/from"
+      - $ref: "#/components/parameters/after"
+      - $ref: "#/components/parameters/ago_ms"
+      - $ref: "#/components/parameters/max_age_ms"
+      - $ref: "#/components/parameters/saved"
+      - $ref: "#/components/parameters/limit"
+      - $ref: "#/components/parameters/Last-Event-ID"
       responses:
         "200":
           description: Events.
-          content: {text/event-stream: {x-item: {$ref: "#/components/schemas/Message"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            text/event-stream:
+              x-item:
+                $ref: "#/components/schemas/Message"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/page:
     get:
       operationId: page
-      summary: Get the newest messages before a cursor, oldest first
+      summary: "Get the newest messages before a cursor, oldest first"
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/before"
-        - $ref: "#/components/parameters/limit"
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/before"
+      - $ref: "#/components/parameters/limit"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Page"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Page"
+        default:
+          $ref: "#/components/responses/Problem"
+  /rooms/{room}/requests/{service}:
+    post:
+      operationId: request
+      summary: "Call a service and wait for the whole reply, 30 s by default"
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/service"
+      - $ref: "#/components/parameters/timeout_ms"
+      - $ref: "#/components/parameters/header"
+      - $ref: "#/components/parameters/workers"
+      - $ref: "#/components/parameters/instance"
+      - $ref: "#/components/parameters/idempotent"
+      - $ref: "#/components/parameters/wait"
+      requestBody:
+        $ref: "#/components/requestBodies/Content"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Reply"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/calls/{service}:
     post:
       operationId: call
       summary: Call a service; closing the connection cancels
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/service"
-        - $ref: "#/components/parameters/timeout_ms"
-        - $ref: "#/components/parameters/header"
-        - $ref: "#/components/parameters/workers"
-        - $ref: "#/components/parameters/instance"
-        - $ref: "#/components/parameters/idempotent"
-        - $ref: "#/components/parameters/wait"
-        - $ref: "#/components/parameters/two_way"
-        - $ref: "#/components/parameters/half_close"
-      requestBody: {$ref: "#/components/requestBodies/Content"}
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/service"
+      - $ref: "#/components/parameters/timeout_ms"
+      - $ref: "#/components/parameters/header"
+      - $ref: "#/components/parameters/workers"
+      - $ref: "#/components/parameters/instance"
+      - $ref: "#/components/parameters/idempotent"
+      - $ref: "#/components/parameters/wait"
+      - $ref: "#/components/parameters/two_way"
+      - $ref: "#/components/parameters/half_close"
+      requestBody:
+        $ref: "#/components/requestBodies/Content"
       responses:
         "200":
           description: |
@@ -295,1411 +436,2793 @@ paths:
             If the server behind `serve --http` refuses, its body comes with a status of 4xx or 5xx, and with a header
             such as `Unibus-Error: http-429`.
           content:
-            "*/*": {}
-            text/event-stream: {x-item: {$ref: "#/components/schemas/Part"}}
-        "204": {description: The call has succeeded without a part.}
-        default: {$ref: "#/components/responses/Problem"}
-  /rooms/{room}/requests/{service}:
-    post:
-      operationId: request
-      summary: Call a service and wait for the whole reply, 30 s by default
-      parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/service"
-        - $ref: "#/components/parameters/timeout_ms"
-        - $ref: "#/components/parameters/header"
-        - $ref: "#/components/parameters/workers"
-        - $ref: "#/components/parameters/instance"
-        - $ref: "#/components/parameters/idempotent"
-        - $ref: "#/components/parameters/wait"
-      requestBody: {$ref: "#/components/requestBodies/Content"}
-      responses:
-        "200":
-          description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Reply"}}}
-        default: {$ref: "#/components/responses/Problem"}
+            text/event-stream:
+              x-item:
+                $ref: "#/components/schemas/Part"
+            '*/*': {}
+        default:
+          $ref: "#/components/responses/Problem"
+        "204":
+          description: The call has succeeded without a part.
   /rooms/{room}/serve/{service}:
     get:
       operationId: serve
       summary: Offer a service while this stream lasts; answer each call under /streams
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/service"
-        - $ref: "#/components/parameters/description"
-        - $ref: "#/components/parameters/concurrency"
-        - $ref: "#/components/parameters/allow"
-        - $ref: "#/components/parameters/confirms_end"
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/service"
+      - $ref: "#/components/parameters/description"
+      - $ref: "#/components/parameters/concurrency"
+      - $ref: "#/components/parameters/allow"
+      - $ref: "#/components/parameters/confirms_end"
       responses:
         "200":
           description: Events.
-          content: {text/event-stream: {x-item: {$ref: "#/components/schemas/IncomingCall"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            text/event-stream:
+              x-item:
+                $ref: "#/components/schemas/IncomingCall"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/present:
     get:
       operationId: present
       summary: List who is present
       parameters:
-        - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/room"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Instances"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Instances"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/presence:
     get:
       operationId: presence
       summary: Follow who comes and goes
       parameters:
-        - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/room"
       responses:
         "200":
           description: Events.
-          content: {text/event-stream: {x-item: {$ref: "#/components/schemas/PresenceEvent"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            text/event-stream:
+              x-item:
+                $ref: "#/components/schemas/PresenceEvent"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/jobs:
-    get:
-      operationId: jobs.list
-      summary: List the jobs
-      parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/phases"
-        - $ref: "#/components/parameters/limit"
-      responses:
-        "200":
-          description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Jobs"}}}
-        default: {$ref: "#/components/responses/Problem"}
     post:
       operationId: jobs.submit
       summary: Submit a job
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/job_service"
-        - $ref: "#/components/parameters/key"
-        - $ref: "#/components/parameters/lease_ms"
-        - $ref: "#/components/parameters/attempts"
-        - $ref: "#/components/parameters/delay_ms"
-        - $ref: "#/components/parameters/at"
-        - $ref: "#/components/parameters/priority"
-        - $ref: "#/components/parameters/group"
-        - $ref: "#/components/parameters/time_limit_ms"
-        - $ref: "#/components/parameters/backoff_ms"
-        - $ref: "#/components/parameters/inline_limit"
-        - $ref: "#/components/parameters/header"
-      requestBody: {$ref: "#/components/requestBodies/Content"}
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/job_service"
+      - $ref: "#/components/parameters/key"
+      - $ref: "#/components/parameters/lease_ms"
+      - $ref: "#/components/parameters/attempts"
+      - $ref: "#/components/parameters/delay_ms"
+      - $ref: "#/components/parameters/at"
+      - $ref: "#/components/parameters/priority"
+      - $ref: "#/components/parameters/group"
+      - $ref: "#/components/parameters/time_limit_ms"
+      - $ref: "#/components/parameters/backoff_ms"
+      - $ref: "#/components/parameters/inline_limit"
+      - $ref: "#/components/parameters/header"
+      requestBody:
+        $ref: "#/components/requestBodies/Content"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Job"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Job"
+        default:
+          $ref: "#/components/responses/Problem"
+    get:
+      operationId: jobs.list
+      summary: List the jobs
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/phases"
+      - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Jobs"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/jobs/{id}:
     get:
       operationId: jobs.get
       summary: Get a job
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/id"
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/id"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Job"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Job"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/jobs/{id}/result:
     get:
       operationId: jobs.wait
       summary: Wait for the result of a job
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/id"
-        - $ref: "#/components/parameters/timeout_ms"
-        - $ref: "#/components/parameters/takes_files"
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/id"
+      - $ref: "#/components/parameters/timeout_ms"
+      - $ref: "#/components/parameters/takes_files"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/JobResult"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/JobResult"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/work/{service}:
     get:
       operationId: work
       summary: Take jobs while this stream lasts; finish each under /streams
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/service"
-        - $ref: "#/components/parameters/description"
-        - $ref: "#/components/parameters/concurrency"
-        - $ref: "#/components/parameters/allow"
-        - $ref: "#/components/parameters/drop_old_results"
-        - $ref: "#/components/parameters/inline_limit"
-        - $ref: "#/components/parameters/confirms_start"
-        - $ref: "#/components/parameters/rate_starts"
-        - $ref: "#/components/parameters/rate_period_ms"
-        - $ref: "#/components/parameters/confirms_end"
-        - $ref: "#/components/parameters/takes_files"
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/service"
+      - $ref: "#/components/parameters/description"
+      - $ref: "#/components/parameters/concurrency"
+      - $ref: "#/components/parameters/allow"
+      - $ref: "#/components/parameters/drop_old_results"
+      - $ref: "#/components/parameters/inline_limit"
+      - $ref: "#/components/parameters/confirms_start"
+      - $ref: "#/components/parameters/rate_starts"
+      - $ref: "#/components/parameters/rate_period_ms"
+      - $ref: "#/components/parameters/confirms_end"
+      - $ref: "#/components/parameters/takes_files"
       responses:
         "200":
           description: Events.
-          content: {text/event-stream: {x-item: {$ref: "#/components/schemas/IncomingJob"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            text/event-stream:
+              x-item:
+                $ref: "#/components/schemas/IncomingJob"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/job-batches:
     post:
       operationId: jobs.submit_all
-      summary: Submit up to 10,000 jobs in their order; after a refusal, `accepted` lists those that were stored
+      summary: "Submit up to 10,000 jobs in their order; after a refusal, `accepted` lists those that were stored"
       parameters:
-        - $ref: "#/components/parameters/room"
-      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/NewJobs"}}}}
+      - $ref: "#/components/parameters/room"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/NewJobs"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Jobs"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Jobs"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/jobs/{id}/content:
     get:
       operationId: jobs.content
       summary: Get what was submitted as a job of a queue
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/id"
-        - $ref: "#/components/parameters/takes_files"
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/id"
+      - $ref: "#/components/parameters/takes_files"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/JobContent"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/JobContent"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/jobs/{id}/cancel:
     post:
       operationId: jobs.cancel
       summary: Cancel a job of a queue
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/id"
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/id"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Change"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Change"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/jobs/{id}/retry:
     post:
       operationId: jobs.retry
       summary: Give a failed job its attempts again
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/id"
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/id"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Change"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Change"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/jobs/{id}/forget:
     post:
       operationId: jobs.forget
       summary: Drop a failed job and free its key
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/id"
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/id"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Change"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Change"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/job-stats:
     get:
       operationId: jobs.stats
       summary: Count the jobs of a queue
       parameters:
-        - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/room"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/QueueStats"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/QueueStats"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/schedules:
     get:
       operationId: schedules.list
       summary: List the schedules of a queue
       parameters:
-        - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/room"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Schedules"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Schedules"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/schedules/{name}:
     post:
       operationId: schedules.set
-      summary: Store a schedule, in place of one with this name
+      summary: "Store a schedule, in place of one with this name"
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/name"
-        - $ref: "#/components/parameters/cron"
-        - $ref: "#/components/parameters/zone"
-        - $ref: "#/components/parameters/job_service"
-        - $ref: "#/components/parameters/lease_ms"
-        - $ref: "#/components/parameters/attempts"
-        - $ref: "#/components/parameters/priority"
-        - $ref: "#/components/parameters/group"
-        - $ref: "#/components/parameters/time_limit_ms"
-        - $ref: "#/components/parameters/backoff_ms"
-        - $ref: "#/components/parameters/inline_limit"
-        - $ref: "#/components/parameters/header"
-      requestBody: {$ref: "#/components/requestBodies/Content"}
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/name"
+      - $ref: "#/components/parameters/cron"
+      - $ref: "#/components/parameters/zone"
+      - $ref: "#/components/parameters/job_service"
+      - $ref: "#/components/parameters/lease_ms"
+      - $ref: "#/components/parameters/attempts"
+      - $ref: "#/components/parameters/priority"
+      - $ref: "#/components/parameters/group"
+      - $ref: "#/components/parameters/time_limit_ms"
+      - $ref: "#/components/parameters/backoff_ms"
+      - $ref: "#/components/parameters/inline_limit"
+      - $ref: "#/components/parameters/header"
+      requestBody:
+        $ref: "#/components/requestBodies/Content"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Schedule"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Schedule"
+        default:
+          $ref: "#/components/responses/Problem"
     delete:
       operationId: schedules.remove
       summary: Remove a schedule
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/name"
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/name"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Change"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Change"
+        default:
+          $ref: "#/components/responses/Problem"
   /streams/{stream}/started:
     post:
       operationId: started
       summary: Report that the handler of an incoming job begins
       parameters:
-        - $ref: "#/components/parameters/stream"
+      - $ref: "#/components/parameters/stream"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
   /streams/{stream}/progress:
     post:
       operationId: progress
-      summary: Report how far an incoming job is, in at most 256 bytes
+      summary: "Report how far an incoming job is, in at most 256 bytes"
       parameters:
-        - $ref: "#/components/parameters/stream"
-      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Progress"}}}}
+      - $ref: "#/components/parameters/stream"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Progress"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
   /streams/{stream}/steps/{name}:
     get:
       operationId: steps.find
       summary: Get the stored value of a step of an incoming job
       parameters:
-        - $ref: "#/components/parameters/stream"
-        - $ref: "#/components/parameters/name"
+      - $ref: "#/components/parameters/stream"
+      - $ref: "#/components/parameters/name"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/FoundStep"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/FoundStep"
+        default:
+          $ref: "#/components/responses/Problem"
     post:
       operationId: steps.store
-      summary: Store the value of a step unless it has one, and get the value that counts
+      summary: "Store the value of a step unless it has one, and get the value that counts"
       parameters:
-        - $ref: "#/components/parameters/stream"
-        - $ref: "#/components/parameters/name"
-      requestBody: {$ref: "#/components/requestBodies/Content"}
+      - $ref: "#/components/parameters/stream"
+      - $ref: "#/components/parameters/name"
+      requestBody:
+        $ref: "#/components/requestBodies/Content"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Content"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Content"
+        default:
+          $ref: "#/components/responses/Problem"
   /streams/{stream}/sleeps/{name}:
     post:
       operationId: sleep
-      summary: Let an incoming job sleep; if `asleep` is true, finish its stream, and the job comes again later
+      summary: "Let an incoming job sleep; if `asleep` is true, finish its stream, and the job comes again later"
       parameters:
-        - $ref: "#/components/parameters/stream"
-        - $ref: "#/components/parameters/name"
-        - $ref: "#/components/parameters/duration_ms"
+      - $ref: "#/components/parameters/stream"
+      - $ref: "#/components/parameters/name"
+      - $ref: "#/components/parameters/duration_ms"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Sleep"}}}
-        default: {$ref: "#/components/responses/Problem"}
-  /rooms/{room}/upgrade:
-    post:
-      operationId: rooms.upgrade
-      summary: Upgrade a queue for children, signals and values; all its members then need 0.4
-      parameters:
-        - $ref: "#/components/parameters/room"
-      responses:
-        "200":
-          description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Room"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Sleep"
+        default:
+          $ref: "#/components/responses/Problem"
   /streams/{stream}/children:
     post:
       operationId: children.spawn
-      summary: Start children of an incoming job, once for each name; `asleep` is as for a sleep
+      summary: "Start children of an incoming job, once for each name; `asleep` is as for a sleep"
       parameters:
-        - $ref: "#/components/parameters/stream"
-      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/NewChildren"}}}}
+      - $ref: "#/components/parameters/stream"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/NewChildren"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Spawn"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Spawn"
+        default:
+          $ref: "#/components/responses/Problem"
   /streams/{stream}/joins/{name}:
     post:
       operationId: children.join
-      summary: Wait for children; while outcomes are missing, repeat it with their number so far as `offset`
+      summary: "Wait for children; while outcomes are missing, repeat it with their number so far as `offset`"
       parameters:
-        - $ref: "#/components/parameters/stream"
-        - $ref: "#/components/parameters/name"
-      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/JoinRequest"}}}}
+      - $ref: "#/components/parameters/stream"
+      - $ref: "#/components/parameters/name"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/JoinRequest"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Join"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Join"
+        default:
+          $ref: "#/components/responses/Problem"
   /streams/{stream}/signal-waits/{name}:
     post:
       operationId: signals.wait
-      summary: Wait for a signal; after the time-out, the answer has none
+      summary: "Wait for a signal; after the time-out, the answer has none"
       parameters:
-        - $ref: "#/components/parameters/stream"
-        - $ref: "#/components/parameters/name"
-        - $ref: "#/components/parameters/signal"
-        - $ref: "#/components/parameters/signal_allow"
-        - $ref: "#/components/parameters/signal_timeout_ms"
+      - $ref: "#/components/parameters/stream"
+      - $ref: "#/components/parameters/name"
+      - $ref: "#/components/parameters/signal"
+      - $ref: "#/components/parameters/signal_allow"
+      - $ref: "#/components/parameters/signal_timeout_ms"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/SignalWait"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/SignalWait"
+        default:
+          $ref: "#/components/responses/Problem"
   /streams/{stream}/output:
     post:
       operationId: emit
       summary: Show at most 64 KiB to the followers of an incoming job
       parameters:
-        - $ref: "#/components/parameters/stream"
-        - $ref: "#/components/parameters/step"
-        - $ref: "#/components/parameters/step_try"
-      requestBody: {$ref: "#/components/requestBodies/Content"}
+      - $ref: "#/components/parameters/stream"
+      - $ref: "#/components/parameters/step"
+      - $ref: "#/components/parameters/step_try"
+      requestBody:
+        $ref: "#/components/requestBodies/Content"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/jobs/{id}/signals/{name}:
     post:
       operationId: jobs.signal
       summary: Send a signal of at most 64 KiB to a job
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/id"
-        - $ref: "#/components/parameters/name"
-      requestBody: {$ref: "#/components/requestBodies/Content"}
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/id"
+      - $ref: "#/components/parameters/name"
+      requestBody:
+        $ref: "#/components/requestBodies/Content"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Change"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Change"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/jobs/{id}/steps/{name}:
     get:
       operationId: jobs.step
       summary: Get the value of a step of an open or failed job
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/id"
-        - $ref: "#/components/parameters/name"
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/id"
+      - $ref: "#/components/parameters/name"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/FoundStep"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/FoundStep"
+        default:
+          $ref: "#/components/responses/Problem"
   /streams/{stream}/questions/{name}:
     post:
       operationId: questions.ask
-      summary: Ask a person; after the time-out, the response has no answer
+      summary: "Ask a person; after the time-out, the response has no answer"
       parameters:
-        - $ref: "#/components/parameters/stream"
-        - $ref: "#/components/parameters/name"
-      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/QuestionRequest"}}}}
+      - $ref: "#/components/parameters/stream"
+      - $ref: "#/components/parameters/name"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/QuestionRequest"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/QuestionWait"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/QuestionWait"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/questions:
     get:
       operationId: questions.list
-      summary: List the open questions, oldest first
+      summary: "List the open questions, oldest first"
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/asking_job"
-        - $ref: "#/components/parameters/after_question"
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/asking_job"
+      - $ref: "#/components/parameters/after_question"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Questions"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Questions"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/answers:
     post:
       operationId: questions.answer
       summary: Answer the open question of a job
       parameters:
-        - $ref: "#/components/parameters/room"
-      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/AnswerRequest"}}}}
+      - $ref: "#/components/parameters/room"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/AnswerRequest"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Change"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Change"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/jobs/{id}/output:
     get:
       operationId: jobs.output
       summary: Follow the live output of a job until it has ended
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/id"
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/id"
       responses:
         "200":
           description: Events.
-          content: {text/event-stream: {x-item: {$ref: "#/components/schemas/OutputPart"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            text/event-stream:
+              x-item:
+                $ref: "#/components/schemas/OutputPart"
+        default:
+          $ref: "#/components/responses/Problem"
+  /rooms/{room}/values/{name}:
+    get:
+      operationId: values.get
+      summary: "Get a value, if the name has one"
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/name"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/FoundValue"
+        default:
+          $ref: "#/components/responses/Problem"
+    post:
+      operationId: values.put
+      summary: Store a value of at most 64 KiB
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/name"
+      - $ref: "#/components/parameters/if_version"
+      requestBody:
+        $ref: "#/components/requestBodies/Content"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ValueVersion"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: values.delete
+      summary: Delete a value
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/name"
+      - $ref: "#/components/parameters/if_version"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Change"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/values:
     get:
       operationId: values.list
       summary: List the values of a queue by name
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/prefix"
-        - $ref: "#/components/parameters/after_name"
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/prefix"
+      - $ref: "#/components/parameters/after_name"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Values"}}}
-        default: {$ref: "#/components/responses/Problem"}
-  /rooms/{room}/values/{name}:
-    get:
-      operationId: values.get
-      summary: Get a value, if the name has one
-      parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/name"
-      responses:
-        "200":
-          description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/FoundValue"}}}
-        default: {$ref: "#/components/responses/Problem"}
-    post:
-      operationId: values.put
-      summary: Store a value of at most 64 KiB
-      parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/name"
-        - $ref: "#/components/parameters/if_version"
-      requestBody: {$ref: "#/components/requestBodies/Content"}
-      responses:
-        "200":
-          description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/ValueVersion"}}}
-        default: {$ref: "#/components/responses/Problem"}
-    delete:
-      operationId: values.delete
-      summary: Delete a value
-      parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/name"
-        - $ref: "#/components/parameters/if_version"
-      responses:
-        "200":
-          description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Change"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Values"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/value-changes:
     get:
       operationId: values.watch
       summary: Follow the present values and their changes
       parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/prefix"
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/prefix"
       responses:
         "200":
           description: Events.
-          content: {text/event-stream: {x-item: {$ref: "#/components/schemas/ValueChange"}}}
-        default: {$ref: "#/components/responses/Problem"}
-  /rooms/{room}/files:
+          content:
+            text/event-stream:
+              x-item:
+                $ref: "#/components/schemas/ValueChange"
+        default:
+          $ref: "#/components/responses/Problem"
+  /events:
     get:
-      operationId: files.list
-      summary: List the stored files
-      parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/all"
+      operationId: events
+      summary: Follow the events of the client; gateway/PROTOCOL.md lists their further fields
       responses:
         "200":
-          description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Files"}}}
-        default: {$ref: "#/components/responses/Problem"}
-  /rooms/{room}/files/{name}:
-    post:
-      operationId: files.put
-      summary: Store a file of up to 64 GiB, and announce it
-      parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/name"
-        - $ref: "#/components/parameters/keep_ms"
-      requestBody: {$ref: "#/components/requestBodies/Content"}
-      responses:
-        "200":
-          description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/File"}}}
-        default: {$ref: "#/components/responses/Problem"}
-    get:
-      operationId: files.get
-      summary: Describe the file with this name or id
-      parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/name"
-        - $ref: "#/components/parameters/timeout_ms"
-      responses:
-        "200":
-          description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/File"}}}
-        default: {$ref: "#/components/responses/Problem"}
-    delete:
-      operationId: files.delete
-      summary: Delete the file with this name or id
-      parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/name"
-      responses:
-        "200":
-          description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
-        default: {$ref: "#/components/responses/Problem"}
-  /rooms/{room}/files/{name}/content:
-    get:
-      operationId: files.read
-      summary: Download the file with this name or id; a failure breaks the connection
-      parameters:
-        - $ref: "#/components/parameters/room"
-        - $ref: "#/components/parameters/name"
-      responses:
-        "200":
-          description: Done.
-          content: {application/octet-stream: {}, text/event-stream: {x-item: {$ref: "#/components/schemas/Part"}}}
-        "204": {description: The file is empty.}
-        default: {$ref: "#/components/responses/Problem"}
-  /streams/{stream}/reply:
-    post:
-      operationId: reply
-      summary: Set the result of an incoming job; then finish its stream without a body
-      parameters:
-        - $ref: "#/components/parameters/stream"
-      requestBody: {$ref: "#/components/requestBodies/Content"}
-      responses:
-        "200":
-          description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          description: Events.
+          content:
+            text/event-stream:
+              x-item:
+                $ref: "#/components/schemas/ClientEvent"
+        default:
+          $ref: "#/components/responses/Problem"
   /streams/{stream}/ack:
     post:
       operationId: ack
       summary: Confirm the messages of a subscription with a saved position
       parameters:
-        - $ref: "#/components/parameters/stream"
-        - $ref: "#/components/parameters/seq"
+      - $ref: "#/components/parameters/stream"
+      - $ref: "#/components/parameters/seq"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
+  /streams/{stream}/reply:
+    post:
+      operationId: reply
+      summary: Set the result of an incoming job; then finish its stream without a body
+      parameters:
+      - $ref: "#/components/parameters/stream"
+      requestBody:
+        $ref: "#/components/requestBodies/Content"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
+  /rooms/{room}/files/{name}:
+    post:
+      operationId: files.put
+      summary: "Store a file of up to 64 GiB, and announce it"
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/name"
+      - $ref: "#/components/parameters/keep_ms"
+      requestBody:
+        $ref: "#/components/requestBodies/Content"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/File"
+        default:
+          $ref: "#/components/responses/Problem"
+    get:
+      operationId: files.get
+      summary: Describe the file with this name or id
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/name"
+      - $ref: "#/components/parameters/timeout_ms"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/File"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: files.delete
+      summary: Delete the file with this name or id
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/name"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
+  /rooms/{room}/files/{name}/content:
+    get:
+      operationId: files.read
+      summary: Download the file with this name or id; a failure breaks the connection
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/name"
+      responses:
+        "200":
+          description: Done.
+          content:
+            text/event-stream:
+              x-item:
+                $ref: "#/components/schemas/Part"
+            application/octet-stream: {}
+        default:
+          $ref: "#/components/responses/Problem"
+        "204":
+          description: The file is empty.
+  /rooms/{room}/files:
+    get:
+      operationId: files.list
+      summary: List the stored files
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/all"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Files"
+        default:
+          $ref: "#/components/responses/Problem"
+  /streams/{stream}:
+    delete:
+      operationId: cancel
+      summary: "Cancel a stream or an incoming call, or give up a job"
+      parameters:
+      - $ref: "#/components/parameters/stream"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
   /streams/{stream}/send:
     post:
       operationId: send
       summary: Send a part of a two-way or incoming call; answered when the other side has room
       parameters:
-        - $ref: "#/components/parameters/stream"
-      requestBody: {$ref: "#/components/requestBodies/Content"}
+      - $ref: "#/components/parameters/stream"
+      requestBody:
+        $ref: "#/components/requestBodies/Content"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
   /streams/{stream}/finish:
     post:
       operationId: finish
-      summary: End this side of a call, with an optional last part, or give the result of a job
+      summary: "End this side of a call, with an optional last part, or give the result of a job"
       parameters:
-        - $ref: "#/components/parameters/stream"
-        - $ref: "#/components/parameters/error"
-        - $ref: "#/components/parameters/permanent"
-        - $ref: "#/components/parameters/retry_after_ms"
-        - $ref: "#/components/parameters/half_close"
-      requestBody: {$ref: "#/components/requestBodies/Content"}
+      - $ref: "#/components/parameters/stream"
+      - $ref: "#/components/parameters/error"
+      - $ref: "#/components/parameters/permanent"
+      - $ref: "#/components/parameters/retry_after_ms"
+      - $ref: "#/components/parameters/half_close"
+      requestBody:
+        $ref: "#/components/requestBodies/Content"
       responses:
         "200":
           description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
-        default: {$ref: "#/components/responses/Problem"}
-  /streams/{stream}:
-    delete:
-      operationId: cancel
-      summary: Cancel a stream or an incoming call, or give up a job
-      parameters:
-        - $ref: "#/components/parameters/stream"
-      responses:
-        "200":
-          description: Done.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
-        default: {$ref: "#/components/responses/Problem"}
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
 components:
-  securitySchemes:
-    token: {type: http, scheme: bearer, description: The content of the token file.}
-  requestBodies:
-    Content:
-      description: |
-        At most 16 MiB unless they are a file, passed as they are, with Content-Type as their type. Curl's default,
-        application/x-www-form-urlencoded, means text/plain if the bytes are UTF-8.
-      content: {"*/*": {}}
+  parameters:
+    room:
+      name: room
+      in: path
+      required: true
+      schema:
+        type: string
+      description: A subject or an id.
+    endpoint:
+      name: endpoint
+      in: path
+      required: true
+      schema:
+        type: string
+    id:
+      name: id
+      in: path
+      required: true
+      schema:
+        type: string
+    from:
+      name: from
+      in: query
+      schema:
+        type: string
+        enum:
+        - now
+        - beginning
+      description: "Give at most one of `from`, `after` and `ago_ms`."
+    after:
+      name: after
+      in: query
+      schema:
+        type: string
+      description: "A cursor, or a position."
+    ago_ms:
+      name: ago_ms
+      in: query
+      schema:
+        type: integer
+        format: int64
+    max_age_ms:
+      name: max_age_ms
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: Skips older messages.
+    saved:
+      name: saved
+      in: query
+      schema:
+        type: string
+      description: "The name of a saved position, which wins over any other start. Only `ack` moves it, and at most 256 messages or 1 MiB come ahead of that."
+    limit:
+      name: limit
+      in: query
+      schema:
+        type: integer
+        format: int64
+    before:
+      name: before
+      in: query
+      schema:
+        type: string
+      description: A cursor.
+    service:
+      name: service
+      in: path
+      required: true
+      schema:
+        type: string
+    timeout_ms:
+      name: timeout_ms
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: 0 is none.
+    header:
+      name: header
+      in: query
+      schema:
+        type: array
+        items:
+          type: string
+      description: "A header of the call or job, as NAME:VALUE."
+    workers:
+      name: workers
+      in: query
+      schema:
+        type: array
+        items:
+          type: string
+      description: Only these endpoints may answer.
+    instance:
+      name: instance
+      in: query
+      schema:
+        type: string
+      description: Only the instance with this id may get the call.
+    idempotent:
+      name: idempotent
+      in: query
+      schema:
+        type: boolean
+      description: Another worker may repeat it.
+    wait:
+      name: wait
+      in: query
+      schema:
+        type: boolean
+      description: Waits until the time-out for a worker with a free slot.
+    two_way:
+      name: two_way
+      in: query
+      schema:
+        type: boolean
+      description: "Further parts follow by `send`, until `finish`. The answer is a stream of events."
+    half_close:
+      name: half_close
+      in: query
+      schema:
+        type: boolean
+      description: "A two-way call gets the event `end` when the reply ends. At `finish`, an incoming call ends only its reply."
+    description:
+      name: description
+      in: query
+      schema:
+        type: string
+    concurrency:
+      name: concurrency
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: 16 by default.
+    allow:
+      name: allow
+      in: query
+      schema:
+        type: array
+        items:
+          type: string
+      description: Only these endpoints may use it.
+    confirms_end:
+      name: confirms_end
+      in: query
+      schema:
+        type: boolean
+      description: Promises to finish or delete the stream of a cancelled call or job when its handler has ended. Its slot is taken until then.
+    job_service:
+      name: service
+      in: query
+      required: true
+      schema:
+        type: string
+    key:
+      name: key
+      in: query
+      schema:
+        type: string
+      description: A second job with this key is the first.
+    lease_ms:
+      name: lease_ms
+      in: query
+      schema:
+        type: integer
+        format: int64
+    attempts:
+      name: attempts
+      in: query
+      schema:
+        type: integer
+        format: int64
+    delay_ms:
+      name: delay_ms
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: How long the job waits. Needs a queue.
+    at:
+      name: at
+      in: query
+      schema:
+        type: string
+        format: date-time
+      description: "The time until which the job waits, in place of `delay_ms`. Needs a queue."
+    priority:
+      name: priority
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: Higher ones start first; 0 by default. Needs a queue.
+    group:
+      name: group
+      in: query
+      schema:
+        type: string
+      description: "The jobs of a group run one at a time, in their order. Needs a queue."
+    time_limit_ms:
+      name: time_limit_ms
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: How long each run of the handler may take. Needs a queue.
+    backoff_ms:
+      name: backoff_ms
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: The delay after the first failed attempt; 1 s by default. Needs a queue.
+    inline_limit:
+      name: inline_limit
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: The size in bytes above which a queue stores the content or the result as a file; 896 KiB by default.
+    phases:
+      name: phases
+      in: query
+      schema:
+        type: array
+        items:
+          type: string
+          enum:
+          - waiting
+          - delayed
+          - running
+          - done
+          - failed
+          - cancelled
+      description: "Needs a queue, which by default lists its open and its failed jobs."
+    takes_files:
+      name: takes_files
+      in: query
+      schema:
+        type: boolean
+      description: Accepts `file` in place of a large content.
+    drop_old_results:
+      name: drop_old_results
+      in: query
+      schema:
+        type: boolean
+      description: Lets a large result that finds no space displace the oldest ones.
+    confirms_start:
+      name: confirms_start
+      in: query
+      schema:
+        type: boolean
+      description: Promises to report the start of each handler. A time limit counts from then.
+    rate_starts:
+      name: rate_starts
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: The jobs that all workers together may start within `rate_period_ms`. Needs a queue.
+    rate_period_ms:
+      name: rate_period_ms
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: The period of `rate_starts`.
+    name:
+      name: name
+      in: path
+      required: true
+      schema:
+        type: string
+    cron:
+      name: cron
+      in: query
+      required: true
+      schema:
+        type: string
+      description: "Five fields as in a crontab, or six with the seconds first."
+    zone:
+      name: zone
+      in: query
+      schema:
+        type: string
+      description: A time zone such as Europe/Berlin; UTC by default.
+    stream:
+      name: stream
+      in: path
+      required: true
+      schema:
+        type: string
+      description: "From the event `open`, or from an incoming call or job."
+    duration_ms:
+      name: duration_ms
+      in: query
+      required: true
+      schema:
+        type: integer
+        format: int64
+      description: How long the job sleeps.
+    signal:
+      name: signal
+      in: query
+      required: true
+      schema:
+        type: string
+      description: The name of the signal.
+    signal_allow:
+      name: allow
+      in: query
+      schema:
+        type: array
+        items:
+          type: string
+      description: The endpoints that are heard; by default the owners and the submitter of the topmost job.
+    signal_timeout_ms:
+      name: timeout_ms
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: None by default; 0 has passed at once.
+    step:
+      name: step
+      in: query
+      schema:
+        type: string
+      description: The stored name of the step that emits.
+    step_try:
+      name: step_try
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: A number that differs between the tries of that step.
+    asking_job:
+      name: job
+      in: query
+      schema:
+        type: string
+      description: Only the question of this job.
+    after_question:
+      name: after
+      in: query
+      schema:
+        type: string
+      description: The `next` of the previous response.
+    if_version:
+      name: if_version
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: Fails as `value-changed` unless the name has this version. 0 means that it has no value.
+    prefix:
+      name: prefix
+      in: query
+      schema:
+        type: string
+      description: Only the names that begin with it.
+    after_name:
+      name: after
+      in: query
+      schema:
+        type: string
+      description: The last name of a list that had `more`.
+    seq:
+      name: seq
+      in: query
+      required: true
+      schema:
+        type: integer
+        format: int64
+      description: That of the last message that has been handled.
+    keep_ms:
+      name: keep_ms
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: How long the file stays.
+    all:
+      name: all
+      in: query
+      schema:
+        type: boolean
+      description: "Also lists the files of jobs, unfinished uploads and unreadable files."
+    error:
+      name: error
+      in: query
+      schema:
+        type: string
+      description: Fails an incoming call or job with this code; the body is the message.
+    permanent:
+      name: permanent
+      in: query
+      schema:
+        type: boolean
+      description: Fails the job for good.
+    retry_after_ms:
+      name: retry_after_ms
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: Fails this attempt. The next one begins after this time instead of the backoff.
+    Last-Event-ID:
+      name: Last-Event-ID
+      in: header
+      schema:
+        type: string
+      description: "Replaces `from`, `after` and `ago_ms`."
   responses:
     Problem:
+      x-codes:
+        "400":
+        - invalid-params
+        - invalid-request
+        "401":
+        - unauthorized
+        "403":
+        - foreign-host
+        - foreign-origin
+        - not-allowed
+        - removed
+        - revoked
+        "404":
+        - job-not-found
+        - not-found
+        - unknown-service
+        - unknown-stream
+        "405":
+        - method-not-allowed
+        "409":
+        - ambiguous-room
+        - cancelled
+        - conflict
+        - ended
+        - state-in-use
+        "413":
+        - too-large
+        "500":
+        - internal
+        - local-file
+        - sealing
+        - state-directory
+        "502":
+        - abandoned
+        - bad-options
+        - dropped
+        - failed
+        - line-too-long
+        - no-identity
+        - outdated-library
+        - parse-error
+        - peer-lost
+        - room-forged
+        - room-forked
+        - room-rolled-back
+        - unexpected-answer
+        - unknown-call
+        - unknown-method
+        - untrusted-node
+        "503":
+        - busy
+        - closed
+        - no-worker
+        - outbox-full
+        - overloaded
+        - too-slow
+        - unreachable
+        "504":
+        - deadline
+        - expired
+        - outcome-unknown
+        "505":
+        - http-version
       description: |
         Decide by `code`. 400: a wrong request. 401: the token. 403: a foreign Host or Origin, or not allowed. 404, 409,
         413: as usual. 502: the worker or the bus has failed. 503: try again (`no-worker`, `busy`, `unreachable`).
         504: a deadline, or an unknown outcome. A node's refusal keeps its status. `ran` says whether a handler has run.
         `x-codes` lists the codes for each status, except those of nodes, queues and handlers.
-      x-codes:
-        "400": [invalid-params, invalid-request]
-        "401": [unauthorized]
-        "403": [foreign-host, foreign-origin, not-allowed, removed, revoked]
-        "404": [job-not-found, not-found, unknown-service, unknown-stream]
-        "405": [method-not-allowed]
-        "409": [ambiguous-room, cancelled, conflict, ended, state-in-use]
-        "413": [too-large]
-        "500": [internal, local-file, sealing, state-directory]
-        "502": [abandoned, bad-options, dropped, failed, line-too-long, no-identity, outdated-library, parse-error,
-          peer-lost, room-forged, room-forked, room-rolled-back, unexpected-answer, unknown-call, unknown-method,
-          untrusted-node]
-        "503": [busy, closed, no-worker, outbox-full, overloaded, too-slow, unreachable]
-        "504": [deadline, expired, outcome-unknown]
-        "505": [http-version]
-      content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
-  parameters:
-    Last-Event-ID: {name: Last-Event-ID, in: header, schema: {type: string}, description: "Replaces `from`, `after` and `ago_ms`."}
-    job_service: {name: service, in: query, required: true, schema: {type: string}}
-    room: {name: room, in: path, required: true, schema: {type: string}, description: "A subject or an id."}
-    endpoint: {name: endpoint, in: path, required: true, schema: {type: string}}
-    id: {name: id, in: path, required: true, schema: {type: string}}
-    service: {name: service, in: path, required: true, schema: {type: string}}
-    stream: {name: stream, in: path, required: true, schema: {type: string}, description: "From the event `open`, or from an incoming call or job."}
-    from: {name: from, in: query, schema: {type: string, enum: [now, beginning]}, description: "Give at most one of `from`, `after` and `ago_ms`."}
-    after: {name: after, in: query, schema: {type: string}, description: "A cursor, or a position."}
-    ago_ms: {name: ago_ms, in: query, schema: {type: integer, format: int64}}
-    max_age_ms: {name: max_age_ms, in: query, schema: {type: integer, format: int64}, description: "Skips older messages."}
-    saved: {name: saved, in: query, schema: {type: string}, description: "The name of a saved position, which wins over any other start. Only `ack` moves it, and at most 256 messages or 1 MiB come ahead of that."}
-    limit: {name: limit, in: query, schema: {type: integer, format: int64}}
-    before: {name: before, in: query, schema: {type: string}, description: "A cursor."}
-    timeout_ms: {name: timeout_ms, in: query, schema: {type: integer, format: int64}, description: "0 is none."}
-    header: {name: header, in: query, schema: {type: array, items: {type: string}}, description: "A header of the call or job, as NAME:VALUE."}
-    workers: {name: workers, in: query, schema: {type: array, items: {type: string}}, description: "Only these endpoints may answer."}
-    wait: {name: wait, in: query, schema: {type: boolean}, description: "Waits until the time-out for a worker with a free slot."}
-    idempotent: {name: idempotent, in: query, schema: {type: boolean}, description: "Another worker may repeat it."}
-    instance: {name: instance, in: query, schema: {type: string}, description: "Only the instance with this id may get the call."}
-    half_close: {name: half_close, in: query, schema: {type: boolean}, description: "A two-way call gets the event `end` when the reply ends. At `finish`, an incoming call ends only its reply."}
-    two_way: {name: two_way, in: query, schema: {type: boolean}, description: "Further parts follow by `send`, until `finish`. The answer is a stream of events."}
-    description: {name: description, in: query, schema: {type: string}}
-    concurrency: {name: concurrency, in: query, schema: {type: integer, format: int64}, description: "16 by default."}
-    allow: {name: allow, in: query, schema: {type: array, items: {type: string}}, description: "Only these endpoints may use it."}
-    key: {name: key, in: query, schema: {type: string}, description: "A second job with this key is the first."}
-    lease_ms: {name: lease_ms, in: query, schema: {type: integer, format: int64}}
-    attempts: {name: attempts, in: query, schema: {type: integer, format: int64}}
-    all: {name: all, in: query, schema: {type: boolean}, description: "Also lists the files of jobs, unfinished uploads and unreadable files."}
-    takes_files: {name: takes_files, in: query, schema: {type: boolean}, description: "Accepts `file` in place of a large content."}
-    keep_ms: {name: keep_ms, in: query, schema: {type: integer, format: int64}, description: "How long the file stays."}
-    name: {name: name, in: path, required: true, schema: {type: string}}
-    delay_ms: {name: delay_ms, in: query, schema: {type: integer, format: int64}, description: "How long the job waits. Needs a queue."}
-    at: {name: at, in: query, schema: {type: string, format: date-time}, description: "The time until which the job waits, in place of `delay_ms`. Needs a queue."}
-    priority: {name: priority, in: query, schema: {type: integer, format: int64}, description: "Higher ones start first; 0 by default. Needs a queue."}
-    group: {name: group, in: query, schema: {type: string}, description: "The jobs of a group run one at a time, in their order. Needs a queue."}
-    time_limit_ms: {name: time_limit_ms, in: query, schema: {type: integer, format: int64}, description: "How long each run of the handler may take. Needs a queue."}
-    backoff_ms: {name: backoff_ms, in: query, schema: {type: integer, format: int64}, description: "The delay after the first failed attempt; 1 s by default. Needs a queue."}
-    phases: {name: phases, in: query, schema: {type: array, items: {type: string, enum: [waiting, delayed, running, done, failed, cancelled]}}, description: "Needs a queue, which by default lists its open and its failed jobs."}
-    cron: {name: cron, in: query, required: true, schema: {type: string}, description: "Five fields as in a crontab, or six with the seconds first."}
-    zone: {name: zone, in: query, schema: {type: string}, description: "A time zone such as Europe/Berlin; UTC by default."}
-    drop_old_results: {name: drop_old_results, in: query, schema: {type: boolean}, description: "Lets a large result that finds no space displace the oldest ones."}
-    inline_limit: {name: inline_limit, in: query, schema: {type: integer, format: int64}, description: "The size in bytes above which a queue stores the content or the result as a file; 896 KiB by default."}
-    rate_starts: {name: rate_starts, in: query, schema: {type: integer, format: int64}, description: "The jobs that all workers together may start within `rate_period_ms`. Needs a queue."}
-    rate_period_ms: {name: rate_period_ms, in: query, schema: {type: integer, format: int64}, description: "The period of `rate_starts`."}
-    confirms_start: {name: confirms_start, in: query, schema: {type: boolean}, description: "Promises to report the start of each handler. A time limit counts from then."}
-    confirms_end: {name: confirms_end, in: query, schema: {type: boolean}, description: "Promises to finish or delete the stream of a cancelled call or job when its handler has ended. Its slot is taken until then."}
-    duration_ms: {name: duration_ms, in: query, required: true, schema: {type: integer, format: int64}, description: "How long the job sleeps."}
-    permanent: {name: permanent, in: query, schema: {type: boolean}, description: "Fails the job for good."}
-    retry_after_ms: {name: retry_after_ms, in: query, schema: {type: integer, format: int64}, description: "Fails this attempt. The next one begins after this time instead of the backoff."}
-    seq: {name: seq, in: query, required: true, schema: {type: integer, format: int64}, description: "That of the last message that has been handled."}
-    error: {name: error, in: query, schema: {type: string}, description: "Fails an incoming call or job with this code; the body is the message."}
-    signal: {name: signal, in: query, required: true, schema: {type: string}, description: "The name of the signal."}
-    signal_allow: {name: allow, in: query, schema: {type: array, items: {type: string}}, description: "The endpoints that are heard; by default the owners and the submitter of the topmost job."}
-    signal_timeout_ms: {name: timeout_ms, in: query, schema: {type: integer, format: int64}, description: "None by default; 0 has passed at once."}
-    if_version: {name: if_version, in: query, schema: {type: integer, format: int64}, description: "Fails as `value-changed` unless the name has this version. 0 means that it has no value."}
-    prefix: {name: prefix, in: query, schema: {type: string}, description: "Only the names that begin with it."}
-    after_name: {name: after, in: query, schema: {type: string}, description: "The last name of a list that had `more`."}
-    step: {name: step, in: query, description: The stored name of the step that emits., schema: {type: string}}
-    step_try: {name: step_try, in: query, description: A number that differs between the tries of that step., schema: {type: integer, format: int64}}
-    asking_job: {name: job, in: query, schema: {type: string}, description: "Only the question of this job."}
-    after_question: {name: after, in: query, schema: {type: string}, description: "The `next` of the previous response."}
+      content:
+        application/problem+json:
+          schema:
+            $ref: "#/components/schemas/Problem"
   schemas:
-    Empty:
+    Answer:
       type: object
-    Hello:
-      type: object
-      required: [protocol, version, endpoint, limits]
+      required:
+      - text
+      - sender
       properties:
-        protocol: {type: integer, format: int64}
-        version: {type: string}
-        endpoint: {type: string}
-        limits: {$ref: "#/components/schemas/Limits"}
-        queues: {type: boolean}
-        waits: {type: boolean}
-        ports: {type: boolean}
-        files: {type: boolean}
-        rights: {type: boolean}
-        flows: {type: boolean}
-    Limits:
+        text:
+          type: string
+        comment:
+          type: string
+        sender:
+          type: string
+        sender_name:
+          type: string
+    AnswerRequest:
       type: object
-      required: [line_bytes, requests, request_bytes, streams, window_items, window_bytes]
+      required:
+      - job
+      - text
       properties:
-        line_bytes: {type: integer, format: int64}
-        requests: {type: integer, format: int64}
-        request_bytes: {type: integer, format: int64}
-        waiting_calls: {type: integer, format: int64}
-        waiting_bytes: {type: integer, format: int64}
-        waiting_results: {type: integer, format: int64}
-        streams: {type: integer, format: int64}
-        window_items: {type: integer, format: int64}
-        window_bytes: {type: integer, format: int64}
-    History:
-      type: object
-      properties:
-        max_age_ms: {type: integer, format: int64}
-        max_bytes: {type: integer, format: int64}
-    Room:
-      type: object
-      required: [room_id, subject, role, encrypted]
-      properties:
-        room_id: {type: string}
-        subject: {type: string}
-        role: {type: string, enum: [owner, member]}
-        encrypted: {type: boolean}
-        history: {$ref: "#/components/schemas/History"}
-        queue: {type: boolean}
-        flows: {type: boolean}
-    Rooms:
-      type: object
-      required: [rooms]
-      properties:
-        rooms: {type: array, items: {$ref: "#/components/schemas/Room"}}
-    NewRoom:
-      type: object
-      properties:
-        subject: {type: string}
-        encrypted: {type: boolean}
-        history: {oneOf: [{type: boolean}, {$ref: "#/components/schemas/History"}]}
-        name: {type: string}
-        queue: {type: boolean}
-        flows: {type: boolean}
-        members_may: {type: string}
-    Member:
-      type: object
-      required: [endpoint, role]
-      properties:
-        endpoint: {type: string}
-        role: {type: string, enum: [owner, member]}
-        name: {type: string}
-        revoked: {type: boolean}
-        may: {type: string}
-    Members:
-      type: object
-      required: [members]
-      properties:
-        members: {type: array, items: {$ref: "#/components/schemas/Member"}}
-        fingerprint: {type: string}
-    NewMember:
-      type: object
-      required: [endpoint]
-      properties:
-        endpoint: {type: string}
-        name: {type: string}
-        role: {type: string, enum: [owner, member]}
-        may: {type: string}
-    Rights:
-      type: object
-      required: [may]
-      properties:
-        may: {type: string}
-    DefaultRights:
-      type: object
-      required: [members_may]
-      properties:
-        members_may: {type: string}
-    Removal:
-      type: object
-      required: [unconfirmed]
-      properties:
-        unconfirmed: {type: array, items: {type: string}}
-    Invitation:
-      type: object
-      required: [room_id, subject, members]
-      properties:
-        room_id: {type: string}
-        subject: {type: string}
-        author: {type: string}
-        members: {type: array, items: {$ref: "#/components/schemas/Member"}}
-    Invitations:
-      type: object
-      required: [invitations]
-      properties:
-        invitations: {type: array, items: {$ref: "#/components/schemas/Invitation"}}
-    Inviters:
-      type: object
-      required: [from]
-      properties:
-        from: {type: array, items: {type: string}}
-    InvitationString:
-      type: object
-      required: [id, state, uses, expires_at, joined]
-      properties:
-        id: {type: string}
-        state: {type: string, enum: [open, used, expired, revoked, void]}
-        name: {type: string}
-        room_id: {type: string}
-        uses: {type: integer, format: int64}
-        expires_at: {type: string, format: date-time}
-        joined: {type: array, items: {type: string}}
-        string: {type: string}
-    InvitationStrings:
-      type: object
-      required: [strings]
-      properties:
-        strings: {type: array, items: {$ref: "#/components/schemas/InvitationString"}}
-    NewString:
-      type: object
-      required: [name]
-      properties:
-        name: {type: string}
-        room: {type: string}
-        uses: {type: integer, format: int64}
-        lifetime_ms: {type: integer, format: int64}
-        admin: {type: boolean}
-        urls: {type: array, items: {type: string}}
-        may: {type: string}
-        guests: {type: boolean}
-    Receipt:
-      type: object
-      required: [stored]
-      properties:
-        stored: {type: boolean}
-        position: {type: integer, format: int64}
-    Message:
-      type: object
-      required: [room_id, subject, id, mine, sent_at, replay, type]
-      properties:
-        room_id: {type: string}
-        subject: {type: string}
-        id: {type: string}
-        sender: {type: string}
-        sender_name: {type: string}
-        mine: {type: boolean}
-        sent_at: {type: string, format: date-time}
-        replay: {type: boolean}
-        after_loss: {type: boolean, description: Messages before this one have expired unread or were lost by a damaged disk.}
-        type: {type: string}
-        text: {type: string}
-        data: {type: string}
-        position: {type: integer, format: int64}
-        index: {type: integer, format: int64}
-        cursor: {type: string}
-        seq: {type: integer, format: int64}
-        file: {$ref: "#/components/schemas/FileNotice"}
-    Page:
-      type: object
-      required: [messages, more]
-      properties:
-        messages: {type: array, items: {$ref: "#/components/schemas/Message"}}
-        more: {type: boolean}
-    Service:
-      type: object
-      required: [name, description, capacity, takes_jobs]
-      properties:
-        name: {type: string}
-        description: {type: string}
-        capacity: {type: integer, format: int64}
-        takes_jobs: {type: boolean}
-    Instance:
-      type: object
-      required: [id, endpoint, mine, services]
-      properties:
-        id: {type: string}
-        endpoint: {type: string}
-        name: {type: string}
-        mine: {type: boolean}
-        services: {type: array, items: {$ref: "#/components/schemas/Service"}}
-    Instances:
-      type: object
-      required: [instances]
-      properties:
-        instances: {type: array, items: {$ref: "#/components/schemas/Instance"}}
-    PresenceEvent:
-      type: object
-      required: [kind, instance, seq]
-      properties:
-        kind: {type: string, enum: [came, changed, went]}
-        instance: {$ref: "#/components/schemas/Instance"}
-        seq: {type: integer, format: int64}
-    Reply:
-      type: object
-      required: [type, worker]
-      properties:
-        type: {type: string}
-        text: {type: string}
-        data: {type: string}
-        worker: {$ref: "#/components/schemas/Instance"}
-    Part:
-      type: object
-      required: [type, seq]
-      properties:
-        type: {type: string}
-        text: {type: string}
-        data: {type: string}
-        seq: {type: integer, format: int64}
-        stream: {type: string}
-    IncomingCall:
-      type: object
-      required: [stream, service, caller, headers, seq]
-      properties:
-        stream: {type: string}
-        service: {type: string}
-        caller: {$ref: "#/components/schemas/Instance"}
-        headers: {type: object, additionalProperties: {type: string}}
-        time_left_ms: {type: integer, format: int64}
-        seq: {type: integer, format: int64}
-    Job:
-      type: object
-      required: [id, service, state, attempts, max_attempts, submitted_at, submitter]
-      properties:
-        id: {type: string}
-        service: {type: string}
-        key: {type: string}
-        state: {type: string, enum: [waiting, running, done, failed, expired]}
-        attempts: {type: integer, format: int64}
-        max_attempts: {type: integer, format: int64}
-        submitted_at: {type: string, format: date-time}
-        submitter: {type: string}
-        submitter_name: {type: string}
-        worker: {type: string}
-        worker_name: {type: string}
-        error: {type: string}
-        duplicate: {type: boolean}
-        phase: {type: string, enum: [waiting, delayed, running, done, failed, cancelled]}
-        priority: {type: integer, format: int64}
-        group: {type: string}
-        schedule: {type: string}
-        due_at: {type: string, format: date-time}
-        ended_at: {type: string, format: date-time}
-        cancelling: {type: boolean}
-        progress: {type: string}
-        steps: {type: array, items: {type: string}}
-        errors: {type: array, items: {$ref: "#/components/schemas/FailedAttempt"}}
-        parent: {type: string}
-        children: {type: array, items: {$ref: "#/components/schemas/ChildInfo"}}
-        signals: {type: array, items: {$ref: "#/components/schemas/SignalInfo"}}
-        waits_for: {type: string, enum: [signal, children, space]}
-        awaited_signal: {type: string}
-    Jobs:
-      type: object
-      required: [jobs]
-      properties:
-        jobs: {type: array, items: {$ref: "#/components/schemas/Job"}}
-    JobResult:
-      type: object
-      required: [type, worker, attempt]
-      properties:
-        type: {type: string}
-        text: {type: string}
-        data: {type: string}
-        worker: {type: string}
-        attempt: {type: integer, format: int64}
-        file: {$ref: "#/components/schemas/FileReference"}
-    IncomingJob:
-      type: object
-      required: [stream, id, service, attempt, submitter, type, seq]
-      properties:
-        stream: {type: string}
-        id: {type: string}
-        service: {type: string}
-        attempt: {type: integer, format: int64}
-        submitter: {type: string}
-        submitter_name: {type: string}
-        type: {type: string}
-        text: {type: string}
-        data: {type: string}
-        seq: {type: integer, format: int64}
-        headers: {type: object, additionalProperties: {type: string}}
-        file: {$ref: "#/components/schemas/FileReference"}
-    JobRequest:
-      type: object
-      required: [service]
-      properties:
-        service: {type: string}
-        type: {type: string}
-        text: {type: string}
-        data: {type: string}
-        key: {type: string}
-        lease_ms: {type: integer, format: int64}
-        attempts: {type: integer, format: int64}
-        delay_ms: {type: integer, format: int64}
-        at: {type: string, format: date-time}
-        priority: {type: integer, format: int64}
-        group: {type: string}
-        time_limit_ms: {type: integer, format: int64}
-        backoff_ms: {type: integer, format: int64}
-        inline_limit: {type: integer, format: int64}
-        headers: {type: object, additionalProperties: {type: string}}
-    FailedAttempt:
-      type: object
-      required: [attempt, failed_at, code, message]
-      properties:
-        attempt: {type: integer, format: int64}
-        failed_at: {type: string, format: date-time}
-        code: {type: string}
-        message: {type: string}
-    Schedule:
-      type: object
-      required: [name, cron, zone, service, next_at, submitter]
-      properties:
-        name: {type: string}
-        cron: {type: string}
-        zone: {type: string}
-        service: {type: string}
-        next_at: {type: string, format: date-time}
-        submitter: {type: string}
-        submitter_name: {type: string}
-    ServiceStats:
-      type: object
-      required: [service, waiting, delayed, running, failed, done_total, failed_total, cancelled_total]
-      properties:
-        service: {type: string}
-        waiting: {type: integer, format: int64}
-        delayed: {type: integer, format: int64}
-        running: {type: integer, format: int64}
-        failed: {type: integer, format: int64}
-        done_total: {type: integer, format: int64}
-        failed_total: {type: integer, format: int64}
-        cancelled_total: {type: integer, format: int64}
-        oldest_waiting_at: {type: string, format: date-time}
-    Content:
-      type: object
-      required: [type]
-      properties:
-        type: {type: string}
-        text: {type: string}
-        data: {type: string}
-    NewJobs:
-      type: object
-      required: [jobs]
-      properties:
-        jobs: {type: array, items: {$ref: "#/components/schemas/JobRequest"}}
-    Progress:
-      type: object
-      required: [text]
-      properties:
-        text: {type: string}
-    JobContent:
-      type: object
-      required: [type, headers, lease_ms]
-      properties:
-        type: {type: string}
-        text: {type: string}
-        data: {type: string}
-        headers: {type: object, additionalProperties: {type: string}}
-        lease_ms: {type: integer, format: int64}
-        time_limit_ms: {type: integer, format: int64}
-        backoff_ms: {type: integer, format: int64}
-        file: {$ref: "#/components/schemas/FileReference"}
-    FileReference:
-      type: object
-      required: [id, size]
-      properties:
-        id: {type: string}
-        size: {type: integer, format: int64}
-    FileNotice:
-      type: object
-      required: [id, size, name, type]
-      properties:
-        id: {type: string}
-        size: {type: integer, format: int64}
-        name: {type: string}
-        type: {type: string}
-    File:
-      type: object
-      required: [id, size, name, type, sender, sent_at]
-      properties:
-        id: {type: string}
-        size: {type: integer, format: int64}
-        name: {type: string}
-        type: {type: string}
-        sender: {type: string}
-        sender_name: {type: string}
-        sent_at: {type: string, format: date-time}
-        expires_at: {type: string, format: date-time}
-        kind: {type: string, enum: [file, job, unfinished, unreadable]}
-    Files:
-      type: object
-      required: [files]
-      properties:
-        files: {type: array, items: {$ref: "#/components/schemas/File"}}
+        job:
+          type: string
+        question:
+          type: string
+        text:
+          type: string
+        comment:
+          type: string
     Change:
       type: object
-      required: [changed]
+      required:
+      - changed
       properties:
-        changed: {type: boolean}
-    QueueStats:
+        changed:
+          type: boolean
+    Child:
       type: object
-      required: [services, fullness]
+      required:
+      - name
+      - id
       properties:
-        services: {type: array, items: {$ref: "#/components/schemas/ServiceStats"}}
-        fullness: {type: number}
-    Schedules:
+        name:
+          type: string
+        id:
+          type: string
+    ChildInfo:
       type: object
-      required: [schedules]
+      required:
+      - name
+      - id
+      - phase
       properties:
-        schedules: {type: array, items: {$ref: "#/components/schemas/Schedule"}}
+        name:
+          type: string
+        id:
+          type: string
+        phase:
+          type: string
+          enum:
+          - waiting
+          - delayed
+          - running
+          - done
+          - failed
+          - cancelled
+        error:
+          type: string
+    ChildOutcome:
+      type: object
+      required:
+      - name
+      - id
+      properties:
+        name:
+          type: string
+        id:
+          type: string
+        result:
+          $ref: "#/components/schemas/JobResult"
+        error:
+          $ref: "#/components/schemas/Error"
+    ChildRequest:
+      type: object
+      required:
+      - name
+      - service
+      properties:
+        name:
+          type: string
+        service:
+          type: string
+        type:
+          type: string
+        text:
+          type: string
+        data:
+          type: string
+        key:
+          type: string
+        lease_ms:
+          type: integer
+          format: int64
+        attempts:
+          type: integer
+          format: int64
+        delay_ms:
+          type: integer
+          format: int64
+        at:
+          type: string
+          format: date-time
+        priority:
+          type: integer
+          format: int64
+        group:
+          type: string
+        time_limit_ms:
+          type: integer
+          format: int64
+        backoff_ms:
+          type: integer
+          format: int64
+        inline_limit:
+          type: integer
+          format: int64
+        headers:
+          type: object
+          additionalProperties:
+            type: string
+    ClientEvent:
+      type: object
+      required:
+      - kind
+      - seq
+      properties:
+        kind:
+          type: string
+        seq:
+          type: integer
+          format: int64
+        room_id:
+          type: string
+    Content:
+      type: object
+      required:
+      - type
+      properties:
+        type:
+          type: string
+        text:
+          type: string
+        data:
+          type: string
+    DefaultRights:
+      type: object
+      required:
+      - members_may
+      properties:
+        members_may:
+          type: string
+    Empty:
+      type: object
+    Error:
+      type: object
+      required:
+      - code
+      - message
+      - data
+      properties:
+        code:
+          type: integer
+          format: int64
+        message:
+          type: string
+        data:
+          $ref: "#/components/schemas/ErrorData"
+    ErrorData:
+      type: object
+      required:
+      - code
+      properties:
+        code:
+          type: string
+        ran:
+          type: string
+          enum:
+          - "no"
+          - "yes"
+          - unknown
+        status:
+          type: integer
+          format: int64
+        accepted:
+          type: array
+          items:
+            $ref: "#/components/schemas/Job"
+        permanent:
+          type: boolean
+    FailedAttempt:
+      type: object
+      required:
+      - attempt
+      - failed_at
+      - code
+      - message
+      properties:
+        attempt:
+          type: integer
+          format: int64
+        failed_at:
+          type: string
+          format: date-time
+        code:
+          type: string
+        message:
+          type: string
+    File:
+      type: object
+      required:
+      - id
+      - size
+      - name
+      - type
+      - sender
+      - sent_at
+      properties:
+        id:
+          type: string
+        size:
+          type: integer
+          format: int64
+        name:
+          type: string
+        type:
+          type: string
+        sender:
+          type: string
+        sender_name:
+          type: string
+        sent_at:
+          type: string
+          format: date-time
+        expires_at:
+          type: string
+          format: date-time
+        kind:
+          type: string
+          enum:
+          - file
+          - job
+          - unfinished
+          - unreadable
+    FileNotice:
+      type: object
+      required:
+      - id
+      - size
+      - name
+      - type
+      properties:
+        id:
+          type: string
+        size:
+          type: integer
+          format: int64
+        name:
+          type: string
+        type:
+          type: string
+    FileReference:
+      type: object
+      required:
+      - id
+      - size
+      properties:
+        id:
+          type: string
+        size:
+          type: integer
+          format: int64
+    Files:
+      type: object
+      required:
+      - files
+      properties:
+        files:
+          type: array
+          items:
+            $ref: "#/components/schemas/File"
     FoundStep:
       type: object
       properties:
-        value: {$ref: "#/components/schemas/Content"}
-        also_absent: {type: string, description: "The name of the kept failure of this step, if that is absent too."}
-    Sleep:
-      type: object
-      required: [asleep]
-      properties:
-        asleep: {type: boolean}
-    ChildRequest:
-      type: object
-      required: [name, service]
-      properties:
-        name: {type: string}
-        service: {type: string}
-        type: {type: string}
-        text: {type: string}
-        data: {type: string}
-        key: {type: string}
-        lease_ms: {type: integer, format: int64}
-        attempts: {type: integer, format: int64}
-        delay_ms: {type: integer, format: int64}
-        at: {type: string, format: date-time}
-        priority: {type: integer, format: int64}
-        group: {type: string}
-        time_limit_ms: {type: integer, format: int64}
-        backoff_ms: {type: integer, format: int64}
-        inline_limit: {type: integer, format: int64}
-        headers: {type: object, additionalProperties: {type: string}}
-    NewChildren:
-      type: object
-      required: [children]
-      properties:
-        children: {type: array, items: {$ref: "#/components/schemas/ChildRequest"}}
-    Child:
-      type: object
-      required: [name, id]
-      properties:
-        name: {type: string}
-        id: {type: string}
-    Spawn:
-      type: object
-      required: [asleep]
-      properties:
-        asleep: {type: boolean}
-        children: {type: array, items: {$ref: "#/components/schemas/Child"}}
-    JoinRequest:
-      type: object
-      required: [children]
-      properties:
-        children: {type: array, items: {type: string}}
-        timeout_ms: {type: integer, format: int64}
-        offset: {type: integer, format: int64}
-    ErrorData:
-      type: object
-      required: [code]
-      properties:
-        code: {type: string}
-        ran: {type: string, enum: ["no", "yes", unknown]}
-        status: {type: integer, format: int64}
-        accepted: {type: array, items: {$ref: "#/components/schemas/Job"}}
-        permanent: {type: boolean}
-    Error:
-      type: object
-      required: [code, message, data]
-      properties:
-        code: {type: integer, format: int64}
-        message: {type: string}
-        data: {$ref: "#/components/schemas/ErrorData"}
-    ChildOutcome:
-      type: object
-      required: [name, id]
-      properties:
-        name: {type: string}
-        id: {type: string}
-        result: {$ref: "#/components/schemas/JobResult"}
-        error: {$ref: "#/components/schemas/Error"}
-    Join:
-      type: object
-      required: [asleep]
-      properties:
-        asleep: {type: boolean}
-        outcomes: {type: array, items: {$ref: "#/components/schemas/ChildOutcome"}}
-    Signal:
-      type: object
-      required: [name, sender, type]
-      properties:
-        name: {type: string}
-        sender: {type: string}
-        sender_name: {type: string}
-        type: {type: string}
-        text: {type: string}
-        data: {type: string}
-    SignalWait:
-      type: object
-      required: [asleep]
-      properties:
-        asleep: {type: boolean}
-        signal: {$ref: "#/components/schemas/Signal"}
-    Question:
-      type: object
-      required: [id, job, service, name, text, choices, allow, asked_at, may_answer]
-      properties:
-        id: {type: string}
-        job: {type: string}
-        service: {type: string}
-        name: {type: string}
-        text: {type: string}
-        choices: {type: array, items: {type: string}}
-        allow: {type: array, items: {type: string}}
-        asked_at: {type: string}
-        due_at: {type: string}
-        may_answer: {type: boolean}
-    Questions:
-      type: object
-      required: [questions]
-      properties:
-        questions: {type: array, items: {$ref: "#/components/schemas/Question"}}
-        next: {type: string}
-    QuestionRequest:
-      type: object
-      required: [text]
-      properties:
-        text: {type: string}
-        choices: {type: array, items: {type: string}}
-        allow: {type: array, items: {type: string}}
-        timeout_ms: {type: integer, format: int64}
-    QuestionWait:
-      type: object
-      required: [asleep]
-      properties:
-        asleep: {type: boolean}
-        answer: {$ref: "#/components/schemas/Answer"}
-    Answer:
-      type: object
-      required: [text, sender]
-      properties:
-        text: {type: string}
-        comment: {type: string}
-        sender: {type: string}
-        sender_name: {type: string}
-    AnswerRequest:
-      type: object
-      required: [job, text]
-      properties:
-        job: {type: string}
-        question: {type: string}
-        text: {type: string}
-        comment: {type: string}
-    OutputPart:
-      type: object
-      required: [type, attempt, restarted, gap, seq]
-      properties:
-        type: {type: string}
-        text: {type: string}
-        data: {type: string}
-        attempt: {type: integer, format: int64}
-        restarted: {type: boolean}
-        gap: {type: boolean}
-        seq: {type: integer, format: int64}
-    ValueInfo:
-      type: object
-      required: [name, version, writer]
-      properties:
-        name: {type: string}
-        version: {type: integer, format: int64}
-        writer: {type: string}
-        writer_name: {type: string}
-    Values:
-      type: object
-      required: [values, more]
-      properties:
-        values: {type: array, items: {$ref: "#/components/schemas/ValueInfo"}}
-        more: {type: boolean}
-    SharedValue:
-      type: object
-      required: [name, version, writer, type]
-      properties:
-        name: {type: string}
-        version: {type: integer, format: int64}
-        writer: {type: string}
-        writer_name: {type: string}
-        type: {type: string}
-        text: {type: string}
-        data: {type: string}
+        value:
+          $ref: "#/components/schemas/Content"
+        also_absent:
+          type: string
+          description: "The name of the kept failure of this step, if that is absent too."
     FoundValue:
       type: object
       properties:
-        value: {$ref: "#/components/schemas/SharedValue"}
-    ValueVersion:
+        value:
+          $ref: "#/components/schemas/SharedValue"
+    Hello:
       type: object
-      required: [version]
+      required:
+      - protocol
+      - version
+      - endpoint
+      - limits
       properties:
-        version: {type: integer, format: int64}
-    ValueChange:
+        protocol:
+          type: integer
+          format: int64
+        version:
+          type: string
+        endpoint:
+          type: string
+        limits:
+          $ref: "#/components/schemas/Limits"
+        queues:
+          type: boolean
+        waits:
+          type: boolean
+        ports:
+          type: boolean
+        files:
+          type: boolean
+        rights:
+          type: boolean
+        flows:
+          type: boolean
+    History:
       type: object
-      required: [name, seq]
       properties:
-        name: {type: string}
-        value: {$ref: "#/components/schemas/SharedValue"}
-        seq: {type: integer, format: int64}
-    ChildInfo:
+        max_age_ms:
+          type: integer
+          format: int64
+        max_bytes:
+          type: integer
+          format: int64
+    IncomingCall:
       type: object
-      required: [name, id, phase]
+      required:
+      - stream
+      - service
+      - caller
+      - headers
+      - seq
       properties:
-        name: {type: string}
-        id: {type: string}
-        phase: {type: string, enum: [waiting, delayed, running, done, failed, cancelled]}
-        error: {type: string}
+        stream:
+          type: string
+        service:
+          type: string
+        caller:
+          $ref: "#/components/schemas/Instance"
+        headers:
+          type: object
+          additionalProperties:
+            type: string
+        time_left_ms:
+          type: integer
+          format: int64
+        seq:
+          type: integer
+          format: int64
+    IncomingJob:
+      type: object
+      required:
+      - stream
+      - id
+      - service
+      - attempt
+      - submitter
+      - type
+      - seq
+      properties:
+        stream:
+          type: string
+        id:
+          type: string
+        service:
+          type: string
+        attempt:
+          type: integer
+          format: int64
+        submitter:
+          type: string
+        submitter_name:
+          type: string
+        type:
+          type: string
+        text:
+          type: string
+        data:
+          type: string
+        headers:
+          type: object
+          additionalProperties:
+            type: string
+        file:
+          $ref: "#/components/schemas/FileReference"
+        seq:
+          type: integer
+          format: int64
+    Instance:
+      type: object
+      required:
+      - id
+      - endpoint
+      - mine
+      - services
+      properties:
+        id:
+          type: string
+        endpoint:
+          type: string
+        name:
+          type: string
+        mine:
+          type: boolean
+        services:
+          type: array
+          items:
+            $ref: "#/components/schemas/Service"
+    Instances:
+      type: object
+      required:
+      - instances
+      properties:
+        instances:
+          type: array
+          items:
+            $ref: "#/components/schemas/Instance"
+    Invitation:
+      type: object
+      required:
+      - room_id
+      - subject
+      - members
+      properties:
+        room_id:
+          type: string
+        subject:
+          type: string
+        author:
+          type: string
+        members:
+          type: array
+          items:
+            $ref: "#/components/schemas/Member"
+    InvitationString:
+      type: object
+      required:
+      - id
+      - state
+      - uses
+      - expires_at
+      - joined
+      properties:
+        id:
+          type: string
+        state:
+          type: string
+          enum:
+          - open
+          - used
+          - expired
+          - revoked
+          - void
+        name:
+          type: string
+        room_id:
+          type: string
+        uses:
+          type: integer
+          format: int64
+        expires_at:
+          type: string
+          format: date-time
+        joined:
+          type: array
+          items:
+            type: string
+        string:
+          type: string
+    InvitationStrings:
+      type: object
+      required:
+      - strings
+      properties:
+        strings:
+          type: array
+          items:
+            $ref: "#/components/schemas/InvitationString"
+    Invitations:
+      type: object
+      required:
+      - invitations
+      properties:
+        invitations:
+          type: array
+          items:
+            $ref: "#/components/schemas/Invitation"
+    Inviters:
+      type: object
+      required:
+      - from
+      properties:
+        from:
+          type: array
+          items:
+            type: string
+    Job:
+      type: object
+      required:
+      - id
+      - service
+      - state
+      - attempts
+      - max_attempts
+      - submitted_at
+      - submitter
+      properties:
+        id:
+          type: string
+        service:
+          type: string
+        key:
+          type: string
+        state:
+          type: string
+          enum:
+          - waiting
+          - running
+          - done
+          - failed
+          - expired
+        attempts:
+          type: integer
+          format: int64
+        max_attempts:
+          type: integer
+          format: int64
+        submitted_at:
+          type: string
+          format: date-time
+        submitter:
+          type: string
+        submitter_name:
+          type: string
+        worker:
+          type: string
+        worker_name:
+          type: string
+        error:
+          type: string
+        duplicate:
+          type: boolean
+        phase:
+          type: string
+          enum:
+          - waiting
+          - delayed
+          - running
+          - done
+          - failed
+          - cancelled
+        priority:
+          type: integer
+          format: int64
+        group:
+          type: string
+        schedule:
+          type: string
+        due_at:
+          type: string
+          format: date-time
+        ended_at:
+          type: string
+          format: date-time
+        cancelling:
+          type: boolean
+        progress:
+          type: string
+        steps:
+          type: array
+          items:
+            type: string
+        errors:
+          type: array
+          items:
+            $ref: "#/components/schemas/FailedAttempt"
+        parent:
+          type: string
+        children:
+          type: array
+          items:
+            $ref: "#/components/schemas/ChildInfo"
+        signals:
+          type: array
+          items:
+            $ref: "#/components/schemas/SignalInfo"
+        waits_for:
+          type: string
+          enum:
+          - signal
+          - children
+          - space
+        awaited_signal:
+          type: string
+    JobContent:
+      type: object
+      required:
+      - type
+      - headers
+      - lease_ms
+      properties:
+        type:
+          type: string
+        text:
+          type: string
+        data:
+          type: string
+        headers:
+          type: object
+          additionalProperties:
+            type: string
+        lease_ms:
+          type: integer
+          format: int64
+        time_limit_ms:
+          type: integer
+          format: int64
+        backoff_ms:
+          type: integer
+          format: int64
+        file:
+          $ref: "#/components/schemas/FileReference"
+    JobRequest:
+      type: object
+      required:
+      - service
+      properties:
+        service:
+          type: string
+        type:
+          type: string
+        text:
+          type: string
+        data:
+          type: string
+        key:
+          type: string
+        lease_ms:
+          type: integer
+          format: int64
+        attempts:
+          type: integer
+          format: int64
+        delay_ms:
+          type: integer
+          format: int64
+        at:
+          type: string
+          format: date-time
+        priority:
+          type: integer
+          format: int64
+        group:
+          type: string
+        time_limit_ms:
+          type: integer
+          format: int64
+        backoff_ms:
+          type: integer
+          format: int64
+        inline_limit:
+          type: integer
+          format: int64
+        headers:
+          type: object
+          additionalProperties:
+            type: string
+    JobResult:
+      type: object
+      required:
+      - type
+      - worker
+      - attempt
+      properties:
+        type:
+          type: string
+        text:
+          type: string
+        data:
+          type: string
+        worker:
+          type: string
+        attempt:
+          type: integer
+          format: int64
+        file:
+          $ref: "#/components/schemas/FileReference"
+    Jobs:
+      type: object
+      required:
+      - jobs
+      properties:
+        jobs:
+          type: array
+          items:
+            $ref: "#/components/schemas/Job"
+    Join:
+      type: object
+      required:
+      - asleep
+      properties:
+        asleep:
+          type: boolean
+        outcomes:
+          type: array
+          items:
+            $ref: "#/components/schemas/ChildOutcome"
+    JoinRequest:
+      type: object
+      required:
+      - children
+      properties:
+        children:
+          type: array
+          items:
+            type: string
+        timeout_ms:
+          type: integer
+          format: int64
+        offset:
+          type: integer
+          format: int64
+    Limits:
+      type: object
+      required:
+      - line_bytes
+      - requests
+      - request_bytes
+      - streams
+      - window_items
+      - window_bytes
+      properties:
+        line_bytes:
+          type: integer
+          format: int64
+        requests:
+          type: integer
+          format: int64
+        request_bytes:
+          type: integer
+          format: int64
+        waiting_calls:
+          type: integer
+          format: int64
+        waiting_bytes:
+          type: integer
+          format: int64
+        waiting_results:
+          type: integer
+          format: int64
+        streams:
+          type: integer
+          format: int64
+        window_items:
+          type: integer
+          format: int64
+        window_bytes:
+          type: integer
+          format: int64
+    Member:
+      type: object
+      required:
+      - endpoint
+      - role
+      properties:
+        endpoint:
+          type: string
+        role:
+          type: string
+          enum:
+          - owner
+          - member
+        name:
+          type: string
+        revoked:
+          type: boolean
+        may:
+          type: string
+    Members:
+      type: object
+      required:
+      - members
+      properties:
+        members:
+          type: array
+          items:
+            $ref: "#/components/schemas/Member"
+        fingerprint:
+          type: string
+    Message:
+      type: object
+      required:
+      - room_id
+      - subject
+      - id
+      - mine
+      - sent_at
+      - replay
+      - type
+      properties:
+        room_id:
+          type: string
+        subject:
+          type: string
+        id:
+          type: string
+        sender:
+          type: string
+        sender_name:
+          type: string
+        mine:
+          type: boolean
+        sent_at:
+          type: string
+          format: date-time
+        replay:
+          type: boolean
+        position:
+          type: integer
+          format: int64
+        index:
+          type: integer
+          format: int64
+        cursor:
+          type: string
+        after_loss:
+          type: boolean
+          description: Messages before this one have expired unread or were lost by a damaged disk.
+        type:
+          type: string
+        text:
+          type: string
+        data:
+          type: string
+        file:
+          $ref: "#/components/schemas/FileNotice"
+        seq:
+          type: integer
+          format: int64
+    NewChildren:
+      type: object
+      required:
+      - children
+      properties:
+        children:
+          type: array
+          items:
+            $ref: "#/components/schemas/ChildRequest"
+    NewJobs:
+      type: object
+      required:
+      - jobs
+      properties:
+        jobs:
+          type: array
+          items:
+            $ref: "#/components/schemas/JobRequest"
+    NewMember:
+      type: object
+      required:
+      - endpoint
+      properties:
+        endpoint:
+          type: string
+        name:
+          type: string
+        role:
+          type: string
+          enum:
+          - owner
+          - member
+        may:
+          type: string
+    NewRoom:
+      type: object
+      properties:
+        subject:
+          type: string
+        encrypted:
+          type: boolean
+        history:
+          oneOf:
+          - type: boolean
+          - $ref: "#/components/schemas/History"
+        name:
+          type: string
+        queue:
+          type: boolean
+        members_may:
+          type: string
+        flows:
+          type: boolean
+    NewString:
+      type: object
+      required:
+      - name
+      properties:
+        name:
+          type: string
+        room:
+          type: string
+        uses:
+          type: integer
+          format: int64
+        lifetime_ms:
+          type: integer
+          format: int64
+        admin:
+          type: boolean
+        urls:
+          type: array
+          items:
+            type: string
+        may:
+          type: string
+        guests:
+          type: boolean
+    OutputPart:
+      type: object
+      required:
+      - type
+      - attempt
+      - restarted
+      - gap
+      - seq
+      properties:
+        type:
+          type: string
+        text:
+          type: string
+        data:
+          type: string
+        attempt:
+          type: integer
+          format: int64
+        restarted:
+          type: boolean
+        gap:
+          type: boolean
+        seq:
+          type: integer
+          format: int64
+    Page:
+      type: object
+      required:
+      - messages
+      - more
+      properties:
+        messages:
+          type: array
+          items:
+            $ref: "#/components/schemas/Message"
+        more:
+          type: boolean
+    Part:
+      type: object
+      required:
+      - type
+      - seq
+      properties:
+        type:
+          type: string
+        text:
+          type: string
+        data:
+          type: string
+        seq:
+          type: integer
+          format: int64
+        stream:
+          type: string
+    PresenceEvent:
+      type: object
+      required:
+      - kind
+      - instance
+      - seq
+      properties:
+        kind:
+          type: string
+          enum:
+          - came
+          - changed
+          - went
+        instance:
+          $ref: "#/components/schemas/Instance"
+        seq:
+          type: integer
+          format: int64
+    Progress:
+      type: object
+      required:
+      - text
+      properties:
+        text:
+          type: string
+    Question:
+      type: object
+      required:
+      - id
+      - job
+      - service
+      - name
+      - text
+      - choices
+      - allow
+      - asked_at
+      - may_answer
+      properties:
+        id:
+          type: string
+        job:
+          type: string
+        service:
+          type: string
+        name:
+          type: string
+        text:
+          type: string
+        choices:
+          type: array
+          items:
+            type: string
+        allow:
+          type: array
+          items:
+            type: string
+        asked_at:
+          type: string
+          format: date-time
+        due_at:
+          type: string
+          format: date-time
+        may_answer:
+          type: boolean
+    QuestionRequest:
+      type: object
+      required:
+      - text
+      properties:
+        text:
+          type: string
+        choices:
+          type: array
+          items:
+            type: string
+        allow:
+          type: array
+          items:
+            type: string
+        timeout_ms:
+          type: integer
+          format: int64
+    QuestionWait:
+      type: object
+      required:
+      - asleep
+      properties:
+        asleep:
+          type: boolean
+        answer:
+          $ref: "#/components/schemas/Answer"
+    Questions:
+      type: object
+      required:
+      - questions
+      properties:
+        questions:
+          type: array
+          items:
+            $ref: "#/components/schemas/Question"
+        next:
+          type: string
+    QueueStats:
+      type: object
+      required:
+      - services
+      - fullness
+      properties:
+        services:
+          type: array
+          items:
+            $ref: "#/components/schemas/ServiceStats"
+        fullness:
+          type: number
+    Receipt:
+      type: object
+      required:
+      - stored
+      properties:
+        stored:
+          type: boolean
+        position:
+          type: integer
+          format: int64
+    Removal:
+      type: object
+      required:
+      - unconfirmed
+      properties:
+        unconfirmed:
+          type: array
+          items:
+            type: string
+    Reply:
+      type: object
+      required:
+      - type
+      - worker
+      properties:
+        type:
+          type: string
+        text:
+          type: string
+        data:
+          type: string
+        worker:
+          $ref: "#/components/schemas/Instance"
+    Rights:
+      type: object
+      required:
+      - may
+      properties:
+        may:
+          type: string
+    Room:
+      type: object
+      required:
+      - room_id
+      - subject
+      - role
+      - encrypted
+      properties:
+        room_id:
+          type: string
+        subject:
+          type: string
+        role:
+          type: string
+          enum:
+          - owner
+          - member
+        encrypted:
+          type: boolean
+        history:
+          $ref: "#/components/schemas/History"
+        queue:
+          type: boolean
+        flows:
+          type: boolean
+    Rooms:
+      type: object
+      required:
+      - rooms
+      properties:
+        rooms:
+          type: array
+          items:
+            $ref: "#/components/schemas/Room"
+    Schedule:
+      type: object
+      required:
+      - name
+      - cron
+      - zone
+      - service
+      - next_at
+      - submitter
+      properties:
+        name:
+          type: string
+        cron:
+          type: string
+        zone:
+          type: string
+        service:
+          type: string
+        next_at:
+          type: string
+          format: date-time
+        submitter:
+          type: string
+        submitter_name:
+          type: string
+    Schedules:
+      type: object
+      required:
+      - schedules
+      properties:
+        schedules:
+          type: array
+          items:
+            $ref: "#/components/schemas/Schedule"
+    Service:
+      type: object
+      required:
+      - name
+      - description
+      - capacity
+      - takes_jobs
+      properties:
+        name:
+          type: string
+        description:
+          type: string
+        capacity:
+          type: integer
+          format: int64
+        takes_jobs:
+          type: boolean
+    ServiceStats:
+      type: object
+      required:
+      - service
+      - waiting
+      - delayed
+      - running
+      - failed
+      - done_total
+      - failed_total
+      - cancelled_total
+      properties:
+        service:
+          type: string
+        waiting:
+          type: integer
+          format: int64
+        delayed:
+          type: integer
+          format: int64
+        running:
+          type: integer
+          format: int64
+        failed:
+          type: integer
+          format: int64
+        done_total:
+          type: integer
+          format: int64
+        failed_total:
+          type: integer
+          format: int64
+        cancelled_total:
+          type: integer
+          format: int64
+        oldest_waiting_at:
+          type: string
+          format: date-time
+    SharedValue:
+      type: object
+      required:
+      - name
+      - version
+      - writer
+      - type
+      properties:
+        name:
+          type: string
+        version:
+          type: integer
+          format: int64
+        writer:
+          type: string
+        writer_name:
+          type: string
+        type:
+          type: string
+        text:
+          type: string
+        data:
+          type: string
+    Signal:
+      type: object
+      required:
+      - name
+      - sender
+      - type
+      properties:
+        name:
+          type: string
+        sender:
+          type: string
+        sender_name:
+          type: string
+        type:
+          type: string
+        text:
+          type: string
+        data:
+          type: string
     SignalInfo:
       type: object
-      required: [name, sender]
+      required:
+      - name
+      - sender
       properties:
-        name: {type: string}
-        sender: {type: string}
-        sender_name: {type: string}
-    ClientEvent:
+        name:
+          type: string
+        sender:
+          type: string
+        sender_name:
+          type: string
+    SignalWait:
       type: object
-      required: [kind, seq]
+      required:
+      - asleep
       properties:
-        kind: {type: string}
-        room_id: {type: string}
-        seq: {type: integer, format: int64}
+        asleep:
+          type: boolean
+        signal:
+          $ref: "#/components/schemas/Signal"
+    Sleep:
+      type: object
+      required:
+      - asleep
+      properties:
+        asleep:
+          type: boolean
+    Spawn:
+      type: object
+      required:
+      - asleep
+      properties:
+        asleep:
+          type: boolean
+        children:
+          type: array
+          items:
+            $ref: "#/components/schemas/Child"
+    ValueChange:
+      type: object
+      required:
+      - name
+      - seq
+      properties:
+        name:
+          type: string
+        value:
+          $ref: "#/components/schemas/SharedValue"
+        seq:
+          type: integer
+          format: int64
+    ValueInfo:
+      type: object
+      required:
+      - name
+      - version
+      - writer
+      properties:
+        name:
+          type: string
+        version:
+          type: integer
+          format: int64
+        writer:
+          type: string
+        writer_name:
+          type: string
+    ValueVersion:
+      type: object
+      required:
+      - version
+      properties:
+        version:
+          type: integer
+          format: int64
+    Values:
+      type: object
+      required:
+      - values
+      - more
+      properties:
+        values:
+          type: array
+          items:
+            $ref: "#/components/schemas/ValueInfo"
+        more:
+          type: boolean
     Problem:
       type: object
-      required: [type, status, code, detail]
+      required:
+      - type
+      - status
+      - code
+      - detail
       properties:
-        type: {type: string}
-        status: {type: integer, format: int64}
-        code: {type: string}
-        detail: {type: string}
-        ran: {type: string, enum: ["no", "yes", unknown]}
-        accepted: {type: array, items: {$ref: "#/components/schemas/Job"}}
-        permanent: {type: boolean}
+        type:
+          type: string
+        status:
+          type: integer
+          format: int64
+        code:
+          type: string
+        detail:
+          type: string
+        ran:
+          type: string
+          enum:
+          - "no"
+          - "yes"
+          - unknown
+        accepted:
+          type: array
+          items:
+            $ref: "#/components/schemas/Job"
+        permanent:
+          type: boolean
+  securitySchemes:
+    token:
+      type: http
+      scheme: bearer
+      description: The content of the token file.
+  requestBodies:
+    Content:
+      description: |
+        At most 16 MiB unless they are a file, passed as they are, with Content-Type as their type. Curl's default,
+        application/x-www-form-urlencoded, means text/plain if the bytes are UTF-8.
+      content:
+        '*/*': {}

@@ -29,8 +29,7 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 final class DescribedGateway {
     private static final String ID = "https://unibus.invalid/openapi.yaml";
 
-    final JsonNode description;
-
+    private final JsonNode description;
     private final String url;
     private final String token;
     private final SchemaRegistry schemas;
@@ -119,7 +118,7 @@ final class DescribedGateway {
         return operation(route).at("/responses/200/content");
     }
 
-    JsonNode operation(Route route) {
+    private JsonNode operation(Route route) {
         return description.path("paths").path(route.path()).path(route.method().toLowerCase(Locale.ROOT));
     }
 

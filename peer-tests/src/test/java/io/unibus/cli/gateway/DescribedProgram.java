@@ -141,7 +141,7 @@ final class DescribedProgram {
         alwaysGiven.forEach((operation, names) -> assertThat(names)
                 .as("optional params that each %s had", operation)
                 .isEmpty());
-        assertThat(description.list().versions().keySet().stream()
+        assertThat(description.sections().stream()
                         .flatMap(section -> Stream.of("param", "result", "item", "field")
                                 .map(keyword -> description.fields(section, keyword)))
                         .flatMap(List::stream)

@@ -11,9 +11,7 @@ import io.unibus.cli.gateway.DescribedGateway.Events;
 import io.unibus.client.CallException;
 import io.unibus.client.Identity;
 import io.unibus.client.call.CallRequest;
-import io.unibus.gateway.http.Route;
 import io.unibus.gateway.json.JsonMap;
-import io.unibus.gateway.operation.Operations;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
@@ -26,7 +24,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
@@ -34,7 +31,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.JsonNode;
 
 @SuppressWarnings({"NullAway.Init", "try"})
 class HttpGatewayIT {
@@ -62,25 +58,6 @@ class HttpGatewayIT {
     @AfterAll
     static void stop() {
         scene.close();
-    }
-
-    @Test
-    void everyOperationHasARouteThatIsDescribed() {
-        Set<String> operations = Operations.names();
-        operations.addAll(List.of("ack", "send", "finish", "cancel"));
-        assertThat(Route.ALL).map(Route::operation).containsExactlyInAnyOrderElementsOf(operations);
-        assertThat(bob.description.findValues("operationId")).hasSameSizeAs(Route.ALL);
-        for (Route route : Route.ALL) {
-            JsonNode described = bob.operation(route);
-            assertThat(described.path("operationId").asString()).isEqualTo(route.operation());
-            assertThat(described.has("requestBody")).isEqualTo(route.body() != Route.Body.NONE);
-            assertThat(described.path("parameters").values().stream()
-                            .map(ref -> bob.description.at(
-                                    ref.path("$ref").asString().substring(1)))
-                            .filter(parameter -> parameter.path("in").asString().equals("query"))
-                            .map(parameter -> parameter.path("name").asString()))
-                    .containsExactlyElementsOf(route.query());
-        }
     }
 
     @Test

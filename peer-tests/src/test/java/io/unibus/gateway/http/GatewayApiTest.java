@@ -60,9 +60,11 @@ final class GatewayApiTest {
             String section = "operation " + route.operation();
             assertThat(description.lines(section, "route"))
                     .containsExactly(route.method() + " " + route.path() + " " + word(route.body()));
-            assertThat(route.query())
+            assertThat(route.query().keySet())
                     .as(section)
-                    .containsExactlyInAnyOrderElementsOf(description.lines(section, "query"));
+                    .containsExactlyElementsOf(description.lines(section, "query").stream()
+                            .map(line -> line.split(" ", 2)[0])
+                            .toList());
         }
     }
 
