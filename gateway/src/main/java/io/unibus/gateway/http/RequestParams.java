@@ -34,8 +34,9 @@ final class RequestParams {
         if (last.isPresent() && route.query().containsKey("after")) {
             params = params.without("from").without("ago_ms").with("after", last.get());
         }
-        if (route.query().containsKey("error") && !params.fields().isEmpty()) { // its whole query describes the error
-            JsonMap failure = params.without("error").withOptional("code", params.text("error"));
+        JsonMap ofError = params.without("half_close"); // the rest of the query of finish describes an error
+        if (route.query().containsKey("error") && !ofError.fields().isEmpty()) {
+            JsonMap failure = ofError.without("error").withOptional("code", params.text("error"));
             return params.with("error", body.length == 0 ? failure : failure.with("message", new String(body, UTF_8)));
         }
         Optional<String> type = exchange.header("Content-Type");

@@ -316,6 +316,18 @@ class HttpGatewayIT {
     }
 
     @Test
+    void halfCloseAtFinishIsNoError() throws Exception {
+        try (Events service = bob.events("GET /rooms/team/serve/early")) {
+            var reply = scene.alice.requestAsync(CallRequest.to("early"));
+            String finish = "POST /streams/" + service.item().requiredText("stream") + "/finish";
+            assertThat(bob.refusal(finish + "?half_close=true&error=tired", "")).isEqualTo("400 invalid-params");
+            bob.ok(finish + "?half_close=true", "done");
+            bob.ok(finish + "?half_close=false");
+            assertThat(reply.get().text()).isEqualTo("done");
+        }
+    }
+
+    @Test
     void callGoesBothWays() throws IOException {
         try (var unused = scene.alice.serve("echo", call -> call.forEach(part -> call.send(part.text())));
                 Events call = bob.events("POST /rooms/team/calls/echo?two_way=true")) {
