@@ -1,5 +1,3 @@
-import type { Job } from './types.js';
-
 /** An error of unibus. Decide by {@link code}; the message is for people. */
 export class UnibusError extends Error {
   override name = 'UnibusError';
@@ -46,21 +44,6 @@ export class RetryAfterError extends CallError {
 /** Ends a handler whose job sleeps or waits. Let it pass: the job sleeps whatever the handler does after it. */
 export class JobSleep extends Error {
   override name = 'JobSleep';
-}
-
-/**
- * `submitAll` has stopped at a job, whose failure gives the code. After `outcome-unknown`, `cancelled` or the loss of the gateway,
- * further jobs may be stored too. Jobs with keys are safe to submit again.
- */
-export class BulkSubmitError extends UnibusError {
-  override name = 'BulkSubmitError';
-  /** The jobs that were stored, which are the first ones of the list. */
-  readonly accepted: readonly Job[];
-
-  constructor(code: string, message: string, accepted: readonly Job[], options?: ErrorOptions) {
-    super(code, message, options);
-    this.accepted = accepted;
-  }
 }
 
 /**

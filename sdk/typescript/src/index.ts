@@ -1,7 +1,7 @@
 /// <reference lib="es2022" preserve="true" />
 /// <reference lib="esnext.disposable" preserve="true" />
 export { type Bus, type ConnectOptions, connect } from './bus.js';
-export { BulkSubmitError, CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
+export { CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
 export type { Files } from './files.js';
 export type { AskOptions, ChildOutcome, ChildResult, JobFlows, JobQuestions, SignalOptions, WaitOptions } from './flows.js';
 export type { Hook, Operation } from './hook.js';
@@ -17,7 +17,7 @@ export type {
   QueueJob,
   QueueJobHandler,
 } from './incoming.js';
-export type { AnswerOptions, AskingJobHandle, JobHandle } from './jobs.js';
+export { type AnswerOptions, type AskingJobHandle, BulkSubmitError, type JobHandle } from './jobs.js';
 export { json, type WithJson } from './json.js';
 export type { Room } from './room.js';
 export type { InputOption, Schema } from './schema.js';

@@ -1,7 +1,7 @@
 // Submitted jobs, and the submission of many at once.
 
 import type { Contents } from './contents.js';
-import { BulkSubmitError, UnibusError } from './errors.js';
+import { UnibusError } from './errors.js';
 import type { Copies } from './files.js';
 import type { WithJson } from './json.js';
 import { decodeStep } from './steps.js';
@@ -110,6 +110,21 @@ export async function jobParams({ body, ...options }: JobRequest, contents: Cont
     if (typeof value === 'number' && name.endsWith('Ms')) params[name] = Math.ceil(value);
   }
   return params;
+}
+
+/**
+ * `submitAll` has stopped at a job, whose failure gives the code. After `outcome-unknown`, `cancelled` or the loss of the gateway,
+ * further jobs may be stored too. Jobs with keys are safe to submit again.
+ */
+export class BulkSubmitError extends UnibusError {
+  override name = 'BulkSubmitError';
+  /** The jobs that were stored, which are the first ones of the list. */
+  readonly accepted: readonly Job[];
+
+  constructor(code: string, message: string, accepted: readonly Job[], options?: ErrorOptions) {
+    super(code, message, options);
+    this.accepted = accepted;
+  }
 }
 
 export async function submitAll(
