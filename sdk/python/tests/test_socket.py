@@ -89,8 +89,13 @@ class SocketTest(Test):
             os.environ["UNIBUS_PROFILE"] = "named"
             await (await unibus.connect()).aclose()
             os.environ["UNIBUS_PROFILE"] = "nobody"
-            with self.fails("no-identity", "UNIBUS_PROFILE"):
+            with self.fails("no-identity", f"UNIBUS_PROFILE in {HOME}/config/unibus/nobody"):
                 await unibus.connect()
+            for secret in SEED, SEED[:30], PROFILE, f"unibus-profile-{exported}", exported:
+                os.environ["UNIBUS_PROFILE"] = secret
+                with self.assertRaisesRegex(unibus.UnibusError, "looks like a secret") as caught:
+                    await unibus.connect()
+                self.assertNotIn(secret, str(caught.exception))
             os.environ["UNIBUS_IDENTITY"] = str(HOME / "other.seed")
             with self.fails("identity-mismatch", "UNIBUS_IDENTITY"):
                 await unibus.connect()

@@ -1,6 +1,7 @@
 // Finds the seed of the identity that the environment names, which a shared gateway must have too.
 import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { constants, open } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
@@ -11,13 +12,13 @@ import type { Environment } from './platform.js';
 
 const MAX_BYTES = 1 << 20;
 const SECRET = 'UNIBUS_PROFILE_SECRET';
+const LIKE_A_SECRET = /SU[A-Z2-7]{16}|unibus-profile-|[^/]{40}|\n/;
 
 export interface NamedIdentity {
   variable: string;
   seedSha256: string;
 }
 
-/** A failure does not repeat the variable's value, which may be a misplaced secret. */
 export async function namedIdentity(env: Environment, signal: AbortSignal | undefined): Promise<NamedIdentity | undefined> {
   const variable = ['UNIBUS_IDENTITY', 'UNIBUS_PROFILE', SECRET].find((name) => env[name]);
   if (!variable) return undefined;
@@ -28,8 +29,18 @@ export async function namedIdentity(env: Environment, signal: AbortSignal | unde
     signal?.throwIfAborted();
     const { code, message, path } = error as NodeJS.ErrnoException;
     const advice = "correct it, or unset it to use the gateway's";
-    throw new UnibusError('no-identity', `Cannot read the identity of ${variable} (${path ? code : message}): ${advice}`);
+    throw new UnibusError(
+      'no-identity',
+      `Cannot read the identity of ${variable}${placeOf(variable, env)} (${path ? code : message}): ${advice}`,
+    );
   }
+}
+
+/** Names the file in an error, unless the variable's value may be a misplaced secret. */
+function placeOf(variable: string, env: Environment): string {
+  if (variable === SECRET) return '';
+  const path = fileOf(variable, env);
+  return LIKE_A_SECRET.test(String(env[variable])) && !existsSync(path) ? ', whose value looks like a secret' : ` in ${path}`;
 }
 
 /** Reads quotes and the home directory, since no shell has seen a value in a unit or an env file. */

@@ -61,7 +61,11 @@ test('the identity of the environment must be that of the gateway', async (t) =>
 
   await (await open({ env })).close();
   await (await open({ env: { ...env, UNIBUS_PROFILE: 'named' } })).close();
-  await assert.rejects(open({ env: { ...env, UNIBUS_PROFILE: 'nobody' } }), { code: 'no-identity' });
+  await assert.rejects(open({ env: { ...env, UNIBUS_PROFILE: 'nobody' } }), { code: 'no-identity', message: /unibus\/nobody/ });
+  for (const secret of [SEED, SEED.slice(0, 30), PROFILE, exported.slice(1, -1)]) {
+    const hidesIt = ({ message }: Error) => message.includes('looks like a secret') && !message.includes(secret);
+    await assert.rejects(open({ env: { ...env, UNIBUS_PROFILE: secret } }), hidesIt);
+  }
   await assert.rejects(open({ env: { ...env, UNIBUS_IDENTITY: '~/other.seed' } }), { code: 'identity-mismatch' });
 });
 

@@ -16,6 +16,7 @@ from ._launch import SECRET_VARIABLE, is_pipe, read_pipe
 _MAX_BYTES = 1 << 20
 _SEED = re.compile(r"^[^#\n]*?\b(SU[A-Z2-7]{56})\b", re.MULTILINE)
 _EXPORTED = re.compile(r"\W*unibus-profile-([\w-]+)\W*")
+_SECRET = re.compile(r"SU[A-Z2-7]{16}|unibus-profile-|[^/]{40}|\n")
 
 
 def naming_variable(environment: Mapping[str, str]) -> str | None:
@@ -23,9 +24,10 @@ def naming_variable(environment: Mapping[str, str]) -> str | None:
 
 
 async def seed_digest(variable: str, environment: Mapping[str, str]) -> str:
-    """Returns the SHA-256 of the seed. A failure does not repeat the variable's value, which may be a misplaced secret."""
+    """Returns the SHA-256 of the seed."""
+    path = None if variable == SECRET_VARIABLE else _file_of(variable, environment)
     try:
-        text = _plain(await _content(variable, environment))
+        text = _plain(os.fsencode(environment[variable]) if path is None else await _read(path))
         if exported := _EXPORTED.fullmatch("".join(text.split())):
             text = _plain(zlib.decompressobj().decompress(base64.urlsafe_b64decode(f"{exported[1]}=="), _MAX_BYTES))
         if seed := _SEED.search(text):
@@ -35,19 +37,27 @@ async def seed_digest(variable: str, environment: Mapping[str, str]) -> str:
         reason = str(error.strerror)
     except (ValueError, zlib.error):
         reason = "its line is damaged or incomplete"
-    raise UnibusError("no-identity", f"cannot read the identity of {variable} ({reason}): correct it, or unset it to use the gateway's")
+    advice = "correct it, or unset it to use the gateway's"
+    raise UnibusError("no-identity", f"cannot read the identity of {variable}{_place(path, environment[variable])} ({reason}): {advice}")
 
 
-async def _content(variable: str, environment: Mapping[str, str]) -> bytes:
-    value = environment[variable]
-    if variable == SECRET_VARIABLE:
-        return os.fsencode(value)
+def _place(path: str | None, value: str) -> str:
+    """Names the file in an error, unless the variable's value may be a misplaced secret."""
+    if path is None:
+        return ""
+    return ", whose value looks like a secret" if _SECRET.search(value) and not os.path.exists(path) else f" in {path}"
+
+
+def _file_of(variable: str, environment: Mapping[str, str]) -> str:
     home = Path(environment.get("HOME") or "~")
-    path = re.sub(r"""^(["'])(.*)\1$""", r"\2", value)
+    path = re.sub(r"""^(["'])(.*)\1$""", r"\2", environment[variable])
     if variable == "UNIBUS_PROFILE" and re.fullmatch(r"[\w-]+", path):
         config = Path(environment.get("XDG_CONFIG_HOME", ""))
         path = str((config if config.is_absolute() else home / ".config") / "unibus" / path)
-    path = _expanded(path)
+    return _expanded(path)
+
+
+async def _read(path: str) -> bytes:
     if is_pipe(path):
         return os.fsencode(await read_pipe(path))
     with os.fdopen(os.open(path, os.O_RDONLY | os.O_NONBLOCK), "rb") as file:
