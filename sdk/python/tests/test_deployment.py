@@ -8,7 +8,18 @@ from pathlib import Path
 from unittest import mock
 
 import unibus
-from tests.harness import HOME, BusTest, asynchronous, eventually, needs_private_gateway, next_line, program, script, watched_launcher
+from tests.harness import (
+    HOME,
+    SMALL,
+    BusTest,
+    asynchronous,
+    eventually,
+    needs_private_gateway,
+    next_line,
+    program,
+    script,
+    watched_launcher,
+)
 from tests.test_guides import Guide
 
 REPLICA = """
@@ -75,6 +86,8 @@ class RestartTest(BusTest):
             await room.serve("echo", stubborn)
             dropped = await room.serve("dropped", stubborn)
             messages = await room.subscribe()
+            queue = await bus.create_room(queue=True, history=SMALL)
+            result = asyncio.ensure_future((await queue.submit("late", "done")).result())
             old = asyncio.ensure_future(room.request("echo", "old"))
             await begun.get()
             with self.assertLogs("unibus"), self.fails("outcome-unknown"):
@@ -88,6 +101,8 @@ class RestartTest(BusTest):
             await room.serve("dropped", stubborn)  # which a second offer would refuse
             with self.fails("gateway-lost"):
                 await anext(messages)
+            await queue.work("late", unibus.in_thread(lambda job: job.text))
+            self.assertEqual((await result).text, "done")
             self.assertFalse(running.done())
         await running
 

@@ -2,6 +2,7 @@ import { Buffer } from 'node:buffer';
 import { LineBatch } from './batch.js';
 import { Budget } from './budget.js';
 import { GatewayError, UnibusError } from './errors.js';
+import { READ_METHODS, Reads } from './reads.js';
 import { ResultWaits } from './results.js';
 import { WaitingShares } from './shares.js';
 import type { Greeting, Transport } from './transport.js';
@@ -92,6 +93,7 @@ export class Gateway {
   readonly log: (line: string) => void;
   readonly #exchanges = new Map<StreamId, Exchange>();
   readonly #ended = deferred();
+  readonly #reads = new Reads();
   #budgets: Partial<Record<Lane, Budget>> = {};
   #shares: WaitingShares | undefined;
   #results: ResultWaits | undefined;
@@ -140,6 +142,7 @@ export class Gateway {
       exchange.isWritten = true;
       this.#lines.add(exchange.offer, true);
     }
+    if (transport === this.#transport) this.#reads.resume();
     return hello;
   }
 
@@ -168,6 +171,7 @@ export class Gateway {
 
   #end(reason: GatewayError): void {
     this.#refusal ??= reason;
+    this.#reads.end();
     if (this.isClosed) this.#ended.resolve();
     else this.#ended.reject(this.#refusal);
     for (const id of this.#exchanges.keys()) this.forget(id)?.fail(this.#refusal);
@@ -186,6 +190,7 @@ export class Gateway {
     const receivers = [...failures].map(([id, error]) => ({ receiver: this.forget(id), error }));
     this.#lines.flush();
     this.#transport = this.#nextTransport();
+    this.#reads.pause();
     for (const { receiver, error } of receivers) receiver?.fail(error);
     this.onLost?.(lost, this.#transport);
   }
@@ -230,7 +235,12 @@ export class Gateway {
     throw new GatewayError('gateway-incompatible', 'This command unibus has no calls that wait: install version 0.3 or newer');
   }
 
-  async request<T>(method: string, params: Abortable & Fields, lane: Lane = 'request'): Promise<T> {
+  request<T>(method: string, params: Abortable & Fields, lane: Lane = 'request'): Promise<T> {
+    if (!(this.onLost && READ_METHODS.test(method))) return this.#requestOnce(method, params, lane);
+    return this.#reads.ask(method, params, (timed) => this.#requestOnce(method, timed, lane));
+  }
+
+  async #requestOnce<T>(method: string, params: Abortable & Fields, lane: Lane): Promise<T> {
     const translated = this.translator?.translate(method, params, lane);
     if (translated) return (await translated) as T;
     const { promise, resolve, reject } = deferred<Fields>();
@@ -319,6 +329,7 @@ export class Gateway {
   /** Refuses further requests, ends the endless streams, lets the gateway send what was published, and waits for its end. */
   async close(timeoutMs?: number, reason = new GatewayError('closed', 'The bus is closed')): Promise<void> {
     this.#refusal ??= reason;
+    this.#reads.end();
     for (const [id, { lane, isWritten }] of this.#exchanges) {
       if (lane !== 'endless') continue;
       if (isWritten) this.cancel(id);

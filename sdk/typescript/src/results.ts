@@ -1,11 +1,10 @@
 import { Budget } from './budget.js';
 import { CallError, UnibusError } from './errors.js';
 import type { Abortable } from './types.js';
-import { deferred, onAbort } from './waiting.js';
+import { deferred, onAbort, within } from './waiting.js';
 import type { Fields } from './wire.js';
 
 const TURN_MS = 2000;
-const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 type Params = Abortable & Fields;
 
@@ -68,31 +67,5 @@ export class ResultWaits {
     // A time-out that the gateway was to keep would stand still in this pause.
     if (!params.timeoutMs) await within(TURN_MS, params.signal, (signal) => new Promise((_, reject) => onAbort(signal, reject)));
     return undefined;
-  }
-}
-
-/** Aborts some work after a time, and then gives nothing. */
-async function within<T>(
-  timeoutMs: number,
-  signal: AbortSignal | undefined,
-  work: (signal: AbortSignal) => Promise<T>,
-): Promise<T | undefined> {
-  const abort = new AbortController();
-  const expired = Symbol('expired');
-  let timer: NodeJS.Timeout | undefined;
-  const expireIn = (leftMs: number) => {
-    if (leftMs <= 0) abort.abort(expired);
-    else timer = setTimeout(expireIn, Math.min(leftMs, LONGEST_TIMER_MS), leftMs - LONGEST_TIMER_MS);
-  };
-  expireIn(timeoutMs);
-  const stopListening = onAbort(signal, (reason) => abort.abort(reason));
-  try {
-    return await work(abort.signal);
-  } catch (error) {
-    if (error !== expired) throw error;
-    return undefined;
-  } finally {
-    clearTimeout(timer);
-    stopListening();
   }
 }

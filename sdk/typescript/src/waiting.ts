@@ -1,3 +1,5 @@
+const LONGEST_TIMER_MS = 2 ** 31 - 1;
+
 export interface Deferred<T> {
   promise: Promise<T>;
   resolve(value: T): void;
@@ -18,7 +20,7 @@ export function deferred<T = void>(): Deferred<T> {
 /** Waits until a promise has settled either way, or the time is over. */
 export function settled(promise: Promise<unknown>, timeoutMs: number): Promise<void> {
   return new Promise((resolve) => {
-    const timer = setTimeout(resolve, Math.min(timeoutMs, 2 ** 31 - 1));
+    const timer = setTimeout(resolve, Math.min(timeoutMs, LONGEST_TIMER_MS));
     const done = () => {
       clearTimeout(timer);
       resolve();
@@ -48,6 +50,32 @@ export function onAbort(signal: AbortSignal | undefined, listener: (reason: unkn
   }
   all.add(listener);
   return () => all.delete(listener);
+}
+
+/** Aborts some work after a time, and then gives nothing. */
+export async function within<T>(
+  timeoutMs: number,
+  signal: AbortSignal | undefined,
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T | undefined> {
+  const abort = new AbortController();
+  const expired = Symbol('expired');
+  let timer: NodeJS.Timeout | undefined;
+  const expireIn = (leftMs: number) => {
+    if (leftMs <= 0) abort.abort(expired);
+    else timer = setTimeout(expireIn, Math.min(leftMs, LONGEST_TIMER_MS), leftMs - LONGEST_TIMER_MS);
+  };
+  expireIn(timeoutMs);
+  const stopListening = onAbort(signal, (reason) => abort.abort(reason));
+  try {
+    return await work(abort.signal);
+  } catch (error) {
+    if (error !== expired) throw error;
+    return undefined;
+  } finally {
+    clearTimeout(timer);
+    stopListening();
+  }
 }
 
 export function ignore(): void {}

@@ -22,6 +22,8 @@ privateGatewayTest('the next gateway takes over, with a profile from a pipe and 
   });
   const dropped = await room.serve('dropped', () => '');
   const messages = await room.subscribe();
+  const queue = await bus.createRoom('restart.results', { queue: true, history: { maxBytes: 16 << 20 } });
+  const result = (await queue.submit('late', 'done')).result();
   const old = room.request('echo', 'old');
   await until(() => ends.length === 1);
 
@@ -37,6 +39,8 @@ privateGatewayTest('the next gateway takes over, with a profile from a pipe and 
   for (const end of ends) end();
   assert.equal((await reply).text, 'new');
   await room.serve('dropped', () => ''); // which a second offer would refuse
+  await queue.work('late', ({ text }) => text);
+  assert.equal((await result).text, 'done');
   await bus.close();
   await running;
 });

@@ -60,6 +60,7 @@ class GatewayError(UnibusError):
 
     A shared gateway with another identity than the expected one gives ``identity-mismatch``.
     What was under way may have taken effect. With `restart_gateway`, it fails as ``outcome-unknown``, and the bus goes on.
+    Requests that only read, and waits for results, then go on at the next gateway.
     """
 
 

@@ -16,6 +16,7 @@ from ._errors import GatewayError, UnibusError, error_of
 from ._exchange import Exchange, Home
 from ._launch import Launch
 from ._process import GatewayProcess
+from ._reads import Reads, is_read
 from ._socket import GatewaySocket, SharedGateway
 from ._transport import Transport
 from ._waiting import WaitingCalls
@@ -51,6 +52,7 @@ class Gateway:
         """If it is set, a lost gateway is not the end: requests wait for the next `start`."""
         self.translate: Callable[[str, Json], Awaitable[Json] | None] | None = None
         """If it is set, it may carry out a request by means of others."""
+        self._reads = Reads(self._request_once)
         self._kept_offers: list[Exchange] = []
         self._ids = itertools.count(1)
         self._open: dict[int | str, Exchange] = {}
@@ -96,11 +98,14 @@ class Gateway:
         while self._kept_offers:
             self._requests.appendleft(self._kept_offers.pop())
         self._write_waiting()
+        if transport is self.transport:
+            self._reads.resume()
         return hello
 
     async def close(self, reason: GatewayError | None = None) -> None:
         """Hands over the publishes that wait here, and ends the input of the gateway, which still answers what it can."""
         self._failure = self._failure or reason or GatewayError("closed", "the bus is closed")
+        self._reads.end()
         try:
             if last := next((each for each in reversed(self._requests) if each.method == "publish"), None):
                 await last.at_most(_HANDOVER_SECONDS, lambda: not last.unwritten)
@@ -119,6 +124,12 @@ class Gateway:
             raise copy.copy(self._failure)
 
     async def request(self, method: str, params: Json) -> Json:
+        if self.on_lost and is_read(method):
+            self.home.check()
+            return await self._reads.ask(method, params)
+        return await self._request_once(method, params)
+
+    async def _request_once(self, method: str, params: Json) -> Json:
         if self.translate and (translated := self.translate(method, params)):
             return await translated
         exchange = self.begin(method, params)
@@ -330,9 +341,11 @@ class Gateway:
             self.on_lost(self.transport, how)
             was_reached = not self.transport.holds_back
             self.transport = self._next_transport()
+            self._reads.pause()
             self._interrupt(lost, was_reached)
             return
         self._failure = self._failure or lost
+        self._reads.end()
         for exchange in self._remove_all():
             exchange.fail(self._failure)
         if not self.ended.done():

@@ -1,0 +1,62 @@
+"""Carries the requests that change nothing on the bus over to the gateway that follows a lost one."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Awaitable, Callable
+
+from . import _wire
+from ._errors import GatewayError, error_of
+from ._wire import Json
+
+_READS = frozenset({"page", "present", "jobs.wait", "jobs.content", "jobs.stats", "jobs.step"})
+
+
+def is_read(method: str) -> bool:
+    return method in _READS or method.endswith((".get", ".list"))
+
+
+class Reads:
+    """Lets a wait for a result, and a read with a time-out, go on for all their time. Any other read is repeated as a new request."""
+
+    def __init__(self, request: Callable[[str, Json], Awaitable[Json]]) -> None:
+        self._request = request
+        self._may_ask = asyncio.Event()
+        self._ended = False
+
+    def resume(self) -> None:
+        self._may_ask.set()
+
+    def pause(self) -> None:
+        self._may_ask.clear()
+
+    def end(self) -> None:
+        """Lets each read fail with the reason for which the bus has ended."""
+        self._ended = True
+        self.resume()
+
+    async def ask(self, method: str, params: Json) -> Json:
+        deadline = time.monotonic() + params["timeout_ms"] / 1000 if params.get("timeout_ms") else None
+        while True:
+            if deadline or method == "jobs.wait":
+                await self._until_resumed(deadline)
+                params = params | {"timeout_ms": _wire.timeout(_left(deadline))}
+            had_gateway = self._may_ask.is_set()
+            try:
+                return await self._request(method, params)
+            except GatewayError:
+                if self._ended or not had_gateway:
+                    raise
+
+    async def _until_resumed(self, deadline: float | None) -> None:
+        try:
+            while not self._may_ask.is_set():
+                await asyncio.wait_for(self._may_ask.wait(), _left(deadline))
+        except asyncio.TimeoutError:
+            message = "the gateway was lost, and no other has connected within the time-out: try again"
+            raise error_of({"message": message, "data": {"code": "deadline", "ran": "unknown"}}) from None
+
+
+def _left(deadline: float | None) -> float | None:
+    return None if deadline is None else deadline - time.monotonic()
