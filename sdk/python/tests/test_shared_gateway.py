@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import hashlib
 import os
 import tempfile
 from pathlib import Path
@@ -40,11 +41,16 @@ class SharedGatewayTest(Test):
                 await other.work("meet", meet, rate_limit=(1, 1))
             await other.work("meet", meet, concurrency=1)
             await run_pair()
+            late = await queue.submit("late", "done")
+            result = asyncio.ensure_future(late.result())
+            await late.info()
             with self.assertLogs("unibus") as logs:
                 self.gateway.kill()
                 self.gateway.wait()
                 self.stack.enter_context(shared_gateway(self.profile, self.path))
                 await eventually(lambda: len(logs.output) >= 2)
+            await other.work("late", unibus.in_thread(lambda job: job.text))
+            self.assertEqual((await result).text, "done")
             await run_pair()
 
     @asynchronous
@@ -66,3 +72,20 @@ class SharedGatewayTest(Test):
                 await files.put(folder)
         self.assertEqual(((folder / "old").read_text(), (folder / "old").stat().st_mode & 0o777), ("new", 0o600))
         self.assertEqual(sorted(os.listdir(folder)), ["link", "old"])
+
+    @asynchronous
+    async def test_download_keeps_only_the_right_parts_of_a_leftover(self) -> None:
+        folder = Path(tempfile.mkdtemp(dir=HOME))
+        content = os.urandom(1 << 20)
+        async with unibus.connect() as bus:
+            files = (await bus.create_room()).files
+            stored = await files.put(content, name="report")
+            hidden = folder / f".unibus-{hashlib.sha256(f'{stored.id}/report'.encode()).hexdigest()[:32]}.part"
+            for leftover in content[:600_000], content[:300_000] + bytes(100) + content[300_100:], bytes(2 << 20), content * 2:
+                hidden.write_bytes(leftover)
+                self.assertEqual((await files.get("report", folder / "report")).read_bytes(), content)
+                self.assertEqual(os.listdir(folder), ["report"])
+            (folder / "other").write_text("other")
+            hidden.symlink_to("other")
+            self.assertEqual((await files.get("report", folder / "report")).read_bytes(), content)
+            self.assertEqual((folder / "other").read_text(), "other")

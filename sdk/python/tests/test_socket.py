@@ -6,8 +6,10 @@ import contextlib
 import hashlib
 import json
 import os
+import tempfile
 import zlib
 from collections.abc import AsyncIterator
+from pathlib import Path
 from typing import Any
 from unittest import mock
 
@@ -17,6 +19,15 @@ from tests.harness import HOME, Test, asynchronous, eventually, next_line, progr
 SEED = "SU" + "A" * 56
 OTHER_SEED = "SU" + "B" * 56
 PROFILE = f"# seed={OTHER_SEED}\nversion=1\nseed={SEED}\n"
+
+PARTS = ["a" * (256 << 10), "b" * (256 << 10), "c"]
+RESULTS = {
+    "rooms.list": {"rooms": []},
+    "rooms.join": {"room_id": "r", "subject": "r", "role": "owner", "encrypted": True},
+    "jobs.get": {"id": "j", "service": "s"},
+    "jobs.wait": {"type": "text/plain", "text": "done", "worker": "w", "attempt": 1},
+    "files.get": {"id": "f", "size": len("".join(PARTS)), "safe_name": "report"},
+}
 
 FORKING_PROGRAM = """
 import os, time, unibus.sync
@@ -33,6 +44,8 @@ class SocketTest(Test):
         self.path = socket_path()
         self.methods: list[str] = []
         self.connections: list[asyncio.StreamWriter] = []
+        self.held_methods = {"files.read"}
+        self.held: asyncio.Queue[dict[str, Any]] = asyncio.Queue()
         limits = dict.fromkeys(("line_bytes", "requests", "request_bytes", "streams", "waiting_results"), 4096)
         digest = hashlib.sha256(SEED.encode()).hexdigest()
         self.hello: dict[str, Any] = {"protocol": 1, "version": "", "endpoint": "first", "seed_sha256": digest, "limits": limits}
@@ -52,9 +65,21 @@ class SocketTest(Test):
             async for line in lines:
                 request = json.loads(line)
                 self.methods.append(request["method"])
-                if "id" in request:
-                    result = self.hello if request["method"] == "hello" else {"rooms": []}
+                if request["method"] in self.held_methods:
+                    self.held.put_nowait(request)
+                elif "id" in request:
+                    result = self.hello if request["method"] == "hello" else RESULTS[request["method"]]
                     writer.write(json.dumps({"id": request["id"], "result": result}).encode() + b"\n")
+
+    def say(self, **message: object) -> None:
+        self.connections[-1].write(json.dumps(message).encode() + b"\n")
+
+    def send_parts(self, read: dict[str, Any], *numbers: int) -> None:
+        self.say(method="open", params={"stream": read["id"]})
+        for number in numbers:
+            self.say(method="item", params={"stream": read["id"], "value": {"text": PARTS[number], "offset": number << 18}})
+        if len(PARTS) - 1 in numbers:
+            self.say(id=read["id"], result={})
 
     @asynchronous
     async def test_only_an_identity_in_the_arguments_gives_a_private_gateway(self) -> None:
@@ -134,3 +159,62 @@ class SocketTest(Test):
             self.assertEqual(await next_line(parent), "[]")
             parent.kill()
             await eventually(lambda: [each.is_closing() for each in self.connections] == [True, False])
+
+    @asynchronous
+    async def test_reads_go_on_at_the_next_gateway_and_writes_do_not(self) -> None:
+        async with self.gateway(), unibus.connect() as bus:
+            job = await (await bus.room("r")).job("j")
+            self.held_methods = {"jobs.wait", "rooms.list", "jobs.cancel"}
+            outcomes = asyncio.gather(job.result(), bus.rooms())
+            change = asyncio.ensure_future(job.cancel())
+            await eventually(lambda: self.held.qsize() == 3)
+            self.held_methods.clear()
+            with self.assertLogs("unibus"), self.fails("outcome-unknown"):
+                self.connections[-1].close()
+                await change
+            result, rooms = await outcomes
+        self.assertEqual((result.text, rooms, self.methods.count("jobs.cancel")), ("done", [], 1))
+
+    @asynchronous
+    async def test_wait_without_a_gateway_ends_only_with_its_timeout_or_its_bus(self) -> None:
+        async with self.gateway(), unibus.connect() as bus:
+            job = await (await bus.room("r")).job("j")
+            self.held_methods = {"jobs.wait"}
+            timed, endless = (asyncio.ensure_future(job.result(timeout=each)) for each in (0.05, None))
+            await eventually(lambda: self.held.qsize() == 2)
+            os.unlink(self.path)
+            with mock.patch("unibus._socket._PATIENCE_SECONDS", 0), self.assertLogs("unibus") as logs, self.fails("deadline"):
+                self.connections[-1].close()
+                await eventually(lambda: "not reached" in str(logs.output))
+                await timed
+        with self.fails("closed"):
+            await endless
+
+    @asynchronous
+    async def test_download_resumes_at_the_next_gateway(self) -> None:
+        folder = Path(tempfile.mkdtemp(dir=HOME))
+        async with self.gateway(), unibus.connect() as bus:
+            saving = asyncio.ensure_future((await bus.room("r")).files.get("f", folder))
+            self.send_parts(await self.held.get(), 0)
+            await eventually(lambda: "ack" in self.methods)
+            with self.assertLogs("unibus"):
+                self.connections[-1].close()
+                self.send_parts(read := await self.held.get(), 1, 2)
+            self.assertEqual(base64.urlsafe_b64decode(read["params"]["kept"] + "="), hashlib.sha256(PARTS[0].encode()).digest())
+            self.assertEqual((await saving).read_text(), "".join(PARTS))
+        self.assertEqual(os.listdir(folder), ["report"])
+
+    @asynchronous
+    async def test_download_does_not_deliver_the_file_of_a_later_one(self) -> None:
+        folder = Path(tempfile.mkdtemp(dir=HOME))
+        async with self.gateway(), unibus.connect() as bus:
+            files = (await bus.room("r")).files
+            first, second = (asyncio.ensure_future(files.get("f", folder / "report")) for _ in range(2))
+            earlier, later = await self.held.get(), await self.held.get()
+            self.send_parts(later, 0)
+            self.send_parts(earlier, 0, 1, 2)
+            self.assertEqual((await first).read_text(), "".join(PARTS))
+            self.say(id=later["id"], error={"message": "", "data": {"code": "file-not-found", "status": 404}})
+            with self.fails("file-not-found"):
+                await second
+        self.assertEqual(os.listdir(folder), ["report"])

@@ -1,12 +1,10 @@
 // Reads and saves this program's files by the rules, and with the errors, that a private gateway has for paths.
-import { randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { link, lstat, open, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { link, lstat, open, rename, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { UnibusError } from './errors.js';
+import { HiddenFile, PART_BYTES, type PartSource } from './hiddenfile.js';
 import { ignore } from './waiting.js';
-
-const PART_BYTES = 256 << 10;
 
 export async function checkSlash(path: string): Promise<void> {
   if (!path.endsWith('/') || (await isDirectory(path))) return;
@@ -27,18 +25,15 @@ export async function* readParts(path: string): AsyncGenerator<Uint8Array> {
   }
 }
 
-/** Writes a hidden file, names it when it is complete, and returns its path. A file `target` is replaced, but nothing in a directory. */
-export async function saveParts(parts: AsyncIterable<Uint8Array>, target: string, safeName: string): Promise<string> {
+/** Downloads a file, and returns its path. A file `target` is replaced, but nothing in a directory. */
+export async function saveParts(source: PartSource, target: string, safeName: string): Promise<string> {
   const replaces = !(await isDirectory(target));
   const path = replaces ? target : join(target, basename(safeName));
-  const hidden = join(dirname(path), `.unibus-${randomUUID()}.part`);
   try {
-    await write(parts, hidden, await replacedMode(path, replaces));
-    await (replaces ? rename(hidden, path) : renameUnlessTaken(hidden, path));
+    const hidden = new HiddenFile(source, path, await replacedMode(path, replaces));
+    await hidden.download((complete) => (replaces ? rename(complete, path) : renameUnlessTaken(complete, path)));
   } catch (error) {
     throw explained(error, path);
-  } finally {
-    await rm(hidden).catch(ignore);
   }
   await syncDirectory(dirname(path)).catch(ignore); // not each file system can
   return path;
@@ -49,17 +44,6 @@ async function replacedMode(path: string, replaces: boolean): Promise<number | u
   if (!status) return undefined;
   if (replaces && status.isFile()) return status.mode & 0o777;
   throw new UnibusError('local-file', `${path} exists, and is not replaced: remove it, or name another target`);
-}
-
-async function write(parts: AsyncIterable<Uint8Array>, path: string, mode: number | undefined): Promise<void> {
-  const file = await open(path, 'wx', mode);
-  try {
-    if (mode !== undefined) await file.chmod(mode).catch(ignore); // a file system may have no modes
-    await writeFile(file, parts);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
 }
 
 /** Uses a link where the file system has them, since that fails if the name is taken. */

@@ -2,9 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Budget } from './budget.js';
 import { CallError, UnibusError } from './errors.js';
 import type { Gateway, Lane } from './gateway.js';
+import type { FilePart, PartSource } from './hiddenfile.js';
 import { checkSlash, readParts, saveParts } from './localfiles.js';
 import { RequestedStream } from './streams.js';
-import type { Abortable, Content } from './types.js';
+import type { Abortable, FileReference } from './types.js';
 import { deferred, onAbort } from './waiting.js';
 import type { Fields } from './wire.js';
 
@@ -66,8 +67,9 @@ export class Transfers {
     try {
       await checkSlash(String(path));
       return await inTurn(this.#saves, signal, async () => {
-        const file = await this.#gateway.request<{ id: string; safeName: string }>('files.get', { room, name, signal }, 'part');
-        return { ...file, path: await saveParts(this.#read({ room, name: file.id, signal }), String(path), file.safeName) };
+        const file = await this.#gateway.request<FileReference & { safeName: string }>('files.get', { room, name, signal }, 'part');
+        const read: PartSource['read'] = (kept) => this.#open({ room, name: file.id, kept: kept.toString('base64url'), signal });
+        return { ...file, path: await saveParts({ ...file, read, signal }, String(path), file.safeName) };
       });
     } finally {
       clearTimeout(timer);
@@ -75,16 +77,12 @@ export class Transfers {
     }
   }
 
-  async *#read(params: Params): AsyncGenerator<Uint8Array> {
-    for await (const { data } of await this.#open(params)) yield data;
-  }
-
   /** Waits while the program's own streams take all that the gateway allows. */
-  async #open(params: Params): Promise<AsyncIterable<Content>> {
+  async #open(params: Params): Promise<AsyncIterable<FilePart>> {
     const deadline = performance.now() + OVERLOAD_MS;
     for (;;) {
       try {
-        return await new RequestedStream<Content>(this.#gateway, 'files.read', params, 'part').opened();
+        return await new RequestedStream<FilePart>(this.#gateway, 'files.read', params, 'part').opened();
       } catch (error) {
         if (!(error instanceof UnibusError && error.code === 'overloaded') || performance.now() > deadline) throw error;
       }

@@ -1,5 +1,6 @@
 // Tests several buses at one real shared gateway.
 import assert from 'node:assert/strict';
+import { createHash, randomBytes } from 'node:crypto';
 import { mkdtemp, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { directory, open, sharedGateway, socketPath, stop, test, testBus, until } from './fixture.js';
@@ -43,4 +44,26 @@ test('saves keep the rules of a private gateway', async () => {
   await assert.rejects(files.put(folder), { code: 'local-file', message: /no regular file/ });
   assert.deepEqual([await readFile(old, 'utf8'), (await stat(old)).mode & 0o777], ['new', 0o600]);
   assert.deepEqual((await readdir(folder)).sort(), ['link', 'old']);
+});
+
+test('a download keeps only the right parts of a leftover', async () => {
+  const folder = await mkdtemp(join(directory, 'leftovers-'));
+  await using _gateway = await sharedGateway(await testBus.profile('sharer'), socketPath('leftovers'));
+  await using bus = await open({ env: { UNIBUS_GATEWAY: socketPath('leftovers') } });
+  const { files } = await bus.createRoom();
+  const content = randomBytes(1 << 20);
+  const { id } = await files.put(content, { name: 'report' });
+  const hidden = join(folder, `.unibus-${createHash('sha256').update(`${id}/report`).digest('hex').slice(0, 32)}.part`);
+  const download = async () => assert(content.equals(await readFile(await files.get('report', join(folder, 'report')))));
+  const damaged = Buffer.from(content).fill(0, 300_000, 300_100);
+
+  for (const leftover of [content.subarray(0, 600_000), damaged, Buffer.alloc(2 << 20), Buffer.concat([content, content])]) {
+    await writeFile(hidden, leftover);
+    await download();
+    assert.deepEqual(await readdir(folder), ['report']);
+  }
+  await writeFile(join(folder, 'other'), 'other');
+  await symlink('other', hidden);
+  await download();
+  assert.equal(await readFile(join(folder, 'other'), 'utf8'), 'other');
 });

@@ -1,7 +1,7 @@
 // Tests the library's rules for UNIBUS_GATEWAY against a scripted gateway.
 import assert from 'node:assert/strict';
 import { createHash, randomUUID } from 'node:crypto';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -13,22 +13,44 @@ import { directory, HANG_LIMIT_MS, open, socketPath, test, until } from './fixtu
 const SEED = `SU${'A'.repeat(56)}`;
 const OTHER_SEED = `SU${'B'.repeat(56)}`;
 const PROFILE = `# seed=${OTHER_SEED}\nversion=1\nseed=${SEED}\n`;
+const PARTS = ['a'.repeat(256 << 10), 'b'.repeat(256 << 10), 'c'];
+const RESULTS: Record<string, object> = {
+  'rooms.list': { rooms: [] },
+  'rooms.join': { room_id: 'r' },
+  'jobs.get': { id: 'j', service: 's' },
+  'jobs.wait': { type: 'text/plain', text: 'done' },
+  'files.get': { id: 'f', size: PARTS.join('').length, safe_name: 'report' },
+};
 
 function scriptedGateway(t: TestContext, path = socketPath(randomUUID())) {
   const limits = { line_bytes: 4096, requests: 4096, request_bytes: 4096, streams: 16, waiting_results: 16 };
   const hello = { protocol: 1, endpoint: 'first', seed_sha256: createHash('sha256').update(SEED).digest('hex'), limits };
   const methods: string[] = [];
   const connections: Socket[] = [];
+  const heldMethods = new Set(['files.read']);
+  const held: { id: number; params: { kept?: string } }[] = [];
   const server = createServer((socket) => {
     connections.push(socket);
     createInterface(socket).on('line', (line) => {
-      const { id, method } = JSON.parse(line);
+      const { id, method, params } = JSON.parse(line);
       methods.push(method);
-      if (id) socket.write(`${JSON.stringify({ id, result: method === 'hello' ? hello : { rooms: [] } })}\n`);
+      if (heldMethods.has(method)) held.push({ id, params });
+      else if (id) socket.write(`${JSON.stringify({ id, result: method === 'hello' ? hello : RESULTS[method] })}\n`);
     });
   }).listen(path);
   t.after(() => server.close());
-  return { env: { UNIBUS_GATEWAY: path }, hello, methods, connections };
+  const say = (message: object) => connections.at(-1)?.write(`${JSON.stringify(message)}\n`);
+  const sendParts = async (read: number, numbers: number[]) => {
+    await until(() => held.length > read);
+    const stream = held[read]?.id;
+    say({ method: 'open', params: { stream } });
+    for (const [index, number] of numbers.entries()) {
+      const value = { type: 'text/plain', text: PARTS[number], offset: number << 18 };
+      say({ method: 'item', params: { stream, seq: index + 1, value } });
+    }
+    if (numbers.includes(PARTS.length - 1)) say({ id: stream, result: {} });
+  };
+  return { env: { UNIBUS_GATEWAY: path }, hello, methods, connections, heldMethods, held, say, sendParts };
 }
 
 test('only an identity in the options gives a private gateway', async () => {
@@ -86,4 +108,67 @@ test('the next gateway gets requests only if it has the same identity', async (t
   await assert.rejects(bus.rooms(), { code: 'identity-mismatch' });
   await assert.rejects(bus.run(), { code: 'identity-mismatch' });
   assert.deepEqual(methods, ['hello', 'hello', 'rooms.list', 'hello']);
+});
+
+test('reads go on at the next gateway, and writes do not', async (t) => {
+  const { env, connections, heldMethods, held } = scriptedGateway(t);
+  await using bus = await open({ env });
+  const job = await (await bus.room('r')).job('j');
+  heldMethods.add('jobs.wait').add('rooms.list').add('jobs.cancel');
+  const [result, rooms, change] = [job.result({ timeoutMs: HANG_LIMIT_MS }), bus.rooms(), job.cancel()];
+  await until(() => held.length === 3);
+
+  heldMethods.clear();
+  connections.at(-1)?.destroy();
+  await assert.rejects(change, { code: 'outcome-unknown' });
+  assert.deepEqual([(await result).text, await rooms], ['done', []]);
+});
+
+test('a wait without a gateway ends with its time-out, its signal or its bus', async (t) => {
+  const { env, connections, heldMethods, held } = scriptedGateway(t);
+  await using bus = await open({ env });
+  const job = await (await bus.room('r')).job('j');
+  heldMethods.add('jobs.wait');
+  const abort = new AbortController();
+  const [timed, aborted, endless] = [job.result({ timeoutMs: 50 }), job.result({ signal: abort.signal }), job.result()];
+  await until(() => held.length === 3);
+
+  await rm(env.UNIBUS_GATEWAY);
+  connections.at(-1)?.destroy();
+  await assert.rejects(timed, { code: 'deadline' });
+  abort.abort();
+  await assert.rejects(aborted, { name: 'AbortError' });
+  await Promise.all([assert.rejects(endless, { code: 'closed' }), bus.close()]);
+});
+
+test('a download resumes at the next gateway', async (t) => {
+  const { env, methods, connections, held, sendParts } = scriptedGateway(t);
+  const folder = await mkdtemp(join(directory, 'resumed-'));
+  await using bus = await open({ env });
+  const saving = (await bus.room('r')).files.get('f', folder);
+  await sendParts(0, [0]);
+  await until(() => methods.includes('ack'));
+
+  connections.at(-1)?.destroy();
+  await sendParts(1, [1, 2]);
+  assert.equal(held[1]?.params.kept, createHash('sha256').update(String(PARTS[0])).digest('base64url'));
+  assert.equal(await readFile(await saving, 'utf8'), PARTS.join(''));
+  assert.deepEqual(await readdir(folder), ['report']);
+});
+
+test('a download does not deliver the file of a later one', async (t) => {
+  const { env, held, say, sendParts } = scriptedGateway(t);
+  const folder = await mkdtemp(join(directory, 'rivals-'));
+  await using bus = await open({ env });
+  const { files } = await bus.room('r');
+  const first = files.get('f', join(folder, 'report'));
+  await until(() => held.length === 1);
+  const second = files.get('f', join(folder, 'report'));
+
+  await sendParts(1, [0]);
+  await sendParts(0, [0, 1, 2]);
+  assert.equal(await readFile(await first, 'utf8'), PARTS.join(''));
+  say({ id: held[1]?.id, error: { message: '', data: { code: 'file-not-found', status: 404 } } });
+  await assert.rejects(second, { code: 'file-not-found' });
+  assert.deepEqual(await readdir(folder), ['report']);
 });

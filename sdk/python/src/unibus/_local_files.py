@@ -6,6 +6,8 @@ import asyncio
 import concurrent.futures
 import contextlib
 import errno
+import hashlib
+import io
 import os
 import stat
 import threading
@@ -14,6 +16,9 @@ from pathlib import Path
 from typing import IO
 
 from ._errors import UnibusError
+from ._wire import Json
+
+PART_BYTES = 256 << 10
 
 
 @contextlib.contextmanager
@@ -49,27 +54,63 @@ def reading(path: str) -> Iterator[IO[bytes]]:
 
 
 class SaveTarget:
-    """A file, which is replaced; or a directory, in which the file gets its safe name and replaces nothing."""
+    """A file, which is replaced; or a directory, in which the file gets its safe name and replaces nothing.
 
-    def __init__(self, given: str, safe_name: str) -> None:
+    A download grows under a hidden name, at which the next one finds it. That one takes over the name and copies the content.
+    Each thus writes and delivers only a file that it has created, and needs no lock, which the TypeScript library could not take.
+    """
+
+    def __init__(self, given: str, stored: Json) -> None:
         self._replaces = not os.path.isdir(given)
-        self.path = Path(given) if self._replaces else Path(given, Path(safe_name).name)
-        self._part = self.path.parent / f".unibus-{os.urandom(16).hex()}.part"
+        self.path = Path(given) if self._replaces else Path(given, Path(stored["safe_name"]).name)
+        self._size: int = stored["size"]
+        # Java relies on a lock for its hidden files, so their names must differ from these.
+        key = hashlib.sha256(os.fsencode(f"{stored['id']}/{self.path.name}")).hexdigest()[:32]
+        self._resumable = self.path.parent / f".unibus-{key}.part"
+        self._private = self.path.parent / f".unibus-{os.urandom(16).hex()}.part"
 
     @contextlib.asynccontextmanager
-    async def writing(self) -> AsyncIterator[IO[bytes]]:
-        """Gives a hidden file beside the target, which gets its name when the block has succeeded."""
-        with _explained(self.path):
+    async def writing(self) -> AsyncIterator[tuple[IO[bytes], bytes]]:
+        """Gives the hidden file, and the hashes of the unverified parts in it. It gets its name when the block has succeeded."""
+        with _explained(self.path), self._create() as file:
             try:
-                with self._create() as file:
-                    yield file
-                    file.flush()
-                    await _sync(os.dup(file.fileno()))
+                yield file, await self._take_over(file)
+                await self._make_private(file)
                 self._rename()
+            except BaseException as error:
+                if _names(self._resumable, file) and (_is_final(error) or not file.tell()):
+                    self._resumable.unlink(missing_ok=True)
+                raise
             finally:
-                self._part.unlink(missing_ok=True)
+                self._private.unlink(missing_ok=True)
         with contextlib.suppress(OSError):  # not each file system can sync a directory
             await _sync(os.open(self.path.parent, os.O_RDONLY))
+
+    async def _take_over(self, file: IO[bytes]) -> bytes:
+        hashes = bytearray()
+        with _open_leftover(self._resumable) as leftover:
+            with contextlib.suppress(OSError):  # the name may be another user's
+                self._private.replace(self._resumable)
+            while file.tell() + PART_BYTES <= self._size and len(part := leftover.read(PART_BYTES)) == PART_BYTES:
+                file.write(part)
+                hashes += hashlib.sha256(part).digest()
+                await asyncio.sleep(0)
+        return bytes(hashes)
+
+    async def _make_private(self, file: IO[bytes]) -> None:
+        """Brings the content to the disk under the private name. That takes a copy if another download has taken over."""
+        await _flush(file)
+        if _names(self._resumable, file):
+            with contextlib.suppress(FileNotFoundError):
+                self._resumable.replace(self._private)
+        if not _names(self._private, file):
+            self._private.unlink(missing_ok=True)
+            file.seek(0)
+            with self._create() as copy:
+                while part := file.read(PART_BYTES):
+                    copy.write(part)
+                    await asyncio.sleep(0)
+                await _flush(copy)
 
     def _replaced_mode(self) -> int | None:
         if not os.path.lexists(self.path):
@@ -81,19 +122,46 @@ class SaveTarget:
 
     def _create(self) -> IO[bytes]:
         mode = self._replaced_mode()
-        descriptor = os.open(self._part, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o666 if mode is None else mode)
+        descriptor = os.open(self._private, os.O_RDWR | os.O_CREAT | os.O_EXCL, 0o666 if mode is None else mode)
         if mode is not None:
             with contextlib.suppress(OSError):  # a file system without modes
                 os.fchmod(descriptor, mode)
-        return os.fdopen(descriptor, "wb")
+        return os.fdopen(descriptor, "r+b")
 
     def _rename(self) -> None:
         if not self._replaces:
             with contextlib.suppress(OSError):  # unlike a rename, a link fails if the name is taken, but not each file system has links
-                os.link(self._part, self.path)
+                os.link(self._private, self.path)
                 return
             self._replaced_mode()
-        self._part.replace(self.path)
+        self._private.replace(self.path)
+
+
+def _open_leftover(path: Path) -> IO[bytes]:
+    """Takes all but a readable regular file for empty."""
+    with contextlib.suppress(OSError):
+        if path.is_file():
+            return os.fdopen(os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK), "rb")
+    return io.BytesIO()
+
+
+def _names(path: Path, file: IO[bytes]) -> bool:
+    try:
+        return os.path.samestat(path.lstat(), os.fstat(file.fileno()))
+    except FileNotFoundError:
+        return False
+
+
+def _is_final(error: BaseException) -> bool:
+    """Returns whether the disk or a node has refused, so that no later download would resume."""
+    if isinstance(error, UnibusError) and error.status:
+        return error.status < 500 and error.status not in (401, 429)
+    return isinstance(error, OSError)
+
+
+async def _flush(file: IO[bytes]) -> None:
+    file.flush()
+    await _sync(os.dup(file.fileno()))
 
 
 async def _sync(descriptor: int) -> None:

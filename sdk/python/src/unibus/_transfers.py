@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import base64
 import contextlib
 import time
 from collections.abc import Awaitable
@@ -11,11 +12,10 @@ from . import _wire
 from ._errors import UnibusError, error_of
 from ._exchange import Exchange
 from ._gateway import Gateway
-from ._local_files import SaveTarget, check_slash, reading
+from ._local_files import PART_BYTES, SaveTarget, check_slash, reading
 from ._streams import Stream
 from ._wire import Json
 
-_PART_BYTES = 256 << 10
 _UPLOADS = 16  # each has at most 1,000 files, and the gateway holds 16,384
 _SAVES = 8
 _OVERLOAD_SECONDS = 60
@@ -61,7 +61,7 @@ class Transfers:
         with reading(params.pop("path")) as file:
             stages.append(stage := self._gateway.begin("stage", {}))
             await self._gateway.until_open(stage)
-            while part := file.read(_PART_BYTES):
+            while part := file.read(PART_BYTES):
                 stage.check()
                 await self._gateway.request("send", {"stream": stage.id, **_wire.payload(part)})
         return params | {"staged": stage.id}
@@ -78,18 +78,20 @@ class Transfers:
         check_slash(path)
         async with self._saves:
             stored = await self._gateway.request("files.get", {"room": room, "name": name})
-            target = SaveTarget(path, stored["safe_name"])
-            async with target.writing() as file, await self._read(room, stored["id"]) as parts:
+            target = SaveTarget(path, stored)
+            async with target.writing() as (file, kept), await self._read(room, stored["id"], kept) as parts:
                 async for part in parts:
-                    file.write(part)
+                    file.seek(part["offset"])
+                    file.write(_wire.chunk(part))
         return stored | {"path": str(target.path)}
 
-    async def _read(self, room: str, id: str) -> Stream[bytes]:
+    async def _read(self, room: str, id: str, kept: bytes) -> Stream[Json]:
         """Waits while the program's own streams take all that the gateway allows."""
+        params = {"room": room, "name": id, "kept": base64.urlsafe_b64encode(kept).decode().rstrip("=")}
         deadline = time.monotonic() + _OVERLOAD_SECONDS
         while True:
             try:
-                return await Stream(self._gateway, self._gateway.begin("files.read", {"room": room, "name": id}), _wire.chunk)
+                return await Stream(self._gateway, self._gateway.begin("files.read", params), dict)
             except UnibusError as error:
                 if error.code != "overloaded" or time.monotonic() > deadline:
                     raise

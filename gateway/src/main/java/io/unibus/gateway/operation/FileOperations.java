@@ -13,6 +13,7 @@ import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.view.Content;
 import io.unibus.gateway.view.FileViews;
 import io.unibus.gateway.view.GatewayException;
+import io.unibus.gateway.view.Item;
 import io.unibus.gateway.view.JsonViews;
 import io.unibus.protocol.frame.MessageType;
 import java.io.File;
@@ -31,13 +32,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The methods for stored files, and for the contents of jobs that are files. */
 final class FileOperations {
 
-    private static final int PART_BYTES = 256 << 10;
+    static final int PART_BYTES = 256 << 10;
 
     private FileOperations() {}
 
@@ -158,26 +160,34 @@ final class FileOperations {
     }
 
     static void read(OpenRequest request, JsonMap params) {
+        read(request, params, RoomFiles::open, JsonViews::part);
+    }
+
+    /** Passes on the content that a function opens, with a view of each part. */
+    static void read(
+            OpenRequest request,
+            JsonMap params,
+            BiFunction<RoomFiles, String, InputStream> open,
+            Function<CallPart, Item> view) {
         Runnable release = request.gateway().limits().admitRead();
         try {
-            answer(
-                    request,
-                    Optional.empty(),
-                    () -> passParts(request, request.room(params).files(), params.requiredText("name")));
+            answer(request, Optional.empty(), () -> {
+                try (InputStream in = open.apply(request.room(params).files(), params.requiredText("name"))) {
+                    passParts(request, in, view);
+                    return Json.object();
+                }
+            });
         } finally {
             release.run();
         }
     }
 
-    private static JsonMap passParts(OpenRequest request, RoomFiles files, String name)
+    private static void passParts(OpenRequest request, InputStream in, Function<CallPart, Item> view)
             throws IOException, InterruptedException {
-        try (InputStream in = files.open(name)) {
-            request.items().open();
-            byte[] part = in.readNBytes(PART_BYTES);
-            while (part.length > 0 && request.items().put(JsonViews.part(new CallPart(MessageType.BYTES, part)))) {
-                part = in.readNBytes(PART_BYTES);
-            }
-            return Json.object();
+        request.items().open();
+        byte[] part = in.readNBytes(PART_BYTES);
+        while (part.length > 0 && request.items().put(view.apply(new CallPart(MessageType.BYTES, part)))) {
+            part = in.readNBytes(PART_BYTES);
         }
     }
 

@@ -1,10 +1,14 @@
 package io.unibus.gateway.operation;
 
+import io.unibus.client.file.RoomFiles;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.session.Operation;
 import io.unibus.gateway.view.FileViews;
+import io.unibus.gateway.view.Item;
+import io.unibus.gateway.view.JsonViews;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
 /** The methods of a program at a socket, which may have other files than the gateway, and may be invisible to it. */
@@ -33,6 +37,8 @@ public final class SocketOperations {
                         (request, params) -> request.expectParts());
             case "files.get" ->
                 new Operation(OpenRequest.Kind.WAITING, Operation.Place.OWN_THREAD, SocketOperations::describeFile);
+            case "files.read" ->
+                new Operation(OpenRequest.Kind.STREAM, Operation.Place.OWN_THREAD, SocketOperations::readFile);
             default -> Operations.find(name);
         };
     }
@@ -43,5 +49,13 @@ public final class SocketOperations {
 
     private static void describeFile(OpenRequest request, JsonMap params) {
         FileOperations.get(request, params, file -> FileViews.file(file).with("safe_name", file.safeName()));
+    }
+
+    private static void readFile(OpenRequest request, JsonMap params) {
+        AtomicLong offset = new AtomicLong();
+        FileOperations.read(request, params, RoomFiles::open, part -> {
+            Item plain = JsonViews.part(part);
+            return new Item(plain.value().with("offset", offset.getAndAdd(plain.bytes())), plain.bytes());
+        });
     }
 }
