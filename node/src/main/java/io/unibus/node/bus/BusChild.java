@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the nats-server child of this node with its {@link BusAccounts}, and the node's {@link OwnConnections} to it.
- * Thread-safe; started and closed by {@link NodeBus}.
+ * Thread-safe; started and closed by whoever created it.
  */
 public final class BusChild {
     private static final Logger log = LoggerFactory.getLogger(BusChild.class);

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Notifies peers of changes of their rooms, by an empty message on each peer's hint subject. Delivery is best effort: a
  * peer that misses a hint learns of the change when it next asks the control plane. Thread-safe; never blocks its
- * caller; closed by {@link NodeBus}.
+ * caller; closed by whoever created it.
  */
 final class HintPublisher implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HintPublisher.class);

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends hints to those who share an encrypted room with a user who was revoked, so that owners replace the key. It follows the
  * store, since commands on the host revoke there. In a cluster every node does so: the last hint then comes when all nodes
- * show the revocation. Thread-safe; closed by {@link NodeBus}.
+ * show the revocation. Thread-safe; closed by whoever created it.
  */
 final class RevocationHints implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RevocationHints.class);

@@ -1,7 +1,6 @@
 package io.unibus.node.bus.access;
 
 import io.nats.client.Connection;
-import io.unibus.node.bus.NodeBus;
 import io.unibus.node.bus.login.LoginPolicy;
 import io.unibus.node.bus.system.ServerRequests;
 import io.unibus.node.control.ControlPlane;
@@ -20,7 +19,7 @@ import java.util.function.Supplier;
 
 /**
  * Assembles the parts of bus-auth {@code enforce}: the login policy, and the enforcement of changes on live
- * connections. Closed by {@link NodeBus}.
+ * connections. Closed by whoever created it.
  */
 public final class EnforcedAccess implements AutoCloseable {
     private final PeerConnectionRegistry registry = new PeerConnectionRegistry();

@@ -1,6 +1,5 @@
 package io.unibus.node.bus.access;
 
-import io.unibus.node.bus.NodeBus;
 import io.unibus.node.bus.login.AuthRequest;
 import io.unibus.node.bus.system.ConnectionId;
 import io.unibus.node.control.BusAccess;
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Counts the logins that bus-auth {@code enforce} would refuse, with {@code soft}, and passes connections with a valid
  * signature to {@link SubscriptionObserver}. Uses a thread of its own, so that no login waits for the store. Logins are
- * not counted while the store cannot be read, or when too many are waiting. Closed by {@link NodeBus}.
+ * not counted while the store cannot be read, or when too many are waiting. Closed by whoever created it.
  */
 public final class LoginObserver implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LoginObserver.class);

@@ -4,7 +4,6 @@ import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
 import io.nats.client.Nats;
 import io.nats.client.Options;
-import io.unibus.node.bus.NodeBus;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.keys.KeyLogin;
 import io.unibus.store.thread.DaemonWorker;
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A connection of this node to its child, as the user of one account. It is restored automatically: jnats reconnects to
  * the same address, and this class logs in again when the child has another address or jnats has given up. Thread-safe;
- * closed by {@link NodeBus}.
+ * closed by whoever created it.
  */
 public final class ControlConnection implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ControlConnection.class);
