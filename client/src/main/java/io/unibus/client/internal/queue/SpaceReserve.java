@@ -10,6 +10,7 @@ import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.QueueShares;
 import io.unibus.protocol.Endpoint;
 import java.util.List;
 import java.util.Optional;
@@ -21,12 +22,6 @@ import java.util.stream.Stream;
  * binds no changed client. Neither is refused here before it takes a sixteenth of the queue. Thread-safe.
  */
 final class SpaceReserve {
-    /** The sixteenths of the limits up to which many signals may wait in the jobs of others. New jobs stop at 12. */
-    private static final int FOR_EARLY_SIGNALS = 11;
-
-    /** The sixteenths up to which values may grow, as for new ones. */
-    private static final int FOR_GROWING_VALUES = 14;
-
     /** The bytes that a record counts besides its content, for its frame and its weight. */
     private static final int OVERHEAD = 1_024;
 
@@ -52,7 +47,7 @@ final class SpaceReserve {
                         signal,
                         size,
                         (state, added) -> !isEarly(state, signal)
-                                || state.space().staysWithin(FOR_EARLY_SIGNALS, 0, added)
+                                || state.space().staysWithin(QueueShares.EARLY_SIGNAL, 0, added)
                                 || isLittle(state, sentToOthers(state), added - size))
                 .orElseThrow(() -> QueueRefusals.noSpaceForEarlySignal(log));
     }
@@ -91,7 +86,7 @@ final class SpaceReserve {
                         value,
                         size,
                         (state, added) -> size <= SMALL_VALUE
-                                || state.space().staysWithin(FOR_GROWING_VALUES, 0, added)
+                                || state.space().staysWithin(QueueShares.GROWING_VALUE, 0, added)
                                 || isLittle(
                                         state,
                                         state.valuesWith("").stream()

@@ -5,6 +5,7 @@ import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.QueueShares;
 import io.unibus.client.internal.queue.record.WriterId;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +86,7 @@ final class AttemptRules {
         if (job.step(step.name()).isPresent() || job.steps.size() >= QueueLimits.MAX_STEPS) {
             return RecordVerdict.IGNORED;
         }
-        if (!state.space.fits(QueueSpace.FOR_STEPS, step.weight(), state.position, charge)) {
+        if (!state.space.fits(QueueShares.FOR_STEPS, step.weight(), state.position, charge)) {
             return RecordVerdict.FULL;
         }
         state.add(job, step, charge);
@@ -94,7 +95,7 @@ final class AttemptRules {
     }
 
     private RecordVerdict progress(LedgerJob job, String text) {
-        if (!state.space.fits(QueueSpace.FOR_NOTES, QueueSpace.weightOf(text))) {
+        if (!state.space.fits(QueueShares.FOR_NOTES, QueueSpace.weightOf(text))) {
             return RecordVerdict.FULL;
         }
         state.space.add(QueueSpace.weightOf(text) - QueueSpace.weightOf(job.progress));
@@ -113,7 +114,7 @@ final class AttemptRules {
 
     private void fail(LedgerJob job, String code, String text, boolean isFinal, long due) {
         LedgerJob.Failure failure = new LedgerJob.Failure(job.attempts, now, code, text);
-        if (state.space.fits(QueueSpace.FOR_NOTES, failure.weight())) {
+        if (state.space.fits(QueueShares.FOR_NOTES, failure.weight())) {
             state.add(job, failure);
         }
         if (isFinal || job.hasNoAttemptLeft()) {

@@ -3,6 +3,7 @@ package io.unibus.client.internal.queue.ledger;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.QueueShares;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRole;
 import java.util.ArrayList;
@@ -123,7 +124,7 @@ final class BatchRules {
 
     private boolean add(LedgerJob job, long due) {
         boolean fits = state.space.fits(
-                QueueSpace.FOR_JOBS, job.weight(), job.source().record().position(), charge);
+                QueueShares.FOR_JOBS, job.weight(), job.source().record().position(), charge);
         if (fits) {
             job.waitFor(due);
             state.add(job, charge);
@@ -183,7 +184,7 @@ final class BatchRules {
         LedgerSchedule schedule =
                 new LedgerSchedule(record.name(), record.cron(), record.zone(), next, sourceOf(record.job(), id));
         // Nor must it fail on a full queue, which it may be about to drain.
-        int share = old.isPresent() ? QueueSpace.FOR_STEPS : QueueSpace.FOR_JOBS;
+        int share = old.isPresent() ? QueueShares.FOR_STEPS : QueueShares.FOR_JOBS;
         if (!state.space.fits(share, schedule.weight(), state.position, charge)) {
             return RecordVerdict.FULL;
         }

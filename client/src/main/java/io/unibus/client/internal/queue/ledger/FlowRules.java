@@ -6,6 +6,7 @@ import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.QueueShares;
 import io.unibus.protocol.Endpoint;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +29,8 @@ final class FlowRules {
         this.charge = charge;
     }
 
-    private boolean fits(int eighths, int weight) {
-        return state.space.fits(eighths, weight, state.position, charge);
+    private boolean fits(int share, int weight) {
+        return state.space.fits(share, weight, state.position, charge);
     }
 
     private RecordRef referenceTo(BinaryId id, QueueContent content) {
@@ -52,7 +53,7 @@ final class FlowRules {
                 entry.origin(),
                 new JobSource(sender, terms, referenceTo(id, record.child().content())),
                 now);
-        if (isFull || !fits(QueueSpace.FOR_STEPS, child.weight() + entry.weight() + LedgerService.WEIGHT)) {
+        if (isFull || !fits(QueueShares.FOR_STEPS, child.weight() + entry.weight() + LedgerService.WEIGHT)) {
             isFull = true;
             return RecordVerdict.FULL;
         }
@@ -76,7 +77,7 @@ final class FlowRules {
             return RecordVerdict.DENIED;
         }
         LedgerSignal signal = new LedgerSignal(record.name(), sender, referenceTo(id, record.content()));
-        if (!fits(QueueSpace.FOR_STEPS, signal.weight())) {
+        if (!fits(QueueShares.FOR_STEPS, signal.weight())) {
             return RecordVerdict.FULL;
         }
         state.add(job, signal, charge);
@@ -86,7 +87,7 @@ final class FlowRules {
 
     /** Notes what a job that was just released waits for. That may have arrived since its worker looked. */
     void beginWait(LedgerJob job, QueueRecord.Wait record) {
-        boolean fits = state.space.fits(QueueSpace.FOR_STEPS, QueueSpace.weightOf(record.label()));
+        boolean fits = state.space.fits(QueueShares.FOR_STEPS, QueueSpace.weightOf(record.label()));
         state.setWait(job, record.threshold(), fits ? record.label() : "");
         wakeIfDue(job);
     }
@@ -101,7 +102,7 @@ final class FlowRules {
 
     /** Returns false if a parent would have to pin this frame, and it does not fit. */
     boolean hasSpaceForResultOf(LedgerJob job) {
-        return state.parentOf(job).isEmpty() || fits(QueueSpace.FOR_STEPS, 0);
+        return state.parentOf(job).isEmpty() || fits(QueueShares.FOR_STEPS, 0);
     }
 
     /** Writes the end of a job into its parent. */
@@ -148,7 +149,7 @@ final class FlowRules {
                 sender,
                 referenceTo(id, record.content().get()));
         // The handlers of a full backlog must still store values, or it would not drain.
-        if (!fits(old.isPresent() ? QueueSpace.FOR_STEPS : QueueSpace.FOR_NOTES, value.weight())) {
+        if (!fits(old.isPresent() ? QueueShares.FOR_STEPS : QueueShares.FOR_NOTES, value.weight())) {
             return RecordVerdict.FULL;
         }
         old.ifPresent(state::drop);

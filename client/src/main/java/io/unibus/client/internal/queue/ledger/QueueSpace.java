@@ -1,5 +1,6 @@
 package io.unibus.client.internal.queue.ledger;
 
+import io.unibus.client.internal.queue.record.QueueShares;
 import io.unibus.protocol.internal.queue.QueueSizes;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -10,14 +11,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Counts the pinned frames and the weight of the state, and decides what still fits. */
+/** Counts the pinned frames and the weight of the state, and decides what still fits into one of the {@link QueueShares}. */
 public final class QueueSpace {
-    /** The eighths of the limits up to which something is added. Jobs leave space for their steps and errors. */
-    static final int FOR_JOBS = 6;
-
-    static final int FOR_NOTES = 7;
-    static final int FOR_STEPS = 8;
-
     private record Pin(int charge, int users) {}
 
     private final QueueSizes sizes;
@@ -38,19 +33,19 @@ public final class QueueSpace {
         return 192 + weightOf(name);
     }
 
-    boolean fits(int eighths, int added) {
-        return weight + added <= sizes.stateBytes() * eighths / 8;
+    boolean fits(int share, int added) {
+        return weight + added <= sizes.stateBytes() * share / QueueShares.WHOLE;
     }
 
     /** Returns whether something fits that pins a frame. One that is pinned already costs nothing. */
-    boolean fits(int eighths, int added, long position, int charge) {
-        return fits(eighths, added) && (pins.containsKey(position) || pinned + charge <= sizes.budget() * eighths / 8);
+    boolean fits(int share, int added, long position, int charge) {
+        return fits(share, added) && (pins.containsKey(position) || pinned + charge <= sizes.budget() * share / QueueShares.WHOLE);
     }
 
-    /** Returns whether steps stay within some sixteenths of the limits. This is advice for workers, and no rule of the ledger. */
-    public boolean staysWithin(int sixteenths, long addedWeight, long addedCharge) {
-        return weight + addedWeight <= sizes.stateBytes() * sixteenths / 16
-                && pinned + addedCharge <= sizes.budget() * sixteenths / 16;
+    /** Returns whether steps stay within a share of the limits. This is advice for workers, and no rule of the ledger. */
+    public boolean staysWithin(int share, long addedWeight, long addedCharge) {
+        return weight + addedWeight <= sizes.stateBytes() * share / QueueShares.WHOLE
+                && pinned + addedCharge <= sizes.budget() * share / QueueShares.WHOLE;
     }
 
     void add(int added) {
@@ -106,6 +101,6 @@ public final class QueueSpace {
 
     /** Returns the used share of the space for jobs. */
     public double fullness() {
-        return Math.max((double) pinned / sizes.budget(), (double) weight / sizes.stateBytes()) * 8 / FOR_JOBS;
+        return Math.max((double) pinned / sizes.budget(), (double) weight / sizes.stateBytes()) * QueueShares.WHOLE / QueueShares.FOR_JOBS;
     }
 }

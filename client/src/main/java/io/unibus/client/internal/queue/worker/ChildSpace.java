@@ -7,23 +7,18 @@ import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueRecordCodec;
+import io.unibus.client.internal.queue.record.QueueShares;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 
 /**
- * Shares the last space of a queue among parents. If all fanned out alike, each could lack its last child. So children stop at 13
- * sixteenths, and the rest lets the oldest family finish. This is advice for workers, and no rule of the ledger. Thread-safe.
+ * Shares the last space of a queue among parents. If all fanned out alike, each could lack its last child. So the
+ * {@link QueueShares} keep a rest that lets the oldest family finish. This is advice for workers, and no rule of the ledger. Thread-safe.
  */
 final class ChildSpace {
     /** The size up to which a record holds a content in little more space than the id of a file. */
     static final int TINY_BYTES = 256;
-
-    private static final int ANY_FAMILY = 13;
-    private static final int OLDEST_FAMILY = 14;
-
-    /** The share of a job of that family which has no open child, and so would get no space by waiting. */
-    private static final int LAST_RESORT = 15;
 
     /** The charge that is kept free for the result of each child. It is also more than a frame adds to its records. */
     private static final int RESULT_CHARGE = 1_024;
@@ -57,14 +52,14 @@ final class ChildSpace {
 
     /** Returns whether a child's result should be pinned as it is, and not as a file. */
     boolean holdsResult(long bytes) {
-        return bytes <= TINY_BYTES || fits(ANY_FAMILY, new Claim(0, RESULTS_AT_ONCE * bytes));
+        return bytes <= TINY_BYTES || fits(QueueShares.ANY_FAMILY, new Claim(0, RESULTS_AT_ONCE * bytes));
     }
 
     /** Returns whether a job may add children now. */
     boolean admits(LedgerJob parent, Claim claim, boolean isOneChild) {
         synchronized (live) {
-            int share = isOneChild && parent.flow().openChildren() == 0 ? LAST_RESORT : OLDEST_FAMILY;
-            return fits(ANY_FAMILY, claim) || (fits(share, claim) && leads(parent));
+            int share = isOneChild && parent.flow().openChildren() == 0 ? QueueShares.ONLY_CHILD : QueueShares.OLDEST_FAMILY;
+            return fits(QueueShares.ANY_FAMILY, claim) || (fits(share, claim) && leads(parent));
         }
     }
 

@@ -8,6 +8,7 @@ import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.QueueShares;
 import io.unibus.client.internal.queue.record.RecordNote;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
@@ -147,7 +148,7 @@ final class JobDecisions {
         int charge = bytes + StepSpace.OVERHEAD;
         return charge <= QueueBatch.MAX_RECORD_BYTES
                 && waits.look(job ->
-                        log.live().state().space().staysWithin(StepPrecedence.FIRST_STEP, StepSpace.OVERHEAD, charge));
+                        log.live().state().space().staysWithin(QueueShares.FIRST_STEP, StepSpace.OVERHEAD, charge));
     }
 
     private void warnOfSpace() {

@@ -3,6 +3,7 @@ package io.unibus.client.internal.queue.worker;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerService;
 import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.record.QueueShares;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -10,17 +11,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Says which jobs of a service get the last space of a queue. If all filled it alike, each could lack its last step. So first steps stop
- * at 14 sixteenths and later ones at 15, and the rest lets one job, the leader, finish. Use it with the ledger's monitor.
+ * Says which jobs of a service get the last space of a queue. If all filled it alike, each could lack its last step. So the
+ * {@link QueueShares} keep a rest that lets one job, the leader, finish. Use it with the ledger's monitor.
  *
  * @param leader the oldest job that has a step, and does not wait for children or a signal
  * @param due the job with the largest share among those that this worker could take now
  */
 record StepPrecedence(LedgerJob leader, Optional<LedgerJob> due) {
-    static final int FIRST_STEP = 14;
-    static final int LATER_STEP = 15;
-    static final int LEADER = 16;
-
     /** @param waiter a job of the service, which leads if none has a step */
     static StepPrecedence of(LedgerState state, LedgerJob waiter, Predicate<LedgerJob> mayTake) {
         String name = waiter.terms().service();
@@ -44,8 +41,8 @@ record StepPrecedence(LedgerJob leader, Optional<LedgerJob> due) {
     /** Returns the sixteenths of the queue up to which a job may store a step. */
     int shareOf(LedgerJob job) {
         if (job.id().equals(leader.id())) {
-            return LEADER;
+            return QueueShares.LEADER_STEP;
         }
-        return job.steps().isEmpty() ? FIRST_STEP : LATER_STEP;
+        return job.steps().isEmpty() ? QueueShares.FIRST_STEP : QueueShares.LATER_STEP;
     }
 }

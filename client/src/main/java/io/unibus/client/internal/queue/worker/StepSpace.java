@@ -11,6 +11,7 @@ import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.QueueShares;
 import io.unibus.client.internal.queue.record.RecordNote;
 import io.unibus.client.internal.runtime.ClientLog;
 import java.nio.charset.StandardCharsets;
@@ -122,7 +123,7 @@ final class StepSpace {
         synchronized (live) {
             pending.add(added);
             attempt.space.forgetRefusal();
-            if (fits(added, StepPrecedence.FIRST_STEP)) {
+            if (fits(added, QueueShares.FIRST_STEP)) {
                 send(added);
             } else {
                 attempt.space.keepStep(step);
@@ -135,7 +136,7 @@ final class StepSpace {
     /** Returns whether a step fits. Unless it leads, it must leave space for some of its size, which the leader is likely to need. */
     @GuardedBy("live")
     private boolean fits(Pending one, int share) {
-        long margin = share == StepPrecedence.LEADER ? 0 : Math.min(8L * one.charge, budget / 8);
+        long margin = share == QueueShares.LEADER_STEP ? 0 : Math.min(8L * one.charge, budget / 8);
         return live.state().space().staysWithin(share, sentWeight + OVERHEAD, sentCharge + one.charge + margin);
     }
 
@@ -235,9 +236,9 @@ final class StepSpace {
         List<Pending> waiting = new ArrayList<>();
         for (Pending one : steps) {
             boolean isOverdue = order.leader().due() <= now && live.clock().now() - one.since > LEADER_TIMEOUT;
-            int share = isOverdue ? StepPrecedence.LEADER : order.shareOf(jobOf(one));
+            int share = isOverdue ? QueueShares.LEADER_STEP : order.shareOf(jobOf(one));
             if (slots.applyAsInt(one.attempt.job.source()) == 0) { // a worker that stops would lose the value
-                share = Math.max(share, StepPrecedence.LATER_STEP);
+                share = Math.max(share, QueueShares.LATER_STEP);
             }
             if (!one.isSent && !settle(one, share)) {
                 waiting.add(one);
@@ -300,7 +301,7 @@ final class StepSpace {
     private void makeWay(StepPrecedence order, LedgerJob due, List<Pending> waiting) {
         boolean mayKeep = mayKeepValue();
         boolean takesAny =
-                mayKeep && waiting.stream().anyMatch(one -> order.shareOf(jobOf(one)) == StepPrecedence.LEADER);
+                mayKeep && waiting.stream().anyMatch(one -> order.shareOf(jobOf(one)) == QueueShares.LEADER_STEP);
         Pending last = null;
         Set<QueueAttempt> stuck = new HashSet<>();
         for (Pending one : waiting) {
