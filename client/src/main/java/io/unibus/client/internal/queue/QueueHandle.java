@@ -38,6 +38,11 @@ import java.util.concurrent.CompletableFuture;
 
 /** A program's handle of a job in a queue. Thread-safe. */
 final class QueueHandle implements JobHandle {
+    /** Makes the handles of one queue. */
+    interface Factory {
+        JobHandle create(LedgerJob job, boolean isDuplicate);
+    }
+
     private final QueueLog log;
     private final QueueResults results;
     private final QueueViews views;

@@ -1,0 +1,113 @@
+package io.unibus.client.internal.queue;
+
+import io.unibus.client.ProblemException;
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.ledger.DoneJob;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.log.LiveLedger;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.job.JobDetails;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobPhase;
+import io.unibus.protocol.MalformedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Finds and lists the jobs of a queue, also those that have left its ledger. Thread-safe. */
+final class QueueSearch {
+    private static final Pattern ID_FORM = Pattern.compile("[0-9a-f]{6,32}");
+
+    private final QueueLog log;
+    private final LiveLedger live;
+    private final QueueIdling idling;
+    private final QueueViews views;
+    private final QueueHandle.Factory handles;
+
+    QueueSearch(QueueLog log, QueueIdling idling, QueueViews views, QueueHandle.Factory handles) {
+        this.log = log;
+        this.live = log.live();
+        this.idling = idling;
+        this.views = views;
+        this.handles = handles;
+    }
+
+    Optional<JobHandle> find(String id) {
+        idling.awaitStart();
+        String digits = id.toLowerCase(Locale.ROOT);
+        if (!ID_FORM.matcher(digits).matches()) {
+            return Optional.empty();
+        }
+        Optional<LedgerJob> job =
+                digits.length() == BinaryId.DIGITS ? find(BinaryId.parse(digits)) : findByPrefix(digits);
+        synchronized (live) {
+            return job.filter(views::isKept)
+                    .map(found -> handles.create(found, false));
+        }
+    }
+
+    private Optional<LedgerJob> find(BinaryId id) {
+        return log.ended()
+                .known(id)
+                .or(() -> idling.atEnd(state -> state.job(id)))
+                .or(() -> log.ended().find(id));
+    }
+
+    private Optional<LedgerJob> findByPrefix(String digits) {
+        Predicate<LedgerJob> matches = job -> job.id().toString().startsWith(digits);
+        List<LedgerJob> found = idling.atEnd(
+                state -> state.jobs().stream().filter(matches).limit(2).toList());
+        found = found.isEmpty() ? log.ended().latest(matches, 1, 2) : found;
+        found = found.isEmpty() ? findByResults(digits) : found;
+        if (found.size() > 1) {
+            throw new ProblemException(
+                    409,
+                    "job-ambiguous",
+                    "Both " + found.get(0).id() + " and " + found.get(1).id() + " begin with " + digits
+                            + ". Give more of the id.");
+        }
+        return found.stream().findFirst();
+    }
+
+    private List<LedgerJob> findByResults(String digits) {
+        List<BinaryId> ids = idling.atEnd(state -> state.doneJobs().stream()
+                .map(DoneJob::id)
+                .filter(id -> id.toString().startsWith(digits))
+                .toList());
+        return ids.stream()
+                .flatMap(id -> log.ended().findByResult(id, Optional.empty()).stream())
+                .toList();
+    }
+
+    List<JobInfo> list() {
+        return idling.atEnd(state ->
+                state.jobs().stream().filter(views::isKept).map(views::infoOf).toList());
+    }
+
+    List<JobDetails> list(Set<JobPhase> phases, int limit) {
+        if (limit < 0) {
+            throw new MalformedException("limit", "the limit of a list cannot be negative");
+        }
+        Predicate<LedgerJob> matches = job -> views.isKept(job) && phases.contains(views.phaseOf(job));
+        List<JobDetails> found = new ArrayList<>(idling.atEnd(state -> state.jobs().stream()
+                .filter(matches)
+                .limit(limit)
+                .map(views::detailsOf)
+                .toList()));
+        if (phases.contains(JobPhase.DONE) || phases.contains(JobPhase.CANCELLED)) {
+            Set<BinaryId> listed =
+                    found.stream().map(job -> BinaryId.parse(job.info().id())).collect(Collectors.toSet());
+            int left = limit - found.size();
+            log.ended()
+                    .latest(matches.and(job -> !listed.contains(job.id())), left, left)
+                    .forEach(job -> found.add(views.detailsOf(job)));
+        }
+        return found;
+    }
+}

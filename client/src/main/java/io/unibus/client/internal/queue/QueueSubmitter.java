@@ -1,0 +1,144 @@
+package io.unibus.client.internal.queue;
+
+import io.unibus.client.ClientException;
+import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.ledger.DoneJob;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.RecordVerdict;
+import io.unibus.client.internal.queue.log.JobRequests;
+import io.unibus.client.internal.queue.log.LiveLedger;
+import io.unibus.client.internal.queue.log.PendingWrite;
+import io.unibus.client.internal.queue.log.QueueFiles;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.runtime.BoundedWaits;
+import io.unibus.client.job.BulkSubmitException;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Writes new jobs into a queue. Thread-safe. */
+final class QueueSubmitter {
+    private final QueueLog log;
+    private final LiveLedger live;
+    private final QueueIdling idling;
+    private final QueueHandle.Factory handles;
+
+    QueueSubmitter(QueueLog log, QueueIdling idling, QueueHandle.Factory handles) {
+        this.log = log;
+        this.live = log.live();
+        this.idling = idling;
+        this.handles = handles;
+    }
+
+    JobHandle submit(JobRequest request) {
+        QueueRecord.Submit record = recordOf(request);
+        return handleOf(request, write(PendingWrite.of(record), record.content()));
+    }
+
+    /** Writes records, and deletes the file of the last one's content if that is certainly not needed. */
+    PendingWrite.Effect write(PendingWrite write, QueueContent content) {
+        idling.awaitStart();
+        List<PendingWrite.Effect> effects = log.writer().writeAndAwait(write);
+        PendingWrite.Effect effect = effects.get(effects.size() - 1);
+        if (effect.verdict().kind() != RecordVerdict.Kind.APPLIED) {
+            log.files().discard(content);
+        }
+        return effect;
+    }
+
+    /** Returns the record of a job, after it has uploaded a large content. */
+    private QueueRecord.Submit recordOf(JobRequest request) {
+        log.host().epochs().ownRights().requireCall(request.service());
+        requireTime();
+        QueueContent content = log.files().store(request, BoundedWaits.TIMEOUT);
+        return JobRequests.toRecord(request, content, log.host().runtime().instant());
+    }
+
+    /** Refuses to go on while the clocks of this host and of the node disagree. */
+    void requireTime() {
+        if (!log.host().knowsTime()) {
+            log.reader().awaitEnd();
+            if (!log.host().knowsTime()) {
+                throw new UnreachableException(
+                        "nothing was written to queue " + log.host().epochs().room()
+                                + ", since the clocks of this host and of the node differ by more than 5 minutes: set them");
+            }
+        }
+    }
+
+    private static boolean isSmall(JobRequest request) {
+        return !QueueFiles.needsFile(request);
+    }
+
+    List<JobHandle> submitAll(List<JobRequest> requests) {
+        List<JobRequest> all = List.copyOf(requests);
+        // Only its headers can make a job too large, which must show before the first is stored.
+        all.stream()
+                .filter(request -> isSmall(request) && !request.headers().isEmpty())
+                .map(this::recordOf)
+                .forEach(PendingWrite::of);
+        List<JobHandle> accepted = new ArrayList<>();
+        try {
+            idling.awaitStart();
+            while (accepted.size() < all.size()) {
+                if (!isSmall(all.get(accepted.size()))) {
+                    accepted.add(submit(all.get(accepted.size())));
+                    continue;
+                }
+                PendingWrite write = new PendingWrite();
+                int bytes = log.writer().sharedBytes();
+                int next = accepted.size();
+                while (next < all.size() && isSmall(all.get(next)) && write.offer(recordOf(all.get(next)), bytes)) {
+                    next++;
+                }
+                log.writer()
+                        .writeAndAwait(write)
+                        .forEach(effect -> accepted.add(handleOf(all.get(accepted.size()), effect)));
+            }
+        } catch (ClientException e) {
+            throw new BulkSubmitException(accepted, e);
+        }
+        return accepted;
+    }
+
+    private JobHandle handleOf(JobRequest request, PendingWrite.Effect effect) {
+        boolean isNew = QueueRefusals.isApplied(log, effect.verdict());
+        BinaryId id = effect.verdict().jobs().get(0);
+        LedgerJob job = effect.job().orElseGet(() -> doneJob(id, request));
+        return handles.create(job, !isNew);
+    }
+
+    /** Finds the done job that a submission has repeated. It does not fail, since the other jobs of its batch are stored. */
+    private LedgerJob doneJob(BinaryId id, JobRequest request) {
+        try {
+            return log.ended().findInLog(id).orElseGet(() -> {
+                LedgerJob trimmed = log.ended()
+                        .findByResult(id, Optional.of(JobRequests.termsOf(request)))
+                        .orElseGet(() -> outlineOf(id, request));
+                log.ended().remember(trimmed);
+                return trimmed;
+            });
+        } catch (ClientException e) {
+            return outlineOf(id, request);
+        }
+    }
+
+    private LedgerJob outlineOf(BinaryId id, JobRequest request) {
+        synchronized (live) {
+            DoneJob done = live.state()
+                    .doneJob(id)
+                    .orElseGet(() -> new DoneJob(
+                            id,
+                            Optional.empty(),
+                            Optional.empty(),
+                            0,
+                            log.host().runtime().millis()));
+            return LedgerJob.of(done, log.writer().id().sender(), JobRequests.termsOf(request));
+        }
+    }
+}
