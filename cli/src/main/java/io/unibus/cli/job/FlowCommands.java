@@ -27,6 +27,25 @@ final class FlowCommands {
 
     private FlowCommands() {}
 
+    /** The option {@code --timeout} of a wait for a member. */
+    static final class TimeoutOption {
+        @Option(
+                names = "--timeout",
+                paramLabel = "TIME",
+                converter = TimeConverters.ToDuration.class,
+                description = "Give up after this long, with exit code 75. Default: never.")
+        private @Nullable Duration time;
+    }
+
+    /** Ends the command if a response names no sender, which means that the wait has timed out. */
+    private static void requireSender(AttemptMessage response, String awaited, String name) {
+        if (response.text().isEmpty()) {
+            throw new FatalException(
+                    ExitCode.TRY_AGAIN,
+                    "--timeout has passed without " + awaited + " '" + PrintableText.of(name) + "'");
+        }
+    }
+
     @Command(
             name = "spawn",
             description = {
@@ -133,24 +152,16 @@ final class FlowCommands {
                         "Hear only this member, by endpoint or signed name. Can be repeated. Default: the owners, and the submitter of the topmost job.")
         private List<String> allowed = List.of();
 
-        @Option(
-                names = "--timeout",
-                paramLabel = "TIME",
-                converter = TimeConverters.ToDuration.class,
-                description = "Give up after this long, with exit code 75. Default: never.")
-        private @Nullable Duration timeout;
+        @Mixin
+        private final TimeoutOption timeout = new TimeoutOption();
 
         @Mixin
         private final JsonOption json = new JsonOption();
 
         @Override
         public void run() {
-            String sender = ask(ScriptFlow.request(Kind.WAIT, name, allowed, timeout, json.isSet()))
-                    .text();
-            if (sender.isEmpty()) {
-                throw new FatalException(
-                        ExitCode.TRY_AGAIN, "--timeout has passed without the signal '" + PrintableText.of(name) + "'");
-            }
+            AttemptMessage wait = ScriptFlow.request(Kind.WAIT, name, allowed, timeout.time, json.isSet());
+            requireSender(ask(wait), "the signal", name);
         }
     }
 
@@ -190,26 +201,16 @@ final class FlowCommands {
                         "Hear only this member, by endpoint or signed name. Can be repeated. Default: the owners.")
         private List<String> allowed = List.of();
 
-        @Option(
-                names = "--timeout",
-                paramLabel = "TIME",
-                converter = TimeConverters.ToDuration.class,
-                description = "Give up after this long, with exit code 75. Default: never.")
-        private @Nullable Duration timeout;
+        @Mixin
+        private final TimeoutOption timeout = new TimeoutOption();
 
         @Mixin
         private final JsonOption json = new JsonOption();
 
         @Override
         public void run() {
-            AttemptMessage wait = ScriptFlow.request(Kind.ASK, name, allowed, timeout, json.isSet());
-            String sender = ask(ScriptFlow.withQuestion(wait, String.join(" ", words), choices))
-                    .text();
-            if (sender.isEmpty()) {
-                throw new FatalException(
-                        ExitCode.TRY_AGAIN,
-                        "--timeout has passed without an answer to '" + PrintableText.of(name) + "'");
-            }
+            AttemptMessage wait = ScriptFlow.request(Kind.ASK, name, allowed, timeout.time, json.isSet());
+            requireSender(ask(ScriptFlow.withQuestion(wait, String.join(" ", words), choices)), "an answer to", name);
         }
     }
 }
