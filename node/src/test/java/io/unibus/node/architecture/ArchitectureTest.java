@@ -20,6 +20,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.nats.client.Options;
+import io.nats.client.support.JsonValueUtils;
 import io.unibus.client.ClientException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -225,6 +226,17 @@ class ArchitectureTest {
                 .callConstructor(Options.Builder.class)
                 .because("a connection without its filter stops reading at a member's malformed header")
                 .check(unibus);
+    }
+
+    @Test
+    void noMoreFilesUseTheInternalJsonOfJnats() {
+        assertThat(unibus.stream()
+                        .filter(type -> type.getAccessesFromSelf().stream()
+                                .anyMatch(access -> access.getTargetOwner().isEquivalentTo(JsonValueUtils.class)))
+                        .map(type -> type.getName().replaceFirst("\\$.*", ""))
+                        .distinct())
+                .as("users of JsonValueUtils, which any release of jnats may change")
+                .hasSizeLessThanOrEqualTo(22);
     }
 
     @Test

@@ -64,8 +64,17 @@ final class LeaderAnswer {
         return term.compareTo(RIVALRY) < 0 && countSilent(cluster, term) > 0;
     }
 
+    /** Returns whether the stream has a subject that matches the {@code subjects_filter} of the request. */
+    static boolean hasSubject(ApiAnswer answer) {
+        return JsonValueUtils.readLong(answer.json(), "total", 0) > 0;
+    }
+
+    static boolean claimsLead(ApiAnswer answer) {
+        return claimsLead(JsonValueUtils.readObject(answer.json(), "cluster"));
+    }
+
     /** Returns whether the answering server takes itself for the leader. A new one tells since when only after it has applied its log. */
-    static boolean claimsLead(JsonValue cluster) {
+    private static boolean claimsLead(JsonValue cluster) {
         String leader = JsonValueUtils.readString(cluster, "leader", "");
         List<JsonValue> others = JsonValueUtils.readArray(cluster, "replicas");
         boolean isCatchingUp = !others.isEmpty()

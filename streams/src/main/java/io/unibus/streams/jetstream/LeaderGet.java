@@ -1,7 +1,6 @@
 package io.unibus.streams.jetstream;
 
 import io.nats.client.Message;
-import io.nats.client.support.JsonValueUtils;
 import io.unibus.protocol.JsonWriter;
 import java.io.IOException;
 import java.util.List;
@@ -32,8 +31,7 @@ record LeaderGet(ApiAnswer message, ApiAnswer state) {
         if (!LeaderAnswer.mayHaveRival(get.state)) {
             return get.found();
         }
-        boolean hasSubject = JsonValueUtils.readLong(get.state.json(), "total", 0) > 0;
-        return hasSubject ? get.confirmLast(replies, stream, subject) : Optional.empty();
+        return LeaderAnswer.hasSubject(get.state) ? get.confirmLast(replies, stream, subject) : Optional.empty();
     }
 
     private static LeaderGet ask(StreamReplies replies, String stream, MessageQuery query, byte[] stateOptions)
@@ -50,7 +48,7 @@ record LeaderGet(ApiAnswer message, ApiAnswer state) {
                 message = message == null ? answer : message;
             } else if (LeaderAnswer.isCurrent(answer)) {
                 state = answer;
-            } else if (LeaderAnswer.claimsLead(JsonValueUtils.readObject(answer.json(), "cluster"))) {
+            } else if (LeaderAnswer.claimsLead(answer)) {
                 throw new IOException("the leader of " + stream + " has no quorum");
             }
         }
