@@ -105,6 +105,18 @@ final class WaitingCallsTest {
     }
 
     @Test
+    void groupsOfOneCallerTakeTurns() {
+        var calls = new ArrayList<>(burst(alice, 4));
+        for (String text : List.of("other0", "other1")) {
+            calls.add(alice.in(room).requestAsync(WORK.waitingGroup("other").text(text)));
+        }
+        serve(bob, 1);
+
+        assertThat(outcomes(calls, 8)).containsOnly("ok");
+        assertThat(runs).containsExactly("alice0", "other0", "alice1", "other1", "alice2", "alice3");
+    }
+
+    @Test
     void onlyTheRunningCallsAreLostWithAWorker() {
         serve(bob, 2);
         var calls = burst(alice, 20);
@@ -197,9 +209,12 @@ final class WaitingCallsTest {
         var calls = IntStream.range(0, 5)
                 .mapToObj(i -> alice.in(room).requestAsync(large))
                 .toList();
+        var ofAnotherGroup = alice.in(room).requestAsync(WORK.waitingGroup("other"));
+        time.pass(Duration.ofMillis(10));
 
         assertThat(outcomes(calls.subList(4, 5), 1)).containsExactly("busy");
         assertThat(calls.subList(0, 4)).noneMatch(CompletableFuture::isDone);
+        assertThat(ofAnotherGroup).isNotDone();
     }
 
     @Test

@@ -43,6 +43,7 @@ public final class CallRequest {
         boolean takesHalfClose;
         boolean isIdempotent;
         Optional<Boolean> waits = Optional.empty();
+        String waitingGroup = "";
     }
 
     private CallRequest(String service, Optional<CallPart> body, Optional<InputStream> source, Options options) {
@@ -137,6 +138,19 @@ public final class CallRequest {
     }
 
     /**
+     * Sets the group in which the call {@linkplain #waitForWorker waits}, for a client that calls on behalf of several programs or users.
+     * Groups take turns, and each has its own order and its own limit of waiting calls. The name stays in this client.
+     */
+    public CallRequest waitingGroup(String name) {
+        return with(next -> next.waitingGroup = name);
+    }
+
+    /** Returns the name of the group in which the call waits, which is empty by default. */
+    public String waitingGroup() {
+        return options.waitingGroup;
+    }
+
+    /**
      * Gives the call only to one instance, such as the worker of an earlier reply. If that is gone, the call fails as {@code no-worker}.
      * A client begins a new instance each day.
      *
@@ -176,6 +190,7 @@ public final class CallRequest {
         next.takesHalfClose = options.takesHalfClose;
         next.isIdempotent = options.isIdempotent;
         next.waits = options.waits;
+        next.waitingGroup = options.waitingGroup;
         change.accept(next);
         return new CallRequest(service, body, source, next);
     }

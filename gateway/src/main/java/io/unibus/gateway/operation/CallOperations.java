@@ -33,8 +33,9 @@ final class CallOperations {
 
     private CallOperations() {}
 
-    private static CallRequest target(JsonMap params) {
-        CallRequest target = CallRequest.to(params.requiredText("service"));
+    private static CallRequest target(OpenRequest request, JsonMap params) {
+        CallRequest target = CallRequest.to(params.requiredText("service"))
+                .waitingGroup(request.gateway().program().id());
         Optional<Content> body = Content.read(params);
         target = body.isPresent() ? target.bytes(body.get().type(), body.get().bytes()) : target;
         target = Params.duration(params, "timeout_ms").map(target::timeout).orElse(target);
@@ -50,7 +51,7 @@ final class CallOperations {
 
     static void request(OpenRequest request, JsonMap params) {
         PartBudget.Share share = request.gateway().limits().parts().newShare();
-        CompletableFuture<CallReply> reply = request.room(params).requestAsync(target(params), share::growTo);
+        CompletableFuture<CallReply> reply = request.room(params).requestAsync(target(request, params), share::growTo);
         request.onCutShort(
                 () -> reply.completeExceptionally(new GatewayException("cancelled", "the request has ended")));
         request.answerWith(
@@ -69,7 +70,7 @@ final class CallOperations {
         if (takesHalfClose && !isTwoWay) {
             throw GatewayException.invalidParams("half_close is for a call with two_way");
         }
-        CallRequest target = takesHalfClose ? target(params).halfClose() : target(params);
+        CallRequest target = takesHalfClose ? target(request, params).halfClose() : target(request, params);
         BusRoom room = request.room(params);
         OutgoingCall call = isTwoWay ? room.call(target) : room.stream(target);
         request.onCutShort(call::cancel);

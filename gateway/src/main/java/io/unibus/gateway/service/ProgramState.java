@@ -6,14 +6,23 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Tells the offers and the work of one program when it is frozen. Thread-safe. */
 public final class ProgramState {
+    private static final AtomicLong LAST_ID = new AtomicLong();
+
+    private final String id = Long.toString(LAST_ID.incrementAndGet());
     private final AtomicBoolean isFrozen = new AtomicBoolean();
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
 
     private final Map<Runnable, Duration> alarms = new ConcurrentHashMap<>();
     private volatile long awakeAt = System.nanoTime();
+
+    /** Returns a name that no other program of this gateway has. */
+    public String id() {
+        return id;
+    }
 
     public boolean isFrozen() {
         return isFrozen.get();

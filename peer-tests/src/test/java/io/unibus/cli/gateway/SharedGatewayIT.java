@@ -9,6 +9,7 @@ import io.unibus.client.UnibusClient;
 import io.unibus.client.call.CallReply;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.ServiceInfo;
+import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobRequest;
 import io.unibus.gateway.Gateway;
@@ -290,6 +291,20 @@ final class SharedGatewayIT {
 
         assertThat(second.ask("jobs.wait", target + ",'id':'" + job + "'").text("text"))
                 .contains("done");
+    }
+
+    @Test
+    void waitingCallsOfProgramsTakeTurns() throws Exception {
+        String waiting = target + ",'wait':true,'timeout_ms':0,'text':";
+        for (int i = 0; i < 3; i++) {
+            first.open("call", waiting + "'first'");
+        }
+        second.open("call", waiting + "'second'");
+        BlockingQueue<String> runs = new LinkedBlockingQueue<>();
+
+        var unused = room.serve(ServiceOffer.named("sum").concurrency(1), call -> runs.add(call.text()));
+
+        assertThat(List.of(runs.take(), runs.take(), runs.take())).containsExactly("first", "second", "first");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.unibus.client.internal.call;
 
 import io.unibus.client.CallException;
+import io.unibus.client.internal.call.WaitingGroups.Place;
 import io.unibus.client.internal.presence.InstanceRoster;
 import io.unibus.client.internal.presence.KnownInstance;
 import io.unibus.client.internal.presence.PresenceAnnouncer;
@@ -19,17 +20,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
-/** The waiting calls of this client that the same workers can take, in their order. Guarded by the {@code CallLock}. */
+/** The waiting calls of this client that the same workers can take. Guarded by the {@code CallLock}. */
 final class WaitingLine {
-    private static final int MAX_CALLS = 100_000;
-    private static final long MAX_BYTES = 64 << 20;
-
     /** The pauses between questions for a worker. They only make up for lost announcements, since a new worker tells all. */
     private static final long FIRST_PAUSE = Duration.ofMillis(250).toNanos();
 
     private static final long LONGEST_PAUSE = Duration.ofSeconds(30).toNanos();
-
-    private record Place(CallerSide call, long number, long bytes, long since) {}
 
     private record Started(WorkerSeat seat, long at) {}
 
@@ -41,7 +37,7 @@ final class WaitingLine {
     private final String service;
 
     private final Map<CallerSide, Place> places = new HashMap<>();
-    private final NavigableSet<Place> waiting = new TreeSet<>(Comparator.comparingLong(Place::number));
+    private final WaitingGroups groups = new WaitingGroups();
     private final NavigableSet<Place> byDeadline = new TreeSet<>(
             Comparator.<Place>comparingLong(place -> place.call().deadline).thenComparingLong(Place::number));
     private final Map<CallerSide, Started> started = new HashMap<>();
@@ -54,7 +50,6 @@ final class WaitingLine {
     private long usualTime;
 
     private long lastNumber;
-    private long waitingBytes;
     private long usedAt;
     private boolean hasAsked;
     private long askAt;
@@ -76,7 +71,7 @@ final class WaitingLine {
         this.service = service;
     }
 
-    /** Adds a new call at the end, or one that a worker has not taken at its old place. */
+    /** Adds a new call at the end of its group, or one that a worker has not taken at its old place. */
     void add(CallerSide call) {
         Started before = started.remove(call);
         if (before != null) {
@@ -84,7 +79,7 @@ final class WaitingLine {
             if (call.wasDenied()) {
                 denying.add(before.seat().worker);
             }
-        } else if (waiting.size() >= MAX_CALLS || waitingBytes >= MAX_BYTES) {
+        } else if (!groups.hasSpaceFor(call)) {
             call.abort(new CallException(
                     CallException.BUSY,
                     "100000 calls or 64 MiB wait for " + service + " already: make fewer at once, or submit jobs"));
@@ -92,9 +87,8 @@ final class WaitingLine {
         }
         Place place =
                 places.computeIfAbsent(call, first -> new Place(call, ++lastNumber, call.out.heldBytes(), clock.now()));
-        waiting.add(place);
+        groups.add(place);
         byDeadline.add(place);
-        waitingBytes += place.bytes();
         review();
     }
 
@@ -114,9 +108,8 @@ final class WaitingLine {
     }
 
     private void stopWaiting(Place place) {
-        if (waiting.remove(place)) {
-            byDeadline.remove(place);
-            waitingBytes -= place.bytes();
+        if (byDeadline.remove(place)) {
+            groups.remove(place);
         }
     }
 
@@ -131,11 +124,11 @@ final class WaitingLine {
             while (!byDeadline.isEmpty() && clock.isDue(byDeadline.first().call().deadline, now)) {
                 byDeadline.first().call().abort(timeOutOf(byDeadline.first().call()));
             }
-            if (!waiting.isEmpty() && canAsk.getAsBoolean()) {
-                findWorkers(waiting.first().call(), now);
+            if (!byDeadline.isEmpty() && canAsk.getAsBoolean()) {
+                findWorkers(groups.next().call(), now);
                 startCalls(now);
             }
-            seats.values().forEach(seat -> seat.waitFor(waiting.size(), now));
+            seats.values().forEach(seat -> seat.waitFor(byDeadline.size(), now));
         } finally {
             isReviewing = false;
         }
@@ -167,7 +160,7 @@ final class WaitingLine {
         Set<KnownInstance> workers = new LinkedHashSet<>(roster.present());
         workers.removeIf(instance -> !call.accepts(instance));
         if (workers.removeAll(denying) && workers.isEmpty()) {
-            List.copyOf(waiting)
+            List.copyOf(byDeadline)
                     .forEach(place -> place.call()
                             .abort(unlessRun(
                                     place.call(),
@@ -193,7 +186,7 @@ final class WaitingLine {
 
     /** Starts each call at the worker with the fewest, and of those at the one that was used least recently. */
     private void startCalls(long now) {
-        while (!waiting.isEmpty()) {
+        while (!byDeadline.isEmpty()) {
             WorkerSeat seat = seats.values().stream()
                     .filter(one -> one.hasSlot(now))
                     .min(Comparator.comparingInt(WorkerSeat::running))
@@ -201,11 +194,12 @@ final class WaitingLine {
             if (seat == null) {
                 return;
             }
-            Place next = waiting.first();
+            Place next = groups.next();
             if (isTooLate(next, now)) {
                 next.call().abort(timeOutOf(next.call()));
             } else if (seat.start(next.call())) {
                 stopWaiting(next);
+                groups.endTurnOf(next.call());
                 started.put(next.call(), new Started(seat, now));
                 seats.remove(seat.worker);
                 seats.put(seat.worker, seat);
@@ -226,7 +220,7 @@ final class WaitingLine {
     /** Ends the calls that wait, and starts none of them meanwhile. */
     void abortAll(CallException reason) {
         isReviewing = true;
-        List.copyOf(waiting).forEach(place -> place.call().abort(reason));
+        List.copyOf(byDeadline).forEach(place -> place.call().abort(reason));
         isReviewing = false;
         review();
     }
