@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The unsent messages of one room, in the order of publication. They are sealed only when they are sent, with the key
@@ -27,6 +28,10 @@ public final class RoomOutbox {
     private final long maxBytes;
     private final OverflowPolicy overflow;
     private final ArrayDeque<PendingMessage> waiting = new ArrayDeque<>();
+
+    /** The messages whose publishers wait for space. They get it in this order, so that a fast publisher starves no other. */
+    private final ArrayDeque<PendingMessage> blocked = new ArrayDeque<>();
+
     private long bytes;
     private Optional<ClientException> closed = Optional.empty();
 
@@ -51,12 +56,16 @@ public final class RoomOutbox {
         PendingMessage pending = PendingMessage.of(message);
         try {
             synchronized (this) {
-                if (!hasSpace(sizeOf(pending))) {
-                    makeSpace(sizeOf(pending), dropped);
-                }
                 throwIfClosed();
-                bytes += sizeOf(pending);
-                waiting.add(pending);
+                if (blocked.isEmpty() && hasSpaceFor(pending)) {
+                    accept(pending);
+                } else {
+                    switch (overflow) {
+                        case FAIL -> throw new OutboxFullException(room, maxBytes, "now");
+                        case DROP_OLDEST -> replaceOldest(pending, dropped);
+                        case BLOCK -> awaitTurn(pending);
+                    }
+                }
             }
         } finally {
             if (!dropped.isEmpty()) { // or each message would pay for an exception
@@ -72,45 +81,60 @@ public final class RoomOutbox {
         dropped.forEach(oldest -> oldest.receipt().completeExceptionally(reason));
     }
 
-    private boolean hasSpace(int length) {
-        return bytes == 0 || bytes + length <= maxBytes;
-    }
-
-    private void makeSpace(int length, List<PendingMessage> dropped) {
-        long deadline = System.nanoTime() + BLOCK_LIMIT.toNanos();
-        try {
-            while (closed.isEmpty() && !hasSpace(length)) {
-                switch (overflow) {
-                    case FAIL -> throw new OutboxFullException(room, maxBytes, "now");
-                    case DROP_OLDEST -> dropOldest(dropped);
-                    case BLOCK -> wait(millisUntil(deadline));
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new OutboxFullException(room, maxBytes, "and the thread that waited was interrupted");
-        }
+    private boolean hasSpaceFor(PendingMessage message) {
+        return bytes == 0 || bytes + sizeOf(message) <= maxBytes;
     }
 
     private static int sizeOf(PendingMessage message) {
         return message.length() + OVERHEAD;
     }
 
-    private void dropOldest(List<PendingMessage> dropped) {
-        PendingMessage oldest = waiting.poll();
-        if (oldest == null) {
-            throw new OutboxFullException(room, maxBytes, "with messages that are on their way");
-        }
-        bytes -= sizeOf(oldest);
-        dropped.add(oldest);
+    private void accept(PendingMessage message) {
+        bytes += sizeOf(message);
+        waiting.add(message);
     }
 
-    private long millisUntil(long deadline) {
-        long millis = (deadline - System.nanoTime()) / 1_000_000;
-        if (millis <= 0) {
-            throw new OutboxFullException(room, maxBytes, "for " + BLOCK_LIMIT.toSeconds() + " s");
+    private void replaceOldest(PendingMessage message, List<PendingMessage> dropped) {
+        while (!hasSpaceFor(message)) {
+            PendingMessage oldest = waiting.poll();
+            if (oldest == null) {
+                throw new OutboxFullException(room, maxBytes, "with messages that are on their way");
+            }
+            bytes -= sizeOf(oldest);
+            dropped.add(oldest);
         }
-        return millis;
+        accept(message);
+    }
+
+    /** Waits until a message is accepted. One that can wait no longer passes the others, if it fits. */
+    private void awaitTurn(PendingMessage message) {
+        blocked.add(message);
+        String why = "for " + BLOCK_LIMIT.toSeconds() + " s";
+        long deadline = System.nanoTime() + BLOCK_LIMIT.toNanos();
+        try {
+            while (closed.isEmpty() && blocked.contains(message) && deadline - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            why = "and the thread that waited was interrupted";
+        }
+        if (blocked.remove(message)) {
+            throwIfClosed();
+            acceptBlocked();
+            if (!hasSpaceFor(message)) {
+                throw new OutboxFullException(room, maxBytes, why);
+            }
+            accept(message);
+        }
+    }
+
+    /** Accepts messages on behalf of their publishers, so that later ones need not wait until those threads have woken. */
+    private void acceptBlocked() {
+        while (closed.isEmpty() && !blocked.isEmpty() && hasSpaceFor(blocked.element())) {
+            accept(blocked.remove());
+            notifyAll();
+        }
     }
 
     private void throwIfClosed() {
@@ -142,7 +166,7 @@ public final class RoomOutbox {
         for (PendingMessage message : done) {
             bytes -= sizeOf(message);
         }
-        notifyAll();
+        acceptBlocked();
     }
 
     /** Returns whether messages wait for a frame. */

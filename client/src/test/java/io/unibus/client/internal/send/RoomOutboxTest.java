@@ -13,7 +13,9 @@ import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.testsupport.HangLimit;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -79,17 +81,50 @@ final class RoomOutboxTest {
         RoomOutbox outbox = outbox(10, OverflowPolicy.BLOCK);
         outbox.add(message(10));
         List<PendingMessage> taken = outbox.take(true);
-        CompletableFuture<PendingMessage> blocked = new CompletableFuture<>();
-        Thread publisher = new Thread(() -> blocked.complete(outbox.add(message(5))));
-        publisher.start();
-        while (publisher.getState() != Thread.State.TIMED_WAITING) {
-            Thread.onSpinWait();
-        }
+        Future<PendingMessage> blocked = publishUntilBlocked(outbox, 5);
         assertThat(blocked).isNotDone();
 
         outbox.release(taken);
 
         assertThat(blocked.get(HangLimit.SECONDS, TimeUnit.SECONDS).length()).isEqualTo(5);
+    }
+
+    @Test
+    void blockedPublishersGetSpaceInTheirOrder() throws Exception {
+        RoomOutbox outbox = outbox(1_000, OverflowPolicy.BLOCK);
+        outbox.add(message(500));
+        Future<PendingMessage> large = publishUntilBlocked(outbox, 600);
+        Future<PendingMessage> small = publishUntilBlocked(outbox, 1);
+
+        outbox.release(outbox.take(false));
+
+        assertThat(List.of(large.get(), small.get())).isEqualTo(outbox.take(true));
+    }
+
+    @Test
+    void publisherThatGivesUpLeavesItsTurnToTheNext() throws Exception {
+        RoomOutbox outbox = outbox(1_000, OverflowPolicy.BLOCK);
+        outbox.add(message(500));
+        Future<PendingMessage> large = publishUntilBlocked(outbox, 600);
+        Future<PendingMessage> small = publishUntilBlocked(outbox, 1);
+
+        large.cancel(true);
+
+        assertThat(small.get(HangLimit.SECONDS, TimeUnit.SECONDS).length()).isOne();
+        assertThat(lengths(outbox.take(true))).containsExactly(500, 1);
+    }
+
+    @Test
+    void closingFailsBlockedPublishers() {
+        RoomOutbox outbox = outbox(10, OverflowPolicy.BLOCK);
+        outbox.add(message(10));
+        Future<PendingMessage> blocked = publishUntilBlocked(outbox, 5);
+
+        outbox.close(new ClientClosedException("closed"));
+
+        assertThatExceptionOfType(ExecutionException.class)
+                .isThrownBy(blocked::get)
+                .withCauseInstanceOf(ClientClosedException.class);
     }
 
     @Test
@@ -101,7 +136,7 @@ final class RoomOutboxTest {
         outbox.add(message(3));
 
         assertThat(first.receipt()).isCompletedExceptionally();
-        assertThatExceptionOfType(java.util.concurrent.ExecutionException.class)
+        assertThatExceptionOfType(ExecutionException.class)
                 .isThrownBy(() -> first.receipt().get())
                 .withCauseInstanceOf(MessageDroppedException.class);
         assertThat(second.receipt()).isNotDone();
@@ -127,6 +162,16 @@ final class RoomOutboxTest {
         assertThat(waiting.receipt()).isCompletedExceptionally();
         assertThatExceptionOfType(ClientClosedException.class).isThrownBy(() -> outbox.add(message(1)));
         assertThat(outbox.isEmpty()).isTrue();
+    }
+
+    private static Future<PendingMessage> publishUntilBlocked(RoomOutbox outbox, int length) {
+        FutureTask<PendingMessage> task = new FutureTask<>(() -> outbox.add(message(length)));
+        Thread publisher = new Thread(task);
+        publisher.start();
+        while (!task.isDone() && publisher.getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+        }
+        return task;
     }
 
     private static RoomOutbox outbox(long bytes, OverflowPolicy overflow) {
