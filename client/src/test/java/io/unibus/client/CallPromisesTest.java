@@ -11,6 +11,7 @@ import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.InstanceInfo;
 import io.unibus.client.call.OutgoingCall;
 import io.unibus.client.call.PresenceEvent;
+import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.frame.MessageType;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests single promises of calls and presence with real clients in simulated time. Alice calls. */
 final class CallPromisesTest {
@@ -190,6 +192,52 @@ final class CallPromisesTest {
 
         assertThat(outcome(call)).isEqualTo("bob");
         assertThat(runs).containsExactly("carol", "bob", "bob");
+    }
+
+    /** Makes Bob suspend his first call for some time, and answer it a minute later. He answers further calls at once. */
+    private ServiceHandle serveSuspended(Duration pause) {
+        return bob.in(room).serve("work", call -> {
+            runs.add("bob");
+            if (runs.size() == 1) {
+                call.setSuspended(true);
+                time.pass(pause);
+                call.setSuspended(false);
+                time.pass(ofSeconds(60));
+            }
+            call.reply("bob" + call.text());
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void suspendedIdempotentCallIsRepeatedEvenAtTheSameInstance(boolean waits) {
+        var unused = serveSuspended(ofSeconds(100));
+
+        assertThat(outcome(begin(WORK.text("?").idempotent().waitForWorker(waits).timeout(ofSeconds(3)))))
+                .isEqualTo("bob?");
+        assertThat(runs).hasSize(2);
+        assertThat(threads.blocked()).isZero();
+    }
+
+    @Test
+    void suspendedIdempotentCallStaysWhileNobodyOffersItsService() {
+        ServiceHandle service = serveSuspended(ofSeconds(20));
+        CompletableFuture<CallReply> call = begin(WORK.idempotent());
+        service.close();
+
+        assertThat(outcome(call)).isEqualTo("bob");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, 0, bob, 80", "100, 0, peer-lost, 30", "100, 2000000, peer-lost, 35"})
+    void otherSuspendedCallRunsOnceAndOutlastsOnlyAShortPause(int pause, int bytes, String expected, int seconds) {
+        var unused = serveSuspended(ofSeconds(pause));
+        long begin = time.nanos();
+
+        assertThat(outcome(begin(WORK.bytes(MessageType.BYTES, new byte[bytes]))))
+                .isEqualTo(expected);
+        assertThat(since(begin)).isBetween(ofSeconds(seconds), ofSeconds(seconds + 1));
+        assertThat(runs).hasSize(1);
     }
 
     @Test

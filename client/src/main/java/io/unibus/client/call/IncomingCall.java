@@ -40,4 +40,11 @@ public interface IncomingCall extends CallStream {
      * Other callers see it when the handler returns, as they do with the default implementation. Sending afterwards is an error.
      */
     default void finish() {}
+
+    /**
+     * Sets whether the work on this call stands still, as when the handler has passed it to a process that is stopped. The caller
+     * treats that like a worker that is off the bus: it repeats an {@linkplain CallRequest#idempotent idempotent} call, perhaps at this
+     * instance, and any other fails as {@code peer-lost} after about 30 s. The default implementation does nothing.
+     */
+    default void setSuspended(boolean isSuspended) {}
 }

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The methods for calls and presence. */
 final class CallOperations {
-    /** The time after which the calls of a frozen program end, as they do with any silent peer. */
+    /** The time after which the calls that a frozen program has made end, as they do with any silent peer. */
     private static final Duration FROZEN_LIMIT = Duration.ofSeconds(30);
 
     private CallOperations() {}
@@ -174,7 +174,7 @@ final class CallOperations {
             if (!IncomingStream.announce(service, incoming.stream(), slot, describe(call), 0)) {
                 return false;
             }
-            incoming.stream().whenFrozenFor(FROZEN_LIMIT, () -> incoming.abandon(call, slot));
+            incoming.stream().whenFrozenFor(Duration.ZERO, () -> incoming.suspendWhileFrozen(call));
             // Another thread reads, since the program may finish while that waits for a part.
             service.gateway().threads().execute(() -> readParts(call, incoming));
             if (!incoming.awaitAnswer(last -> call.reply(last.type(), last.bytes()))) {

@@ -4,6 +4,7 @@ import io.unibus.client.CallException;
 import io.unibus.client.call.IncomingCall;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.service.ProgramState;
 import io.unibus.gateway.service.ServiceSlot;
 import io.unibus.gateway.session.HandlerError;
 import io.unibus.gateway.session.OpenRequest;
@@ -155,14 +156,12 @@ final class IncomingStream {
         }
     }
 
-    /** Ends the call for its caller, since the program is frozen. */
-    void abandon(IncomingCall call, ServiceSlot slot) {
-        if (!answer.isDone()) {
-            stream.onEnd(slot.block());
-            lost(new CallException(CallException.CANCELLED, "the call was cancelled while this program was frozen"));
-            call.cancel();
-            answer.complete(Optional.empty());
-        }
+    /** Suspends the call now, and whenever the program is frozen again. Its caller decides whether to wait or to repeat it. */
+    void suspendWhileFrozen(IncomingCall call) {
+        ProgramState program = stream.gateway().program();
+        call.setSuspended(true);
+        stream.onEnd(program.watch(() -> call.setSuspended(program.isFrozen())));
+        stream.onEnd(() -> call.setSuspended(false));
     }
 
     /** Keeps the slot of a lost call until its stream ends, which it does at the latest with the session. */

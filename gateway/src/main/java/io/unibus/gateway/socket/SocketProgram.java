@@ -114,10 +114,12 @@ final class SocketProgram {
     }
 
     private void setFrozen(String pid, boolean isFrozen) {
-        if (lines.session().gateway().program().setFrozen(isFrozen) && isFrozen) {
+        if (lines.session().gateway().program().setFrozen(isFrozen)) {
             GatewayException.LOG.log(
-                    System.Logger.Level.WARNING,
-                    "the program with the process id {0} is frozen: it gets no work, and loses its jobs after their leases",
+                    isFrozen ? System.Logger.Level.WARNING : System.Logger.Level.INFO,
+                    isFrozen
+                            ? "the program with the process id {0} is frozen: it gets no work, and loses its jobs after their leases"
+                            : "the program with the process id {0} is no longer frozen",
                     pid);
         }
     }

@@ -229,6 +229,23 @@ final class SharedGatewayIT {
     }
 
     @Test
+    void idempotentCallOfAFrozenProgramGoesToAnother() throws Exception {
+        first.ask("hello", "'pid':1");
+        Json service = offer(first, "serve", 1);
+        awaitSlots(1);
+        CompletableFuture<CallReply> reply =
+                room.requestAsync(CallRequest.to("sum").idempotent().timeout(HangLimit.DURATION));
+        take(first, service);
+        Json other = offer(second, "serve", 1);
+
+        freezeUntil(FREEZERS.take(), () -> reply.isDone() || !second.of(other).isEmpty());
+        assertThat(reply).isNotDone();
+        second.tell("finish", take(second, other), "'text':'second'");
+
+        assertThat(reply.join().text()).isEqualTo("second");
+    }
+
+    @Test
     void callsOfAFrozenProgramEndInBothDirections() throws Exception {
         first.ask("hello", "'pid':1");
         CompletableFuture<CallReply> reply = call();
@@ -239,7 +256,7 @@ final class SharedGatewayIT {
 
         freezeUntil(FREEZERS.take(), () -> reply.isDone() && !second.of(handler).isEmpty());
 
-        assertThatThrownBy(reply::join).cause().hasFieldOrPropertyWithValue("code", "cancelled");
+        assertThatThrownBy(reply::join).cause().hasFieldOrPropertyWithValue("code", "peer-lost");
         second.notification(handler, "cancelled");
     }
 

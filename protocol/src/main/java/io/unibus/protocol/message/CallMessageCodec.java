@@ -26,6 +26,7 @@ public final class CallMessageCodec {
     private static final int CANCEL = 5;
     private static final int PROBE = 6;
     private static final int AGAIN = 7;
+    private static final int SUSPENDED = 8;
 
     private static final int CALL_BYTES = Long.BYTES + 1;
     /** More than the lengths, numbers and names of any message take. */
@@ -102,7 +103,7 @@ public final class CallMessageCodec {
             begin(target, PROBE, message);
             putNumber(target, probe.sent());
         } else {
-            begin(target, AGAIN, message);
+            begin(target, message instanceof CallMessage.Again ? AGAIN : SUSPENDED, message);
         }
     }
 
@@ -129,7 +130,7 @@ public final class CallMessageCodec {
             }
             ByteBuffer body = take(rest, length);
             int type = MessageFields.getByte(fields, "type");
-            if (type >= OPEN && type <= AGAIN) {
+            if (type >= OPEN && type <= SUSPENDED) {
                 messages.add(read(type, fields, body));
             }
         }
@@ -158,7 +159,8 @@ public final class CallMessageCodec {
                         optionalNumber(fields));
             case CANCEL -> new CallMessage.Cancel(call, MessageLimits.requireCode(getText(fields, "code")));
             case PROBE -> new CallMessage.Probe(call, getNumber(fields, "number", 0));
-            default -> new CallMessage.Again(call);
+            case AGAIN -> new CallMessage.Again(call);
+            default -> new CallMessage.Suspended(call);
         };
     }
 

@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * The calls between an instance of this client and one other instance, in both directions, and the cipher of their frames. It
@@ -39,6 +38,9 @@ final class CallChannel {
 
         /** Takes or refuses a call that has just been attached. */
         void opened(CallChannel channel, WorkerSide call);
+
+        /** Returns whether an instance is known that could get a call. */
+        boolean hasWorkerFor(CallerSide call);
 
         WindowBudget budget();
     }
@@ -184,10 +186,12 @@ final class CallChannel {
         for (CallMessage message : messages) {
             CallId id = new CallId(message.call().number(), !message.call().isOfSender());
             Place place = places.get(id);
-            if (place != null) {
-                place.side.receive(message, now);
-            } else {
+            if (place == null) {
                 receiveForNoCall(id, message, now);
+            } else if (!(message instanceof CallMessage.Suspended)) {
+                place.side.receive(message, now);
+            } else if (place.side instanceof CallerSide call && owner.hasWorkerFor(call)) {
+                call.leaveSuspended();
             }
         }
     }
@@ -256,13 +260,13 @@ final class CallChannel {
     }
 
     /** Handles the server's word on a reply subject, if that is one of this channel. */
-    void bounced(String subject, Predicate<CallerSide> hasAlternative) {
+    void bounced(String subject) {
         String number = subject.startsWith(bouncePrefix) ? subject.substring(bouncePrefix.length()) : "";
         if (number.matches("[0-9]{1,18}")) {
             other.suspect(true);
             for (CallSide side : calls()) {
                 if (side instanceof CallerSide call) {
-                    call.bounced(Long.parseLong(number), hasAlternative.test(call));
+                    call.bounced(Long.parseLong(number), owner.hasWorkerFor(call));
                 }
             }
         }

@@ -110,6 +110,11 @@ abstract class CallSide {
         return !out.isAcknowledged() || awaitsSpace;
     }
 
+    /** Returns whether it also acknowledges when nothing has come, so that the other side keeps the call. */
+    boolean showsLife() {
+        return true;
+    }
+
     void attach(Route place, long now) {
         route = place;
         heardAt = now;
@@ -185,7 +190,7 @@ abstract class CallSide {
     private static CallException cancelledByOther(String code) {
         return switch (code) {
             case CallException.DEADLINE -> pastDeadline();
-            case CallException.PEER_LOST -> new CallException(code, "the other side has not heard this one for 30 s");
+            case CallException.PEER_LOST -> new CallException(code, "one side of the call was silent for too long");
             case CallException.UNKNOWN_CALL -> new CallException(code, "the other side no longer knows the call");
             case CallException.REMOVED -> new CallException(code, "the other side is no longer a member of the room");
             case ServiceBuffers.OVERLOADED -> ServiceBuffers.overloaded();
@@ -296,14 +301,14 @@ abstract class CallSide {
     }
 
     /** Does what is due while the side is in a channel. */
-    final void tick(long now) {
+    void tick(long now) {
         if (clock.isDue(deadline, now)) {
             timedOut();
         } else if (clock.isDue(heardAt + SILENCE_LIMIT, now)) {
             lost();
         } else if (awaitsAnswer() && clock.isDue(probeAt, now)) {
             probe(now);
-        } else if (clock.isDue(ackAt, now)) {
+        } else if ((owesAck || showsLife()) && clock.isDue(ackAt, now)) {
             ackNow();
         }
     }

@@ -224,6 +224,21 @@ final class CallerSide extends CallSide {
         }
     }
 
+    /** Leaves a handler that stands still, if the call may run twice. Its instance may have other handlers, so it can get the call again. */
+    void leaveSuspended() {
+        if (mayRepeat()) {
+            seeksUntil = clock.now() + SILENCE_LIMIT;
+            setback = Optional.of(workerLost());
+            detach(call -> Optional.of(new CallMessage.Cancel(call, CallException.PEER_LOST)));
+            seekAgain();
+        }
+    }
+
+    private CallException workerLost() {
+        return new CallException(
+                CallException.PEER_LOST, "the worker of " + request.service() + " does not answer any more");
+    }
+
     /** Returns whether a search that has found nobody goes on. If so, all workers may get the call again. */
     boolean seeksOn(long now) {
         if (now < seeksUntil) {
@@ -234,8 +249,7 @@ final class CallerSide extends CallSide {
 
     @Override
     void lost() {
-        CallException error = new CallException(
-                CallException.PEER_LOST, "the worker of " + request.service() + " does not answer any more");
+        CallException error = workerLost();
         worker.ifPresent(instance -> instance.suspect(true));
         if (openings == 0 && waits()) {
             detach(call -> Optional.empty());

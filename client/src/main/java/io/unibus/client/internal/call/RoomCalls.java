@@ -143,6 +143,11 @@ public final class RoomCalls {
         }
 
         @Override
+        public boolean hasWorkerFor(CallerSide call) {
+            return chooser.hasWorkerFor(call);
+        }
+
+        @Override
         public WindowBudget budget() {
             return parts.windows();
         }
@@ -164,7 +169,7 @@ public final class RoomCalls {
 
     private void bounced(LocalInstance instance, String replySubject) {
         synchronized (lock) {
-            instance.channels().forEach(channel -> channel.bounced(replySubject, chooser::hasWorkerFor));
+            instance.channels().forEach(channel -> channel.bounced(replySubject));
         }
         flush();
     }

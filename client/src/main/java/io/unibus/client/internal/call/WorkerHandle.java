@@ -60,6 +60,13 @@ final class WorkerHandle extends CallHandle implements IncomingCall {
     }
 
     @Override
+    public void setSuspended(boolean isSuspended) {
+        synchronized (lock) {
+            side.setSuspended(isSuspended);
+        }
+    }
+
+    @Override
     public void finish() {
         flushOutput();
         synchronized (lock) {

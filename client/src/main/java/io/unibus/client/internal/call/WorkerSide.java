@@ -3,6 +3,7 @@ package io.unibus.client.internal.call;
 import io.unibus.client.CallException;
 import io.unibus.client.call.InstanceInfo;
 import io.unibus.client.internal.presence.PresenceClock;
+import io.unibus.protocol.message.CallId;
 import io.unibus.protocol.message.CallMessage;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -11,6 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The worker's end of a call. It stays in its channel after the handler has returned, until the caller has everything. */
 final class WorkerSide extends CallSide implements ServiceBuffers.Holder {
+    /** The pause before each notice of a suspension. In the first one, the caller hears whether the service is still offered. */
+    private static final Duration NOTICE_PAUSE = Duration.ofSeconds(1);
+
+    /** Ends a suspended call whose caller sees no silence, since its parts are acknowledged. Other callers give up earlier. */
+    private static final Duration SUSPENSION_LIMIT =
+            Duration.ofNanos(SILENCE_LIMIT).plusSeconds(5);
+
     private final CallMessage.Open opening;
     private final InstanceInfo caller;
     private @Nullable Thread handler;
@@ -18,6 +26,10 @@ final class WorkerSide extends CallSide implements ServiceBuffers.Holder {
     private @Nullable ServiceBuffers buffers;
     private boolean isHeld;
     private boolean isHalfClosed;
+    private boolean isSuspended;
+    private boolean owesNotice;
+    private long noticeAt;
+    private long givesUpAt;
 
     WorkerSide(PresenceClock clock, CallMessage.Open opening, InstanceInfo caller) {
         super(clock, Duration.ofMillis(opening.millisLeft()));
@@ -51,6 +63,49 @@ final class WorkerSide extends CallSide implements ServiceBuffers.Holder {
     @Override
     public InstanceInfo caller() {
         return caller;
+    }
+
+    /** Stops or resumes the signs of life. Parts are still acknowledged, or they would fill the congestion window of all calls. */
+    void setSuspended(boolean suspends) {
+        if (suspends == isSuspended || out.hasEnded()) {
+            return;
+        }
+        isSuspended = suspends;
+        if (suspends) {
+            noticeAt = clock.after(NOTICE_PAUSE);
+            givesUpAt = clock.after(SUSPENSION_LIMIT);
+            clock.wakeAt(noticeAt);
+        } else {
+            owesNotice = false;
+            ackSoon(clock.now());
+        }
+    }
+
+    @Override
+    boolean showsLife() {
+        return !isSuspended;
+    }
+
+    @Override
+    void tick(long now) {
+        super.tick(now);
+        if (isSuspended && clock.isDue(givesUpAt, now)) {
+            abort(new CallException(CallException.PEER_LOST, "the handler has stood still for too long"));
+        } else if (isSuspended && clock.isDue(noticeAt, now)) {
+            noticeAt = clock.after(NOTICE_PAUSE);
+            clock.wakeAt(noticeAt);
+            owesNotice = true;
+            wake();
+        }
+    }
+
+    @Override
+    void drainTo(FrameDraft frame, CallId call, long now) {
+        super.drainTo(frame, call, now);
+        if (owesNotice) {
+            frame.add(new CallMessage.Suspended(call));
+            owesNotice = false;
+        }
     }
 
     /** Names the thread to interrupt when the call ends; null once the handler has returned. */
@@ -114,6 +169,7 @@ final class WorkerSide extends CallSide implements ServiceBuffers.Holder {
     void finish(String code, String text, Runnable released) {
         onEnd = released;
         dropUnread();
+        setSuspended(false);
         out.end(code, text);
         signal();
         wake();
