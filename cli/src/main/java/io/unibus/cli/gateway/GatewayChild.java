@@ -27,14 +27,16 @@ final class GatewayChild {
         this.process = process;
     }
 
-    static GatewayChild start(List<String> command, Path socket) {
+    static GatewayChild start(List<String> command, Path socket, CommandGuard guard) {
         ProcessBuilder builder = ChildPrograms.builder(command).inheritIO();
         UserLocale.restoreIn(builder.environment());
         builder.environment().put("UNIBUS_GATEWAY", socket.toAbsolutePath().toString());
         CompletableFuture<GatewayChild> child = new CompletableFuture<>();
         SIGNALS.forEach(name -> ProcessSignals.handle(name, () -> child.join().pass(name)));
         try {
-            child.complete(new GatewayChild(builder.start()));
+            Process process = builder.start();
+            guard.watch(process);
+            child.complete(new GatewayChild(process));
             return child.join();
         } catch (IOException e) {
             throw new FatalException(

@@ -14,8 +14,10 @@ import io.unibus.gateway.Gateway;
 import io.unibus.gateway.socket.SocketFile;
 import io.unibus.gateway.socket.SocketServer;
 import io.unibus.gateway.socket.SocketSettings;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +38,9 @@ import picocli.CommandLine.Spec;
 final class SocketOptions {
     private static final Duration DEFAULT_SILENCE = Duration.ofSeconds(60);
     private static final Duration SHORTEST_SILENCE = Duration.ofSeconds(1);
+
+    /** The longest path of a directory that leaves space for a temporary directory with a socket. */
+    private static final int MAX_PARENT_BYTES = 60;
 
     @Option(
             names = "--socket",
@@ -90,20 +95,22 @@ final class SocketOptions {
         SocketSettings settings =
                 new SocketSettings(() -> peer.join().identity().seedDigest(), ProgramWatch::of, silence);
         Path file = path == null ? temporaryPath() : path;
-        try (SocketFile socket = bind(file);
+        Optional<Path> temporary = path == null ? Optional.of(file) : Optional.empty();
+        try (CommandGuard guard = command.isEmpty() ? CommandGuard.none() : CommandGuard.start(temporary);
+                SocketFile socket = bind(file);
                 Gateway gateway = Gateway.start(Version.current(), listener -> {
                     peer.complete(resolve.get());
                     return connect.apply(peer.join(), listener);
                 });
                 SocketServer server = SocketServer.start(gateway, socket, settings)) {
-            return ExitHook.during(() -> run(gateway, file, out), server::stop);
+            return ExitHook.during(() -> run(gateway, file, guard, out), server::stop);
         }
     }
 
-    private int run(Gateway gateway, Path file, PrintWriter out) {
+    private int run(Gateway gateway, Path file, CommandGuard guard, PrintWriter out) {
         gateway.awaitConnection();
         if (!command.isEmpty()) {
-            return GatewayChild.start(command, file).await(gateway);
+            return GatewayChild.start(command, file, guard).await(gateway);
         }
         out.println("gateway ready socket=" + file);
         out.flush();
@@ -114,7 +121,7 @@ final class SocketOptions {
     /** Returns a path in a directory of this user, so that no other one can take the place of a gateway that was killed. */
     private Path temporaryPath() {
         try {
-            Path directory = Files.createTempDirectory("unibus-");
+            Path directory = Files.createTempDirectory(temporaryParent(), "unibus-");
             directory.toFile().deleteOnExit();
             if (group != null) {
                 Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
@@ -126,6 +133,16 @@ final class SocketOptions {
                     "cannot create " + e.getMessage() + " for the socket: give --socket FILE",
                     e);
         }
+    }
+
+    /** Returns {@code TMPDIR} if a socket can be made below it, and otherwise Java's temporary directory. */
+    private static Path temporaryParent() {
+        return Optional.ofNullable(System.getenv("TMPDIR"))
+                .filter(name -> name.getBytes(StandardCharsets.UTF_8).length <= MAX_PARENT_BYTES)
+                .map(File::new)
+                .filter(directory -> directory.isAbsolute() && directory.isDirectory() && directory.canWrite())
+                .map(File::toPath)
+                .orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
     }
 
     private SocketFile bind(Path file) {

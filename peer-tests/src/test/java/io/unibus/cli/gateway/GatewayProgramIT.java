@@ -15,7 +15,9 @@ import io.unibus.gateway.json.Json;
 import io.unibus.node.TestNode;
 import io.unibus.protocol.Endpoint;
 import io.unibus.testsupport.HangLimit;
+import io.unibus.testsupport.Polling;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +30,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -128,8 +133,8 @@ final class GatewayProgramIT {
         return alice.item(service).get("stream").orElseThrow();
     }
 
-    @Test
-    void commandGetsTheSocketAndTheSignalsAndGivesItsExitCode() throws Exception {
+    /** Starts a gateway whose command sets traps, prints the socket, and waits. It prints USR1 at that signal. */
+    private Process startWithCommand(String atTerm, Path temporary) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "io.unibus.node.cli.Main",
@@ -139,10 +144,42 @@ final class GatewayProgramIT {
                 "--",
                 "sh",
                 "-c",
-                "trap 'echo USR1' USR1; trap 'test -S $UNIBUS_GATEWAY && exit 7' TERM; echo $UNIBUS_GATEWAY; while sleep 0.1; do :; done");
+                "trap 'echo USR1' USR1; trap '" + atTerm + "' TERM; echo $UNIBUS_GATEWAY; while sleep 0.1; do :; done");
+        builder.environment().put("TMPDIR", temporary.toString());
         builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
         Process gateway = builder.redirectError(Path.of(seed + ".log").toFile()).start();
         processes.add(gateway.toHandle());
+        return gateway;
+    }
+
+    @Test
+    void killedGatewayEndsItsCommandAndLeavesNothingInTmpdir(@TempDir(factory = ShortPath.class) Path temporary)
+            throws Exception {
+        Process gateway = startWithCommand(": > $TMPDIR/ended; exit", temporary);
+        Path directory = Path.of(gateway.inputReader().readLine()).resolveSibling("");
+        gateway.children().forEach(processes::add);
+        assertThat(directory).hasParent(temporary);
+        signal("USR1", gateway.pid()); // which is passed on only when the command is guarded
+        assertThat(gateway.inputReader().readLine()).isEqualTo("USR1");
+
+        signal("KILL", gateway.pid());
+
+        Polling.everyMillis(20).await("the command's end", () -> Files.exists(temporary.resolve("ended")));
+        Polling.everyMillis(20).await("the directory's removal", () -> Files.notExists(directory));
+    }
+
+    /** Makes a directory whose path is short enough for a socket on every system. */
+    static final class ShortPath implements TempDirFactory {
+        @Override
+        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext context) throws IOException {
+            return Files.createTempDirectory(Path.of("/tmp"), "junit");
+        }
+    }
+
+    @Test
+    void commandGetsTheSocketAndTheSignalsAndGivesItsExitCode(@TempDir Path temporary) throws Exception {
+        Path tooLong = Files.createDirectory(temporary.resolve("x".repeat(100)));
+        Process gateway = startWithCommand("test -S $UNIBUS_GATEWAY && exit 7", tooLong);
         Path socket = Path.of(gateway.inputReader().readLine());
         gateway.children().forEach(processes::add);
 
