@@ -82,6 +82,15 @@ final class BadInputIT {
     }
 
     @Test
+    void aProcessorForWhichTheJarHasNoSqlite() {
+        assertRefused(
+                scenario.aNode().environment("UNIBUS_JAVA_OPTS", "-Dos.arch=riscv64"),
+                CONFIGURATION,
+                "riscv64",
+                "amd64 or arm64");
+    }
+
+    @Test
     void aDatabaseThatIsNone() throws IOException {
         Files.createDirectories(scenario.directory("data"));
         Path database = scenario.directory("data").resolve("unibus.db");

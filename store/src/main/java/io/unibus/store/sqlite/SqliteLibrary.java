@@ -49,10 +49,15 @@ public final class SqliteLibrary {
      * unpacks it in its own way. Does nothing once a database was opened, or if the system property {@code org.sqlite.lib.path} already names a
      * library.
      *
-     * @throws StoreUnusableException when the system does not load the unpacked library
+     * @throws StoreUnusableException when there is no library for this system, or the system does not load it
      */
     public static synchronized void unpackInto(Path directory) {
         if (isInUse || System.getProperty(LIBRARY_PATH) != null) {
+            return;
+        }
+        if (!LibraryLoaderUtil.hasNativeLib(
+                LibraryLoaderUtil.getNativeLibResourcePath(), LibraryLoaderUtil.getNativeLibName())) {
+            loadInstalled();
             return;
         }
         try {
@@ -71,6 +76,19 @@ public final class SqliteLibrary {
                     "Cannot keep SQLite's native library; a temporary copy is used: directory={} reason={}",
                     directory,
                     e.toString());
+        }
+    }
+
+    /** Loads the library that the system has installed, which is also the driver's last resort. */
+    private static void loadInstalled() {
+        try {
+            System.loadLibrary("sqlitejdbc");
+        } catch (UnsatisfiedLinkError e) {
+            throw new StoreUnusableException(
+                    "This jar contains no SQLite for " + System.getProperty("os.name") + " on "
+                            + System.getProperty("os.arch")
+                            + ". To do: run the node on Linux or macOS, with a 64-bit Java for amd64 or arm64.",
+                    e);
         }
     }
 
