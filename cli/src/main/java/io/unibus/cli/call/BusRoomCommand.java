@@ -4,7 +4,7 @@ import io.unibus.cli.options.PeerCommand;
 import io.unibus.cli.peer.MemberReference;
 import io.unibus.cli.peer.RekeyOption;
 import io.unibus.cli.peer.StderrNotices;
-import io.unibus.cli.program.Platform;
+import io.unibus.cli.program.OperatingSystem;
 import io.unibus.client.BusRoom;
 import io.unibus.client.Identity;
 import io.unibus.client.ProblemException;
@@ -54,7 +54,7 @@ public abstract class BusRoomCommand extends PeerCommand {
 
     /** Refuses a program that could not be started later. */
     protected final void requireProgram(String name) {
-        Platform.requireUnix("`" + spec.qualifiedName() + "` with a COMMAND in place of --http");
+        OperatingSystem.requireUnix("`" + spec.qualifiedName() + "` with a COMMAND in place of --http");
         if (ProcessTree.findProgram(name).isEmpty()) {
             throw new ParameterException(
                     spec.commandLine(),

@@ -1,7 +1,7 @@
 package io.unibus.cli.gateway;
 
 import io.unibus.cli.program.ChildPrograms;
-import io.unibus.cli.program.Platform;
+import io.unibus.cli.program.OperatingSystem;
 import io.unibus.cli.terminal.TerminalProbe;
 import io.unibus.cli.terminal.UserLocale;
 import io.unibus.client.internal.host.FileAccess;
@@ -30,7 +30,7 @@ public final class DesktopBrowser {
      * one. Without a terminal nothing is opened, since a script wants the link for itself.
      */
     public static boolean open(String link) {
-        Optional<String> opener = Platform.desktopOpener();
+        Optional<String> opener = OperatingSystem.desktopOpener();
         if (opener.isEmpty() || !TerminalProbe.isTerminal(TerminalProbe.OUTPUT)) {
             return false;
         }

@@ -1,7 +1,7 @@
 package io.unibus.cli.gateway;
 
 import io.unibus.cli.program.ChildPrograms;
-import io.unibus.cli.program.Platform;
+import io.unibus.cli.program.OperatingSystem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,13 +18,13 @@ import java.util.concurrent.TimeUnit;
  * @param foreground the process group that gets the signals of its terminal
  */
 record ProcessStatus(char state, String group, String cpuTime, String foreground) {
-    static final boolean HAS_PROC = Platform.isUnix() && Files.exists(Path.of("/proc/self/stat"));
+    static final boolean HAS_PROC = OperatingSystem.isUnix() && Files.exists(Path.of("/proc/self/stat"));
 
     private static final int PS_SECONDS = 5;
 
     /** Returns empty if there is no such process, or the system does not tell. */
     static Optional<ProcessStatus> of(long pid) {
-        if (!Platform.isUnix()) {
+        if (!OperatingSystem.isUnix()) {
             return Optional.empty();
         }
         return HAS_PROC ? fromProc(pid) : fromPs(pid);

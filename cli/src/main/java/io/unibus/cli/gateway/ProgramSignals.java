@@ -2,7 +2,7 @@ package io.unibus.cli.gateway;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.cli.program.ChildPrograms;
-import io.unibus.cli.program.Platform;
+import io.unibus.cli.program.OperatingSystem;
 import io.unibus.cli.terminal.ProcessSignals;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,7 +39,7 @@ final class ProgramSignals {
     static void leaveTo(ProgramProcess program) {
         if ("1".equals(System.getenv(IGNORE_VARIABLE))) {
             EXIT_CODES.keySet().forEach(name -> ProcessSignals.handle(name, () -> {}));
-        } else if (Platform.isUnix() && !program.hasDetachedGateway()) {
+        } else if (OperatingSystem.isUnix() && !program.hasDetachedGateway()) {
             startWitness().map(ProgramSignals::new).ifPresent(ProgramSignals::install);
         }
     }

@@ -4,7 +4,7 @@ import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.Peer;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
-import io.unibus.cli.program.Platform;
+import io.unibus.cli.program.OperatingSystem;
 import io.unibus.cli.program.Version;
 import io.unibus.cli.terminal.ExitHook;
 import io.unibus.client.ClientListener;
@@ -86,7 +86,7 @@ final class SocketOptions {
 
     /** Serves until a signal or the end of the command, and returns the exit code. */
     int serve(Supplier<Peer> resolve, BiFunction<Peer, ClientListener, UnibusClient> connect, PrintWriter out) {
-        Platform.requireUnix("a gateway that programs share");
+        OperatingSystem.requireUnix("a gateway that programs share");
         Duration silence = frozenAfter == null ? DEFAULT_SILENCE : frozenAfter;
         if (silence.compareTo(SHORTEST_SILENCE) < 0) {
             throw new FatalException(ExitCode.USAGE, "--frozen-after must be at least 1s");

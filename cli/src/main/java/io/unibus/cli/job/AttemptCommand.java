@@ -8,7 +8,7 @@ import io.unibus.cli.options.BaseCommand;
 import io.unibus.cli.options.TimeConverters;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
-import io.unibus.cli.program.Platform;
+import io.unibus.cli.program.OperatingSystem;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.client.CallException;
 import java.io.ByteArrayInputStream;
@@ -54,7 +54,7 @@ abstract class AttemptCommand extends BaseCommand {
     }
 
     final AttemptMessage talk(Exchange exchange) {
-        Platform.requireUnix("a script with `" + spec.qualifiedName() + "`");
+        OperatingSystem.requireUnix("a script with `" + spec.qualifiedName() + "`");
         String socket = System.getenv(AttemptSocket.VARIABLE);
         if (socket == null || socket.isEmpty()) {
             throw new ParameterException(

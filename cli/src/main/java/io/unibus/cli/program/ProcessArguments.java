@@ -26,7 +26,7 @@ public final class ProcessArguments {
         if (received.length == 1 && received[0].startsWith(ENCODED)) {
             return decode(received[0].substring(ENCODED.length()));
         }
-        if (!Platform.isUnix()) {
+        if (!OperatingSystem.isUnix()) {
             requireUnchanged(List.of(received), javaCommand(), hasUnicodeArguments());
         }
         return received;
@@ -65,7 +65,7 @@ public final class ProcessArguments {
 
     /** Returns the warning of a change that leaves no sign: Windows may put a similar letter for one that its code page lacks. */
     public static Optional<String> doubt() {
-        return Platform.isUnix() || hasUnicodeArguments() || javaCommand().contains(ENCODED)
+        return OperatingSystem.isUnix() || hasUnicodeArguments() || javaCommand().contains(ENCODED)
                 ? Optional.empty()
                 : Optional.of("Java on Windows may have removed accents from TEXT: " + ADVICE);
     }

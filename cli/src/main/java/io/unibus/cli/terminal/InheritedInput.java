@@ -1,6 +1,6 @@
 package io.unibus.cli.terminal;
 
-import io.unibus.cli.program.Platform;
+import io.unibus.cli.program.OperatingSystem;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -22,7 +22,7 @@ public final class InheritedInput {
 
     /** Returns its length if it is a file, and 0 otherwise. */
     public static long length() {
-        return !Platform.isUnix() || wasClosed() || !Files.isRegularFile(PATH)
+        return !OperatingSystem.isUnix() || wasClosed() || !Files.isRegularFile(PATH)
                 ? 0
                 : PATH.toFile().length();
     }
@@ -47,7 +47,7 @@ public final class InheritedInput {
 
     /** Returns whether it is a pipe that the parent does not read too, as the shell of a loop does. Only Linux tells that. */
     public static boolean isOwnPipe() {
-        if (!Platform.isUnix()) {
+        if (!OperatingSystem.isUnix()) {
             return false;
         }
         long parent = ProcessHandle.current().parent().map(ProcessHandle::pid).orElse(0L);
@@ -63,7 +63,7 @@ public final class InheritedInput {
     /** Returns whether the process began without it. Then the JVM's own class library has taken the free descriptor. */
     private static boolean wasClosed() {
         try {
-            return Platform.isUnix()
+            return OperatingSystem.isUnix()
                     && Files.isSameFile(PATH, Path.of(System.getProperty("java.home"), "lib", "modules"));
         } catch (IOException e) {
             return false;

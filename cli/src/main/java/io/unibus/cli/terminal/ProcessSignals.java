@@ -1,6 +1,6 @@
 package io.unibus.cli.terminal;
 
-import io.unibus.cli.program.Platform;
+import io.unibus.cli.program.OperatingSystem;
 import java.lang.reflect.Proxy;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +17,7 @@ public final class ProcessSignals {
      * @param name without SIG, like {@code HUP}
      */
     public static void handle(String name, Runnable action) {
-        if (!Platform.hasSignal(name)) {
+        if (!OperatingSystem.hasSignal(name)) {
             return;
         }
         try {

@@ -1,6 +1,6 @@
 package io.unibus.cli.terminal;
 
-import io.unibus.cli.program.Platform;
+import io.unibus.cli.program.OperatingSystem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ public final class StandardOutput {
     /** Returns whether standard output is a pipe, which fails only when its reader has enough, as {@code head} does. */
     static boolean isPipe() {
         try {
-            return Platform.isUnix() && ((int) Files.getAttribute(PATH, "unix:mode") & TYPE_BITS) == PIPE;
+            return OperatingSystem.isUnix() && ((int) Files.getAttribute(PATH, "unix:mode") & TYPE_BITS) == PIPE;
         } catch (IOException e) {
             return false;
         }

@@ -1,6 +1,6 @@
 package io.unibus.cli.terminal;
 
-import io.unibus.cli.program.Platform;
+import io.unibus.cli.program.OperatingSystem;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ public final class TerminalProbe {
     public static boolean isTerminal(int descriptor) {
         return known.computeIfAbsent(
                 descriptor,
-                unknown -> Platform.isUnix()
+                unknown -> OperatingSystem.isUnix()
                         ? probe(Path.of("/proc/self/fd"), unknown)
                         : WindowsConsole.isAt(unknown) || (unknown != ERROR && hasConsole()));
     }

@@ -1,7 +1,7 @@
 package io.unibus.cli.terminal;
 
 import io.unibus.cli.program.ChildPrograms;
-import io.unibus.cli.program.Platform;
+import io.unibus.cli.program.OperatingSystem;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ public final class WindowsConsole {
 
     /** Lets a console at standard output use UTF-8 until this process ends. Does nothing on other systems. */
     public static void useUtf8() {
-        if (!Platform.isUnix()) {
+        if (!OperatingSystem.isUnix()) {
             codePage(System.getProperties(), "stdout")
                     .filter(page -> !page.equals(UTF_8_PAGE))
                     .ifPresent(page -> {
@@ -47,7 +47,7 @@ public final class WindowsConsole {
     }
 
     private static void change(String page) {
-        Path programs = Platform.windowsDirectory().resolve("System32");
+        Path programs = OperatingSystem.windowsDirectory().resolve("System32");
         try {
             ChildPrograms.builder(programs.resolve("cmd.exe").toString(), "/d", "/c", "chcp " + page + " >NUL")
                     .directory(programs.toFile())

@@ -24,7 +24,7 @@ import io.unibus.cli.peer.SendCommand;
 import io.unibus.cli.port.PortCommand;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
-import io.unibus.cli.program.Platform;
+import io.unibus.cli.program.OperatingSystem;
 import io.unibus.cli.room.RoomCommand;
 import io.unibus.cli.sharedvalue.ValueCommand;
 import io.unibus.cli.terminal.PrintableText;
@@ -203,7 +203,7 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
         String name = named.size() > 1 ? named.get(1).getCommandName() : "";
         if (NODE_COMMANDS.contains(name) && named.stream().noneMatch(CommandLine::isUsageHelpRequested)) {
             try {
-                Platform.requireUnix("`unibus " + name + "`");
+                OperatingSystem.requireUnix("`unibus " + name + "`");
             } catch (FatalException e) {
                 throw new CommandLine.ExecutionException(named.get(1), e.getMessage(), e);
             }

@@ -2,7 +2,7 @@ package io.unibus.node.host;
 
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
-import io.unibus.cli.program.Platform;
+import io.unibus.cli.program.OperatingSystem;
 import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
 import io.unibus.embeddednats.ProcessIdentity;
@@ -142,7 +142,7 @@ public final class DataDirectory implements AutoCloseable {
      *     it cannot be used
      */
     public static DataDirectory open(Path path) {
-        Platform.requireUnix("a command on the data directory of a node");
+        OperatingSystem.requireUnix("a command on the data directory of a node");
         return open(path, HostUser.id());
     }
 
@@ -415,7 +415,7 @@ public final class DataDirectory implements AutoCloseable {
      * @throws FatalException when others can
      */
     public static void requirePrivate(Path file) throws IOException {
-        Platform.requireUnix("a command with the key of a node");
+        OperatingSystem.requireUnix("a command with the key of a node");
         requirePrivate(file, HostUser.id());
     }
 

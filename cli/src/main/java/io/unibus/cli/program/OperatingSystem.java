@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** Tells commands what the operating system offers. What differs for files is in the package of {@link HostSystem}. */
-public final class Platform {
-    private Platform() {}
+public final class OperatingSystem {
+    private OperatingSystem() {}
 
     /**
      * Returns whether there are a shell, signals, and paths such as {@code /bin} and {@code /dev}. On Windows, any user can create
