@@ -12,17 +12,9 @@ let room: ReturnType<typeof sharedRoom> | undefined;
 const teamChat = () => (room ??= sharedRoom('team.chat', { history: true }));
 
 test("the README's code is that of the examples", async () => {
-  const [first, ...others] = [...(await read('README.md')).matchAll(/```ts\n(.*?)```/gs)].map((match) => match[1]);
+  const blocks = [...(await read('README.md')).matchAll(/```ts\n(.*?)```/gs)].map((match) => match[1]);
 
-  assert.equal(first, await read('examples/answer.ts'));
-  const examples = await Promise.all(['echo', 'submit', 'sum', 'work'].map((name) => read(`examples/${name}.ts`)));
-  assert(others.length > 0);
-  const ownCode = others.filter((block) => !(block && examples.join('').includes(block)));
-  // guides.ts runs these three from the page.
-  assert.deepEqual(
-    ownCode.map((block) => block?.match(/spawnAll|ifVersion|sendSignal/)?.[0] ?? block),
-    ['spawnAll', 'ifVersion', 'sendSignal'],
-  );
+  assert.deepEqual(blocks, [await read('examples/answer.ts')]);
 });
 
 test('ask gets its answer, and Ctrl-C ends program and gateway without a word', async (t) => {

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
 import * as unibus from 'unibus';
-import { FakeJob } from 'unibus/testing';
 import { z } from 'zod';
 import { alice, directory, packageRoot, test, until } from './fixture.js';
 
@@ -79,14 +78,4 @@ test('the guides to files and large jobs', async (t) => {
   assert.equal(await run('files.md', 'keepMs', { room }), '5');
   await run('large-jobs.md', 'measure', { room, writeFile, pathToFileURL });
   assert.deepEqual([await readFile('copy.pdf', 'utf8'), await readFile('size.txt', 'utf8')], ['sales', '1000000']);
-});
-
-test('the README on children, signals, output and values', async () => {
-  const queue = await alice.createRoom('readme.flows', { flows: true });
-  const readme = '../../sdk/typescript/README.md';
-
-  assert.equal(await run(readme, 'spawnAll', { queue }), 'EBBFLOOD');
-  await run(readme, 'ifVersion', { queue });
-  assert.equal((await queue.values.get('counter'))?.json(), 1);
-  assert.equal(await run(readme, 'sendSignal', { FakeJob }), 'EBB yes');
 });
