@@ -124,6 +124,21 @@ class RestartTest(BusTest):
                 await eventually(lambda: str(logs.output).count("starting another gateway") == 2)
                 self.assertEqual(await server["report"](12), {"week": 12})
 
+    @asynchronous
+    async def test_web_server_of_the_guide_keeps_its_users_apart(self) -> None:
+        queue, _ = await self.shared_room(queue=True)
+        app = mock.Mock(state=mock.Mock(queue=queue))
+        app.get.return_value = app.post.return_value = lambda route: route
+        guide = Guide("web-servers.md", app=app, fastapi=mock.Mock(HTTPException=LookupError), logged_in_user=None)
+        chat, reply = await guide.handler("chat"), await guide.handler("reply")
+        async with queue.work("agent", unibus.in_thread(lambda job: job.text)):
+            job = await chat("secret", "anna")
+            await (await queue.job(job)).result()
+        self.assertEqual(await reply(job, "anna"), "secret")
+        for guess in job, job[:6], "0" * len(job), "?":
+            with self.assertRaisesRegex(LookupError, "404"):
+                await reply(guess, "ben")
+
 
 class WaitTest(BusTest):
     @asynchronous
