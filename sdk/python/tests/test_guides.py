@@ -18,7 +18,7 @@ import unibus
 import unibus.sync
 from tests import ROOT
 from tests.harness import HOME, BusTest, asynchronous, next_line, program, waiting
-from unibus.testing import FakeJob
+from unibus.testing import FakeJob, FakeValues
 
 
 class Guide:
@@ -164,7 +164,7 @@ class GuidesTest(BusTest):
 
     @asynchronous
     async def test_typed_values(self) -> None:
-        guide = Guide("typed-values.md", room=await self.alice.create_room(queue=True))
+        guide = Guide("jobs.md", room=await self.alice.create_room(queue=True))
         self.assertEqual(await guide.run("input=Order"), "500")
 
     @asynchronous
@@ -179,7 +179,9 @@ class FlowGuidesTest(BusTest):
     async def test_children_and_signals(self) -> None:
         guide = Guide("job-flows.md", room=await self.alice.create_room(queue=True, flows=True))
         self.assertEqual(await guide.run("def report"), "HIGH TIDE")
-        self.assertEqual(await guide.run("FakeJob"), "text more ['page[0]', 'page[1]']")
+        job = FakeJob("high tide", children={"read": "text", "page[1]": "more"})
+        job.signal("approve", "yes")
+        self.assertEqual(((await job.run(guide.variables["report"])).text, list(job.spawned)), ("text more", ["page[0]", "page[1]"]))
         result = await FakeJob('["a", "b"]', children={"page[0]": "A"}).run(await guide.handler("survey"))
         self.assertEqual(result.json(), ["A", "deadline"])
         result = await FakeJob('["de"]', children={"text[de]": "Flut"}).run(await guide.handler("publish"))
@@ -199,7 +201,9 @@ class FlowGuidesTest(BusTest):
     async def test_output(self) -> None:
         guide = Guide("job-output.md", room=await self.alice.create_room(queue=True))
         self.assertEqual(await guide.run("def write"), "high tide")
-        self.assertEqual(await guide.run("FakeJob"), "['high ', 'tide ']")
+        job = FakeJob("high tide")
+        await job.run(guide.variables["write"])
+        self.assertEqual([part.text for part in job.emitted], ["high ", "tide "])
 
     @asynchronous
     async def test_values(self) -> None:
@@ -208,7 +212,7 @@ class FlowGuidesTest(BusTest):
         self.assertEqual(await guide.run("values.list"), "small ['settings/model']")
         next_number = await guide.handler("next_number")
         self.assertCountEqual(await asyncio.gather(*(next_number(room.values) for _ in range(5))), range(1, 6))
-        self.assertEqual(await guide.run("FakeValues"), "42")
+        self.assertEqual(await next_number(FakeValues({"last-number": 41})), 42)
         await room.values.put("settings/tone", "dry")
         with self.assertRaises(InterruptedError):
             await guide.run("values.watch")

@@ -53,7 +53,7 @@ test('the guides to jobs', async () => {
   assert.equal((await room.schedules())[0]?.zone, 'Europe/Berlin');
   await assert.rejects((await room.submit('charge', '17')).result(), { code: 'bad-order' });
 
-  assert.equal(await run('typed-values.md', 'input:', { room, z }), '500');
+  assert.equal(await run('jobs.md', 'input:', { room, z }), '500');
   await run('job-steps.md', 'job.step', { room, askModel: String });
   const { id } = await room.submit('article', 'tea');
   await until(async () => (await room.job(id)).steps?.includes('cool-off') === true);
