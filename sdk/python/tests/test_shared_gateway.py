@@ -81,9 +81,12 @@ class SharedGatewayTest(Test):
             files = (await bus.create_room()).files
             stored = await files.put(content, name="report")
             hidden = folder / f".unibus-{hashlib.sha256(f'{stored.id}/report'.encode()).hexdigest()[:32]}.part"
-            for leftover in content[:600_000], content[:300_000] + bytes(100) + content[300_100:], bytes(2 << 20), content * 2:
+            damaged = content[:300_000] + bytes(100) + content[300_100:]
+            for leftover, missing in (content[:600_000], 2), (damaged, 3), (bytes(2 << 20), 4), (content * 2, 0):
                 hidden.write_bytes(leftover)
-                self.assertEqual((await files.get("report", folder / "report")).read_bytes(), content)
+                with mock.patch("unibus._wire.chunk", wraps=unibus._wire.chunk) as received:
+                    self.assertEqual((await files.get("report", folder / "report")).read_bytes(), content)
+                self.assertEqual(received.call_count, missing)
                 self.assertEqual(os.listdir(folder), ["report"])
             (folder / "other").write_text("other")
             hidden.symlink_to("other")

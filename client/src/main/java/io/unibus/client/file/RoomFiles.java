@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The files of an encrypted room. Each method blocks, and can be interrupted. A transfer goes on at another node when one fails, and
@@ -49,6 +50,15 @@ public interface RoomFiles {
 
     /** Opens a file. The stream returns only verified bytes, and throws if it cannot reach the end. The caller closes it. */
     InputStream open(String nameOrId);
+
+    /**
+     * Opens a file without the beginning that the caller has. The stream lacks exactly the pieces that {@code isKept} has accepted.
+     *
+     * @param isKept gets the signed SHA-256 of each 256 KiB in turn, until it refuses one. The default implementation asks for none
+     */
+    default InputStream open(String nameOrId, Predicate<byte[]> isKept) {
+        return open(nameOrId);
+    }
 
     /** Downloads a file like {@link #download(String, Path, FileProgress)}. */
     default Path download(String nameOrId, Path target) {

@@ -1,14 +1,19 @@
 package io.unibus.gateway.operation;
 
+import io.unibus.client.call.CallPart;
 import io.unibus.client.file.RoomFiles;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.session.Operation;
 import io.unibus.gateway.view.FileViews;
+import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.Item;
 import io.unibus.gateway.view.JsonViews;
-import java.util.concurrent.atomic.AtomicLong;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.function.UnaryOperator;
 
 /** The methods of a program at a socket, which may have other files than the gateway, and may be invisible to it. */
@@ -52,10 +57,42 @@ public final class SocketOperations {
     }
 
     private static void readFile(OpenRequest request, JsonMap params) {
-        AtomicLong offset = new AtomicLong();
-        FileOperations.read(request, params, RoomFiles::open, part -> {
+        ResumedRead read = new ResumedRead(params.text("kept").orElse(""));
+        FileOperations.read(request, params, read::open, read::view);
+    }
+
+    /** A read that leaves out the first parts of a file, as far as the program has them. Used by one thread. */
+    private static final class ResumedRead {
+        private final ByteBuffer keptHashes;
+        private long offset;
+
+        ResumedRead(String kept) {
+            try {
+                keptHashes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(kept));
+            } catch (IllegalArgumentException e) {
+                throw GatewayException.invalidParams("the field kept must be base64url");
+            }
+        }
+
+        InputStream open(RoomFiles files, String name) {
+            return files.open(name, this::skipIfKept);
+        }
+
+        private boolean skipIfKept(byte[] hash) {
+            byte[] kept = new byte[Math.min(hash.length, keptHashes.remaining())];
+            keptHashes.get(kept);
+            if (!Arrays.equals(hash, kept)) {
+                return false;
+            }
+            offset += FileOperations.PART_BYTES;
+            return true;
+        }
+
+        Item view(CallPart part) {
             Item plain = JsonViews.part(part);
-            return new Item(plain.value().with("offset", offset.getAndAdd(plain.bytes())), plain.bytes());
-        });
+            Item placed = new Item(plain.value().with("offset", offset), plain.bytes());
+            offset += plain.bytes();
+            return placed;
+        }
     }
 }

@@ -39,9 +39,12 @@ record ChunkIndex(byte[] hashes) {
         return Sha256Digest.of(hashes);
     }
 
-    boolean matches(int chunk, byte[] plain) {
+    byte[] hashOf(int chunk) {
         int from = chunk * FileDescriptor.HASH_BYTES;
-        return MessageDigest.isEqual(
-                Sha256Digest.of(plain), Arrays.copyOfRange(hashes, from, from + FileDescriptor.HASH_BYTES));
+        return Arrays.copyOfRange(hashes, from, from + FileDescriptor.HASH_BYTES);
+    }
+
+    boolean matches(int chunk, byte[] plain) {
+        return MessageDigest.isEqual(Sha256Digest.of(plain), hashOf(chunk));
     }
 }

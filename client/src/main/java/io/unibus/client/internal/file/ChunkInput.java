@@ -12,9 +12,9 @@ final class ChunkInput extends InputStream {
     private final ChunkReader chunks;
     private ByteBuffer current = ByteBuffer.allocate(0);
 
-    ChunkInput(FileTransfer transfer, FileSeals.Opened file) {
+    ChunkInput(FileTransfer transfer, ChunkReader chunks) {
         this.transfer = transfer;
-        this.chunks = new ChunkReader(transfer, file);
+        this.chunks = chunks;
     }
 
     private boolean fill() throws IOException {

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.security.MessageDigest;
 import java.util.Optional;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 
 /** Fetches the chunks of a file ahead of their use, and returns only what the sender has signed. Used by one thread. */
 final class ChunkReader {
@@ -47,6 +48,13 @@ final class ChunkReader {
             progress.accept(length);
         }
         return length;
+    }
+
+    /** Skips the first chunks as far as a test accepts their hashes. Call it before {@link #next}. */
+    void skipWhile(Predicate<byte[]> isKept) {
+        while (requested < descriptor.contentChunks() && isKept.test(index.hashOf(requested))) {
+            requested++;
+        }
     }
 
     /** Returns the next chunk; empty after the last one. */

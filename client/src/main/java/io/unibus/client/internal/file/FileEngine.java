@@ -32,6 +32,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** The files of one room, for the program and for the room's queue. Thread-safe; closed by its room. */
@@ -163,8 +164,15 @@ public final class FileEngine implements RoomFiles, HeldFiles {
 
     @Override
     public InputStream open(String nameOrId) {
+        return open(nameOrId, hash -> false);
+    }
+
+    @Override
+    public InputStream open(String nameOrId, Predicate<byte[]> isKept) {
         FileTransfer transfer = new FileTransfer(room, TIMEOUT);
-        return new ChunkInput(transfer, resolve(transfer, nameOrId));
+        ChunkReader chunks = new ChunkReader(transfer, resolve(transfer, nameOrId));
+        chunks.skipWhile(isKept);
+        return new ChunkInput(transfer, chunks);
     }
 
     @Override
@@ -174,7 +182,7 @@ public final class FileEngine implements RoomFiles, HeldFiles {
         if (opened.file().size() != size) {
             throw FileProblems.damaged(opened.id(), "its job states another size");
         }
-        return new ChunkInput(transfer, opened);
+        return new ChunkInput(transfer, new ChunkReader(transfer, opened));
     }
 
     @Override
