@@ -15,6 +15,8 @@ module io.unibus.protocol {
             io.unibus.client;
     exports io.unibus.protocol.internal.queue to
             io.unibus.client;
+    exports io.unibus.protocol.internal.text to
+            io.unibus.client;
     exports io.unibus.protocol.internal.time to
             io.unibus.client;
     exports io.unibus.protocol.digest to

@@ -2,8 +2,8 @@ package io.unibus.client;
 
 import io.unibus.client.internal.host.FileAccess;
 import io.unibus.client.internal.state.DurableFiles;
-import io.unibus.client.internal.text.SavedText;
 import io.unibus.protocol.NKeyText;
+import io.unibus.protocol.internal.text.SavedText;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;

@@ -6,7 +6,7 @@ import io.unibus.client.internal.profile.ProfileLine;
 import io.unibus.client.internal.profile.ProfilePlaces;
 import io.unibus.client.internal.profile.ProfileText;
 import io.unibus.client.internal.runtime.ClientLog;
-import io.unibus.client.internal.text.UnclearTextException;
+import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

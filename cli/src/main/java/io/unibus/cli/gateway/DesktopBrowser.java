@@ -5,7 +5,7 @@ import io.unibus.cli.program.OperatingSystem;
 import io.unibus.cli.terminal.TerminalProbe;
 import io.unibus.cli.terminal.UserLocale;
 import io.unibus.client.internal.host.FileAccess;
-import io.unibus.client.internal.text.TypedPath;
+import io.unibus.client.internal.host.TypedPath;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;

@@ -3,7 +3,7 @@ package io.unibus.cli.options;
 import io.unibus.client.Identity;
 import io.unibus.client.Profile;
 import io.unibus.client.StateDirectory;
-import io.unibus.client.internal.text.EmptyVariable;
+import io.unibus.client.internal.host.EmptyVariable;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;

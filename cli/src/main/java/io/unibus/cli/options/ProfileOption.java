@@ -3,7 +3,7 @@ package io.unibus.cli.options;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.client.Profile;
-import io.unibus.client.internal.text.TypedPath;
+import io.unibus.client.internal.host.TypedPath;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.unibus.cli.trust;
 
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
-import io.unibus.client.internal.text.SavedCertificates;
+import io.unibus.client.internal.host.SavedCertificates;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.NoSuchFileException;

@@ -1,9 +1,9 @@
 package io.unibus.cli.value;
 
-import io.unibus.client.internal.text.SavedText;
-import io.unibus.client.internal.text.Setting;
-import io.unibus.client.internal.text.TypedPath;
-import io.unibus.client.internal.text.UnclearTextException;
+import io.unibus.client.internal.host.TypedPath;
+import io.unibus.protocol.internal.text.SavedText;
+import io.unibus.protocol.internal.text.Setting;
+import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.File;
 import java.util.Map;
 import java.util.Optional;

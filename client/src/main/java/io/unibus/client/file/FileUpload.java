@@ -1,6 +1,6 @@
 package io.unibus.client.file;
 
-import io.unibus.client.internal.text.LocalFiles;
+import io.unibus.client.internal.host.LocalFiles;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.internal.file.FileReservation;

@@ -2,7 +2,7 @@ package io.unibus.client.job;
 
 import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
-import io.unibus.client.internal.text.LocalFiles;
+import io.unibus.client.internal.host.LocalFiles;
 import io.unibus.protocol.frame.MessageType;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.unibus.node.config;
 
 import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
-import io.unibus.client.internal.text.SavedText;
+import io.unibus.protocol.internal.text.SavedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;

@@ -1,6 +1,5 @@
 package io.unibus.node.config;
 
-import io.unibus.client.internal.text.SavedText;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.MalformedException;
 import java.io.IOException;
@@ -41,7 +40,7 @@ public final class FeatureFlags {
 
     /** @throws MalformedException when the file is not JSON, or names an unknown flag or state */
     static FeatureFlags read(Path file) throws IOException {
-        return parse(SavedText.read(file, MAX_BYTES).getBytes(StandardCharsets.UTF_8));
+        return parse(TextFile.read(file, MAX_BYTES).getBytes(StandardCharsets.UTF_8));
     }
 
     public Optional<Declared> get(FeatureFlag flag) {

@@ -2,7 +2,7 @@ package io.unibus.node.config;
 
 import io.unibus.cli.value.ByteSize;
 import io.unibus.cli.value.TypedDuration;
-import io.unibus.client.internal.text.TypedPath;
+import io.unibus.client.internal.host.TypedPath;
 import io.unibus.embeddednats.DebugMode;
 import io.unibus.embeddednats.HostPort;
 import io.unibus.node.host.HostNames;

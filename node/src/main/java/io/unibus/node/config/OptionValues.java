@@ -1,10 +1,9 @@
 package io.unibus.node.config;
 
 import io.unibus.cli.value.GivenPath;
-import io.unibus.client.internal.text.SavedText;
-import io.unibus.client.internal.text.Setting;
-import io.unibus.client.internal.text.SettingLines;
-import io.unibus.client.internal.text.UnclearTextException;
+import io.unibus.protocol.internal.text.Setting;
+import io.unibus.protocol.internal.text.SettingLines;
+import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -193,7 +192,7 @@ public final class OptionValues {
     }
 
     private static Collection<Setting> settingsIn(Path file) throws IOException {
-        return SettingLines.parse(SavedText.read(file, MAX_FILE_BYTES)).values();
+        return SettingLines.parse(TextFile.read(file, MAX_FILE_BYTES)).values();
     }
 
     private void addSetting(String file, Setting setting) {

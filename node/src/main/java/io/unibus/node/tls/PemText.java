@@ -1,6 +1,6 @@
 package io.unibus.node.tls;
 
-import io.unibus.client.internal.text.SavedText;
+import io.unibus.protocol.internal.text.SavedText;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;

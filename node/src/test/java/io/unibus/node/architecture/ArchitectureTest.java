@@ -176,7 +176,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.unibus.client.internal..")
                         .and(resideOutsideOfPackage(
-                                "io.unibus.client.internal.(host|http|invitation|state|text|token)")))
+                                "io.unibus.client.internal.(host|http|invitation|state|token)")))
                 .because("they read the same files and invitations, but use the bus as any program does")
                 .check(unibus);
     }

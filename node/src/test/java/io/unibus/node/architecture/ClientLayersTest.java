@@ -26,7 +26,6 @@ final class ClientLayersTest {
     /** The packages below {@code internal}. Each may use only those before it. */
     private static final List<String> LAYERS = List.of(
             "host",
-            "text",
             "runtime",
             "codec.binary",
             "queue.record",

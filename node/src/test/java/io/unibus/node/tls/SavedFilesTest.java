@@ -8,7 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.Identity;
-import io.unibus.client.internal.text.SavedCertificates;
+import io.unibus.client.internal.host.SavedCertificates;
 import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.config.BearerToken;
 import io.unibus.node.config.BusAuth;

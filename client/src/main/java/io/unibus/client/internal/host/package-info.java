@@ -1,4 +1,7 @@
-/** The differences between operating systems that matter to a peer: names of files, renaming, and who may read a file. */
+/**
+ * The files and variables of this host, for the library, the commands and the node: typed paths, saved certificates, and how
+ * operating systems differ in names, renaming, and who may read a file.
+ */
 @NullMarked
 package io.unibus.client.internal.host;
 

@@ -1,6 +1,6 @@
 package io.unibus.client.internal.http;
 
-import io.unibus.client.internal.text.SavedCertificates;
+import io.unibus.client.internal.host.SavedCertificates;
 import io.unibus.protocol.MalformedException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

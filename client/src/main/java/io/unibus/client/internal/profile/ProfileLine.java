@@ -1,7 +1,7 @@
 package io.unibus.client.internal.profile;
 
-import io.unibus.client.internal.text.SavedText;
-import io.unibus.client.internal.text.UnclearTextException;
+import io.unibus.protocol.internal.text.SavedText;
+import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,14 +2,14 @@ package io.unibus.client.internal.profile;
 
 import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
+import io.unibus.client.internal.host.EmptyVariable;
 import io.unibus.client.internal.host.FileAccess;
 import io.unibus.client.internal.host.HostSystem;
+import io.unibus.client.internal.host.TypedPath;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.state.DurableFiles;
-import io.unibus.client.internal.text.EmptyVariable;
-import io.unibus.client.internal.text.SavedText;
-import io.unibus.client.internal.text.TypedPath;
-import io.unibus.client.internal.text.UnclearTextException;
+import io.unibus.protocol.internal.text.SavedText;
+import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;

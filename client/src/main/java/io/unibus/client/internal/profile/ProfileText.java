@@ -1,10 +1,10 @@
 package io.unibus.client.internal.profile;
 
-import io.unibus.client.internal.text.SavedText;
-import io.unibus.client.internal.text.Setting;
-import io.unibus.client.internal.text.SettingLines;
-import io.unibus.client.internal.text.TypedUrl;
-import io.unibus.client.internal.text.UnclearTextException;
+import io.unibus.protocol.internal.text.SavedText;
+import io.unibus.protocol.internal.text.Setting;
+import io.unibus.protocol.internal.text.SettingLines;
+import io.unibus.protocol.internal.text.TypedUrl;
+import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.ByteArrayInputStream;
 import java.net.URI;
 import java.net.URISyntaxException;

@@ -1,11 +1,8 @@
-package io.unibus.client.internal.text;
+package io.unibus.protocol.internal.text;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,13 +25,6 @@ public final class SavedText {
     private static final String PASTED_SPACES = "\u00a0\u202f\u200b\u2060\ufeff";
 
     private SavedText() {}
-
-    /** Reads a file or a pipe, as {@link #decode} does its bytes. */
-    public static String read(Path file, int mostBytes) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return decode(in.readNBytes(mostBytes + 1), mostBytes);
-        }
-    }
 
     /**
      * Returns the text, with {@code \n} as its only line end, and overwrites the bytes, which may be a secret.

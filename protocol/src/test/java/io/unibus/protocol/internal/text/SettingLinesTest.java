@@ -1,4 +1,4 @@
-package io.unibus.client.internal.text;
+package io.unibus.protocol.internal.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;

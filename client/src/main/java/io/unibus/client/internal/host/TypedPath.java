@@ -1,5 +1,6 @@
-package io.unibus.client.internal.text;
+package io.unibus.client.internal.host;
 
+import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Map;

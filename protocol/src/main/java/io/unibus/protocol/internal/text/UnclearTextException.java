@@ -1,4 +1,4 @@
-package io.unibus.client.internal.text;
+package io.unibus.protocol.internal.text;
 
 import java.io.IOException;
 
@@ -8,7 +8,7 @@ public final class UnclearTextException extends IOException {
 
     private final String reason;
 
-    UnclearTextException(String reason) {
+    public UnclearTextException(String reason) {
         super(reason);
         this.reason = reason;
     }

@@ -1,5 +1,6 @@
-package io.unibus.client.internal.text;
+package io.unibus.client.internal.host;
 
+import io.unibus.protocol.internal.text.SavedText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package io.unibus.client.internal.text;
+package io.unibus.client.internal.host;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package io.unibus.client.internal.text;
+package io.unibus.protocol.internal.text;
 
 import java.io.IOException;
 import java.io.StringReader;

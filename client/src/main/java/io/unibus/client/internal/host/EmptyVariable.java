@@ -1,4 +1,4 @@
-package io.unibus.client.internal.text;
+package io.unibus.client.internal.host;
 
 import java.util.List;
 import java.util.Map;
