@@ -213,7 +213,8 @@ final class CallPromisesTest {
     void suspendedIdempotentCallIsRepeatedEvenAtTheSameInstance(boolean waits) {
         var unused = serveSuspended(ofSeconds(100));
 
-        assertThat(outcome(begin(WORK.text("?").idempotent().waitForWorker(waits).timeout(ofSeconds(3)))))
+        assertThat(outcome(
+                        begin(WORK.text("?").idempotent().waitForWorker(waits).timeout(ofSeconds(3)))))
                 .isEqualTo("bob?");
         assertThat(runs).hasSize(2);
         assertThat(threads.blocked()).isZero();

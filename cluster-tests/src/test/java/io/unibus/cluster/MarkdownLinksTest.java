@@ -17,7 +17,8 @@ final class MarkdownLinksTest {
 
     @Test
     void allLinksResolve() throws IOException {
-        assertThat(MarkdownPage.pagesIn(ROOT)).contains(ROOT.resolve("README.md"), ROOT.resolve("docs/internals/adr/README.md"));
+        assertThat(MarkdownPage.pagesIn(ROOT))
+                .contains(ROOT.resolve("README.md"), ROOT.resolve("docs/internals/adr/README.md"));
         assertThat(MarkdownPage.deadLinksBelow(ROOT)).isEmpty();
     }
 

@@ -61,7 +61,9 @@ public final class GatewayDescription {
             } else if (!line.isEmpty() && !line.startsWith("#")) {
                 Line head = Line.parse("", line);
                 String section = (head.keyword() + " " + head.text()).strip();
-                assertThat(description.heads.put(section, head)).as("an earlier %s", section).isNull();
+                assertThat(description.heads.put(section, head))
+                        .as("an earlier %s", section)
+                        .isNull();
                 body = new ArrayList<>();
                 description.bodies.put(section, body);
             }
@@ -124,7 +126,8 @@ public final class GatewayDescription {
             String[] words = cut(line.text(), " ");
             if (words[1].isEmpty()) {
                 Field param = param(section, words[0]);
-                queries.add(new Query(line, words[0], param.isOptional(), param.alternatives().get(0)));
+                queries.add(new Query(
+                        line, words[0], param.isOptional(), param.alternatives().get(0)));
             } else {
                 queries.add(new Query(line, words[0], true, words[1]));
             }

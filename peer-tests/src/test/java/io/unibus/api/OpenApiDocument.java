@@ -62,7 +62,9 @@ final class OpenApiDocument {
         ObjectNode operation = root.withObject("/paths")
                 .withObjectProperty(words[1])
                 .withObjectProperty(words[0].toLowerCase(Locale.ROOT));
-        assertThat(operation.isEmpty()).as("%s needs a route of its own", section).isTrue();
+        assertThat(operation.isEmpty())
+                .as("%s needs a route of its own", section)
+                .isTrue();
         operation.put("operationId", name).put("summary", summary);
         for (String parameter : addParameters(section, words[1])) {
             operation.withArrayProperty("parameters").addObject().put("$ref", "#/components/parameters/" + parameter);
@@ -83,13 +85,16 @@ final class OpenApiDocument {
         List<String> keys = new ArrayList<>();
         for (String segment : path.split("/", -1)) {
             if (segment.startsWith("{")) {
-                String name = description.param(section, segment.replaceAll("[{}]", "")).name();
+                String name = description
+                        .param(section, segment.replaceAll("[{}]", ""))
+                        .name();
                 keys.add(share(name, parameter(name, "path", true, "string"), ""));
             }
         }
         for (Query query : description.queries(section)) {
             ObjectNode parameter = parameter(query.name(), "query", !query.isOptional(), query.type());
-            keys.add(share(query.line().aliasOr(query.name()), parameter, query.line().remark()));
+            keys.add(share(
+                    query.line().aliasOr(query.name()), parameter, query.line().remark()));
         }
         if (description.lines(section, "param").contains("...start")) {
             keys.add("Last-Event-ID");
@@ -108,7 +113,8 @@ final class OpenApiDocument {
     /** Stores a parameter under a key, which it returns. Without a remark, it keeps that of an earlier use. */
     private String share(String key, ObjectNode parameter, String remark) {
         ObjectNode parameters = root.withObject("/components/parameters");
-        String text = remark.isEmpty() ? parameters.path(key).path("description").asString("") : remark;
+        String text =
+                remark.isEmpty() ? parameters.path(key).path("description").asString("") : remark;
         if (!text.isEmpty()) {
             parameter.put("description", text);
         }
@@ -133,7 +139,8 @@ final class OpenApiDocument {
     }
 
     private ObjectNode schema(String section, String keyword, List<Field> fields) {
-        return schemas.refer(fields.isEmpty() ? "Empty" : description.only(section, keyword).text(), fields);
+        return schemas.refer(
+                fields.isEmpty() ? "Empty" : description.only(section, keyword).text(), fields);
     }
 
     private void addErrorCodes() {
@@ -141,7 +148,8 @@ final class OpenApiDocument {
         for (String keyword : List.of("code", "call", "http")) {
             for (String line : description.lines("errors", keyword)) {
                 String[] words = line.split(" ", -1);
-                byStatus.computeIfAbsent(words[words.length - 1], status -> new TreeSet<>()).add(words[0]);
+                byStatus.computeIfAbsent(words[words.length - 1], status -> new TreeSet<>())
+                        .add(words[0]);
             }
         }
         root.withObject("/components/responses/Problem").set("x-codes", YAML.valueToTree(byStatus));

@@ -65,7 +65,9 @@ public final class ProcessArguments {
 
     /** Returns the warning of a change that leaves no sign: Windows may put a similar letter for one that its code page lacks. */
     public static Optional<String> doubt() {
-        return OperatingSystem.isUnix() || hasUnicodeArguments() || javaCommand().contains(ENCODED)
+        return OperatingSystem.isUnix()
+                        || hasUnicodeArguments()
+                        || javaCommand().contains(ENCODED)
                 ? Optional.empty()
                 : Optional.of("Java on Windows may have removed accents from TEXT: " + ADVICE);
     }

@@ -73,8 +73,8 @@ final class RequestParams {
             String name = decode(parts[0]);
             Route.QueryType type = route.query().get(name);
             if (type == null) {
-                throw GatewayException.invalidParams(
-                        "the query has an unknown name; this route takes " + route.query().keySet());
+                throw GatewayException.invalidParams("the query has an unknown name; this route takes "
+                        + route.query().keySet());
             }
             String value = parts.length == 1 ? "" : decode(parts[1]);
             params = name.equals("header") ? addHeader(params, value) : add(params, name, type, value);

@@ -175,8 +175,7 @@ class ArchitectureTest {
                 .resideInAPackage("io.unibus.(node|cli)..")
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.unibus.client.internal..")
-                        .and(resideOutsideOfPackage(
-                                "io.unibus.client.internal.(host|http|invitation|state|token)")))
+                        .and(resideOutsideOfPackage("io.unibus.client.internal.(host|http|invitation|state|token)")))
                 .because("they read the same files and invitations, but use the bus as any program does")
                 .check(unibus);
     }

@@ -19,8 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the imports in the sources. The other rules read class files, which do not show an import for Javadoc. */
 final class SourceImportsTest {
-    private static final Pattern IMPORT =
-            Pattern.compile("\\nimport (?:static )?(io\\.unibus[a-z0-9.]*)\\.[A-Z]");
+    private static final Pattern IMPORT = Pattern.compile("\\nimport (?:static )?(io\\.unibus[a-z0-9.]*)\\.[A-Z]");
 
     /** The client is left out, since its public types and its internal packages use each other. */
     @ParameterizedTest
@@ -47,7 +46,8 @@ final class SourceImportsTest {
     private static Map<String, Set<String>> importsByPackage(Path root) throws IOException {
         Map<String, Set<String>> imports = new TreeMap<>();
         try (Stream<Path> files = Files.walk(root)) {
-            for (Path file : files.filter(one -> one.toString().endsWith(".java")).toList()) {
+            for (Path file :
+                    files.filter(one -> one.toString().endsWith(".java")).toList()) {
                 String user = String.valueOf(root.relativize(file).getParent()).replace(File.separatorChar, '.');
                 IMPORT.matcher(Files.readString(file))
                         .results()

@@ -47,8 +47,7 @@ final class QueueSearch {
         Optional<LedgerJob> job =
                 digits.length() == BinaryId.DIGITS ? find(BinaryId.parse(digits)) : findByPrefix(digits);
         synchronized (live) {
-            return job.filter(views::isKept)
-                    .map(found -> handles.create(found, false));
+            return job.filter(views::isKept).map(found -> handles.create(found, false));
         }
     }
 

@@ -39,7 +39,8 @@ public final class QueueSpace {
 
     /** Returns whether something fits that pins a frame. One that is pinned already costs nothing. */
     boolean fits(int share, int added, long position, int charge) {
-        return fits(share, added) && (pins.containsKey(position) || pinned + charge <= sizes.budget() * share / QueueShares.WHOLE);
+        return fits(share, added)
+                && (pins.containsKey(position) || pinned + charge <= sizes.budget() * share / QueueShares.WHOLE);
     }
 
     /** Returns whether steps stay within a share of the limits. This is advice for workers, and no rule of the ledger. */
@@ -101,6 +102,8 @@ public final class QueueSpace {
 
     /** Returns the used share of the space for jobs. */
     public double fullness() {
-        return Math.max((double) pinned / sizes.budget(), (double) weight / sizes.stateBytes()) * QueueShares.WHOLE / QueueShares.FOR_JOBS;
+        return Math.max((double) pinned / sizes.budget(), (double) weight / sizes.stateBytes())
+                * QueueShares.WHOLE
+                / QueueShares.FOR_JOBS;
     }
 }

@@ -58,7 +58,9 @@ final class ChildSpace {
     /** Returns whether a job may add children now. */
     boolean admits(LedgerJob parent, Claim claim, boolean isOneChild) {
         synchronized (live) {
-            int share = isOneChild && parent.flow().openChildren() == 0 ? QueueShares.ONLY_CHILD : QueueShares.OLDEST_FAMILY;
+            int share = isOneChild && parent.flow().openChildren() == 0
+                    ? QueueShares.ONLY_CHILD
+                    : QueueShares.OLDEST_FAMILY;
             return fits(QueueShares.ANY_FAMILY, claim) || (fits(share, claim) && leads(parent));
         }
     }
