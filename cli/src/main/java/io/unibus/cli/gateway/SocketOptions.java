@@ -136,8 +136,9 @@ final class SocketOptions {
     }
 
     /** Returns {@code TMPDIR} if a socket can be made below it, and otherwise Java's temporary directory. */
-    private static Path temporaryParent() {
+    private Path temporaryParent() {
         return Optional.ofNullable(System.getenv("TMPDIR"))
+                .filter(name -> group == null) // often only its owner may enter it
                 .filter(name -> name.getBytes(StandardCharsets.UTF_8).length <= MAX_PARENT_BYTES)
                 .map(File::new)
                 .filter(directory -> directory.isAbsolute() && directory.isDirectory() && directory.canWrite())
