@@ -112,14 +112,14 @@ public final class RoomOutbox {
         String why = "for " + BLOCK_LIMIT.toSeconds() + " s";
         long deadline = System.nanoTime() + BLOCK_LIMIT.toNanos();
         try {
-            while (closed.isEmpty() && blocked.contains(message) && deadline - System.nanoTime() > 0) {
+            while (closed.isEmpty() && isBlocked(message) && deadline - System.nanoTime() > 0) {
                 TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             why = "and the thread that waited was interrupted";
         }
-        if (blocked.remove(message)) {
+        if (blocked.removeIf(other -> other.receipt().equals(message.receipt()))) {
             throwIfClosed();
             acceptBlocked();
             if (!hasSpaceFor(message)) {
@@ -127,6 +127,11 @@ public final class RoomOutbox {
             }
             accept(message);
         }
+    }
+
+    /** Finds a message by its receipt, since comparing the messages could read their whole payloads. */
+    private boolean isBlocked(PendingMessage message) {
+        return blocked.stream().anyMatch(other -> other.receipt().equals(message.receipt()));
     }
 
     /** Accepts messages on behalf of their publishers, so that later ones need not wait until those threads have woken. */
