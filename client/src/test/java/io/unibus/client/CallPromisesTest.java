@@ -220,6 +220,21 @@ final class CallPromisesTest {
         assertThat(threads.blocked()).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({"10, done", "100, peer-lost"})
+    void callThatSuspendsEachHandlerIsRepeatedOnce(int pause, String expected) {
+        var unused = bob.in(room).serve("work", call -> {
+            runs.add("bob");
+            call.setSuspended(true);
+            time.pass(ofSeconds(pause));
+            call.setSuspended(false);
+            call.reply("done");
+        });
+
+        assertThat(outcome(begin(WORK.idempotent().waitForWorker(true)))).isEqualTo(expected);
+        assertThat(runs).hasSize(2);
+    }
+
     @Test
     void suspendedIdempotentCallStaysWhileNobodyOffersItsService() {
         ServiceHandle service = serveSuspended(ofSeconds(20));

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -142,7 +143,7 @@ public final class CallRequest {
      * Groups take turns, and each has its own order and its own limit of waiting calls. The name stays in this client.
      */
     public CallRequest waitingGroup(String name) {
-        return with(next -> next.waitingGroup = name);
+        return with(next -> next.waitingGroup = Objects.requireNonNull(name, "name"));
     }
 
     /** Returns the name of the group in which the call waits, which is empty by default. */

@@ -190,8 +190,8 @@ final class CallChannel {
                 receiveForNoCall(id, message, now);
             } else if (!(message instanceof CallMessage.Suspended)) {
                 place.side.receive(message, now);
-            } else if (place.side instanceof CallerSide call && owner.hasWorkerFor(call)) {
-                call.leaveSuspended();
+            } else if (place.side instanceof CallerSide call) {
+                call.suspended(owner.hasWorkerFor(call));
             }
         }
     }

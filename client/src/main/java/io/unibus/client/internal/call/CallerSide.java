@@ -57,6 +57,8 @@ final class CallerSide extends CallSide {
 
     private boolean wasDenied;
     private int attempts;
+    private int suspendedAttempt = -1;
+    private int suspensions;
     private int openings;
     private long firstFrame;
     private State state = State.SEEKING;
@@ -225,8 +227,12 @@ final class CallerSide extends CallSide {
     }
 
     /** Leaves a handler that stands still, if the call may run twice. Its instance may have other handlers, so it can get the call again. */
-    void leaveSuspended() {
-        if (mayRepeat()) {
+    void suspended(boolean hasAlternative) {
+        if (suspendedAttempt != attempts) {
+            suspendedAttempt = attempts;
+            suspensions++;
+        }
+        if (hasAlternative && mayRepeat()) {
             seeksUntil = clock.now() + SILENCE_LIMIT;
             setback = Optional.of(workerLost());
             detach(call -> Optional.of(new CallMessage.Cancel(call, CallException.PEER_LOST)));
@@ -250,7 +256,9 @@ final class CallerSide extends CallSide {
     @Override
     void lost() {
         CallException error = workerLost();
-        worker.ifPresent(instance -> instance.suspect(true));
+        if (suspendedAttempt != attempts) { // or only one handler is silent
+            worker.ifPresent(instance -> instance.suspect(true));
+        }
         if (openings == 0 && waits()) {
             detach(call -> Optional.empty());
             seekAgain();
@@ -264,8 +272,9 @@ final class CallerSide extends CallSide {
         }
     }
 
+    /** Returns false also after a second handler has stood still: the call itself may block them, one after another. */
     private boolean mayRepeat() {
-        return request.isIdempotent() && out.canRestart() && (reply.isPresent() || !in.wasRead());
+        return request.isIdempotent() && suspensions < 2 && out.canRestart() && (reply.isPresent() || !in.wasRead());
     }
 
     private void moveOn(CallException error) {
