@@ -1,5 +1,6 @@
 """Writes the small wheel, and the bundles: a tarball, a wheel and an npm package that contain the jar and a Java runtime.
 
+Each package gets the manual. The output also gets the small npm package with that addition, the manual itself, and a README.
 With a JDK for Windows, it writes only the bundled wheel and npm package. That works on each system.
 """
 
@@ -15,6 +16,7 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from manual import copy_manual
 from platform_tag import platform_tag, windows_cpu
 
 _HERE = Path(__file__).resolve().parent
@@ -52,14 +54,25 @@ def main() -> None:
         work = Path(directory)
         home, npm = _unpack(args.tarball, work / "tarball"), _unpack(args.npm, work / "npm")
         link_runtime(args.jdk, work / "runtime", args.linker)
-        (_bundle_for_windows if _is_for_windows(args.jdk) else _bundle_for_posix)(work, home, npm, args.output)
+        copy_manual(home, npm)
+        if _is_for_windows(args.jdk):
+            _bundle_for_windows(work, home, npm, args.output)
+        else:
+            _pack(npm, args.output / args.npm.name)
+            _write_portable_files(work, home, args.output)
+            _bundle_for_posix(work, home, npm, args.output)
+
+
+def _write_portable_files(work: Path, home: Path, output: Path) -> None:
+    _build_wheel(_copy_python_source(home, work / "small"), output)
+    copy_manual(home, output)
+    shutil.copyfile(_HERE / "README.md.in", output / "README.md")
 
 
 def _bundle_for_posix(work: Path, home: Path, npm: Path, output: Path) -> None:
-    _build_wheel(_copy_python_source(work / "small"), output)
     record_cache(home, work / "runtime")
     shutil.copytree(work / "runtime", home / "runtime")  # resolves the links among its licences, which npm would drop
-    wheel = _copy_python_source(work / "wheel")
+    wheel = _copy_python_source(home, work / "wheel")
     _copy(home, ["bin/unibus"], wheel / "src/unibus_bundle")
     tag = platform_tag(home / "runtime", home / "lib/unibus.jar")
     with ThreadPoolExecutor() as pool:
@@ -78,7 +91,7 @@ def _bundle_for_windows(work: Path, home: Path, npm: Path, output: Path) -> None
     shutil.copytree(work / "runtime", home / "runtime", copy_function=shutil.copyfile)  # Windows cannot delete read-only files
     shutil.copy(_WINDOWS_SOURCE / "java.options", home / "lib")
     cpu = windows_cpu(java)
-    _bundle_wheel(home, _copy_python_source(work / "wheel"), _WINDOWS_SOURCE / "command.py", f"win_{cpu}", output)
+    _bundle_wheel(home, _copy_python_source(home, work / "wheel"), _WINDOWS_SOURCE / "command.py", f"win_{cpu}", output)
     _bundle_npm(home, npm, _WINDOWS_SOURCE / "unibus.mjs", "win32", {"amd64": "x64"}.get(cpu, cpu), output)
 
 
@@ -113,8 +126,9 @@ def record_cache(home: Path, runtime: Path) -> None:
             file.unlink()
 
 
-def _copy_python_source(project: Path) -> Path:
+def _copy_python_source(home: Path, project: Path) -> Path:
     _copy(_PYTHON_SOURCE, ["pyproject.toml", "README.md", "LICENSE", "src/unibus"], project)
+    copy_manual(home, project / "src/unibus")
     return project
 
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -41,6 +42,7 @@ final class BundlesIT {
         withoutJava(project, "python -m pip install --no-index --find-links . --target site unibus");
         withoutJava(project, "npm install --offline --no-audit --prefix . ./unibus-*.tgz");
 
+        assertEachPackageHasTheManual(project);
         assertThat(withoutJava(project, "python bot.py")).contains("pong");
         String smoke = "python '" + Unibus.root().resolve("packaging/smoke/smoke.py") + "'";
         assertThat(withoutJava(project, "PATH=$PWD/site/bin:$PATH " + smoke)).contains("ok blocking", "ok port");
@@ -52,6 +54,21 @@ final class BundlesIT {
             assertThat(withoutJava(
                             project, "UNIBUS_JAVA_OPTS=-Xlog:class+load " + command + " version | grep cli.Main"))
                     .contains("Main source: " + source);
+        }
+    }
+
+    private void assertEachPackageHasTheManual(Path project) throws IOException {
+        withoutJava(project, "python -m zipfile --extract unibus-*-any.whl small && tar -xzf small.tgz -C small");
+
+        assertThat(MarkdownPage.read(project.resolve("README.md")).deadLinks()).isEmpty();
+        for (String parent : List.of(".", "site/unibus", "node_modules/unibus", "small/unibus", "small/package")) {
+            Path manual = project.resolve(parent).resolve("docs");
+            assertThat(List.of(
+                            "guides/agents.md",
+                            "source/sdk/python/examples/answer.py",
+                            "source/sdk/typescript/examples/ask.ts"))
+                    .allSatisfy(file -> assertThat(manual.resolve(file)).isRegularFile());
+            assertThat(MarkdownPage.deadLinksBelow(manual)).as(parent).isEmpty();
         }
     }
 

@@ -22,7 +22,7 @@ final class MarkdownLinksTest {
         assertThat(MarkdownPage.deadLinksBelow(ROOT)).isEmpty();
     }
 
-    /** Tests the only page of the wheel and of the npm package. It names other files by their paths instead. */
+    /** Tests the page that pip and npm show apart from the manual. It names other files by their paths. */
     @ParameterizedTest
     @ValueSource(strings = {"python", "typescript"})
     void readmeOfAPackageStandsAlone(String language, @TempDir Path directory) throws IOException {
