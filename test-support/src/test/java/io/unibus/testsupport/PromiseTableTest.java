@@ -21,12 +21,14 @@ final class PromiseTableTest {
     private static final Pattern LINK_TEXT = Pattern.compile("\\[[^\\]]+](?=\\()");
     private static final List<String> PAGES = List.of(
             "README.md",
+            "docs/internals/formats.md",
             "docs/reference/call-guarantees.md",
             "docs/reference/client-guarantees.md",
             "docs/reference/compatibility.md");
 
     /** These sections only say what their pages are about. */
     private static final List<String> INTRODUCTIONS = List.of(
+            "[docs/internals/formats.md: Format versions]",
             "[docs/reference/call-guarantees.md: Guarantees of calls]",
             "[docs/reference/client-guarantees.md: Guarantees and threads of the client library]");
 

@@ -52,7 +52,7 @@ import javax.inject.Inject;
  * {@code audited} or {@code auditedAsAdmin} writes a change to the audit log. Request and answer are records in
  * {@code protocol}, and {@code client.ControlPlaneClient} gets a method. A list that can grow is answered in pages
  * ({@code ListAnswers}, from a {@code ListSource}), and named under <em>Lists</em> in {@code docs/reference/http-api.md}.
- * Describe the route in {@code docs/openapi.yaml} and who may call it in {@code docs/reference/http-api.md}. Two golden files in
+ * Describe the route, and who may call it, in {@code docs/openapi.yaml}. Two golden files in
  * the test resources of {@code node.http.routes} list it: {@code routes.txt}, and {@code enforced-routes.txt} with 19
  * lines for each route that needs a caller, in the order of {@code ApiRoutes}: copy those of a similar route and
  * correct them. {@code EnforcedRoutesIT#requestOf} changes only for a body or a new path parameter; so does
