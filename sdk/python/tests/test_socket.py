@@ -3,7 +3,9 @@
 import asyncio
 import base64
 import contextlib
+import errno
 import hashlib
+import io
 import json
 import os
 import tempfile
@@ -28,6 +30,7 @@ RESULTS = {
     "jobs.wait": {"type": "text/plain", "text": "done", "worker": "w", "attempt": 1},
     "files.get": {"id": "f", "size": len("".join(PARTS)), "safe_name": "report"},
 }
+LEFTOVER = f".unibus-{hashlib.sha256(b'f/report').hexdigest()[:32]}.part"
 
 FORKING_PROGRAM = """
 import os, time, unibus.sync
@@ -191,7 +194,7 @@ class SocketTest(Test):
             await endless
 
     @asynchronous
-    async def test_download_resumes_at_the_next_gateway(self) -> None:
+    async def test_download_resumes_at_each_next_gateway(self) -> None:
         folder = Path(tempfile.mkdtemp(dir=HOME))
         async with self.gateway(), unibus.connect() as bus:
             saving = asyncio.ensure_future((await bus.room("r")).files.get("f", folder))
@@ -199,10 +202,47 @@ class SocketTest(Test):
             await eventually(lambda: "ack" in self.methods)
             with self.assertLogs("unibus"):
                 self.connections[-1].close()
+                await self.held.get()
+                self.connections[-1].close()
                 self.send_parts(read := await self.held.get(), 1, 2)
             self.assertEqual(base64.urlsafe_b64decode(read["params"]["kept"] + "="), hashlib.sha256(PARTS[0].encode()).digest())
             self.assertEqual((await saving).read_text(), "".join(PARTS))
         self.assertEqual(os.listdir(folder), ["report"])
+
+    @asynchronous
+    async def test_download_that_ends_while_it_copies_keeps_the_leftover(self) -> None:
+        folder = Path(tempfile.mkdtemp(dir=HOME))
+        (folder / LEFTOVER).write_text(PARTS[0] + PARTS[1])
+        (folder / LEFTOVER).with_suffix(".copy.part").write_text("of a killed program")
+
+        class Cancelling(io.FileIO):
+            def write(self, data: Any) -> int:
+                saving.cancel()
+                return super().write(data)
+
+        async with self.gateway(), unibus.connect() as bus:
+            saving = asyncio.ensure_future((await bus.room("r")).files.get("f", folder))
+            with mock.patch("os.fdopen", Cancelling), self.assertRaises(asyncio.CancelledError):
+                await saving
+        self.assertEqual((os.listdir(folder), (folder / LEFTOVER).stat().st_size), ([LEFTOVER], 512 << 10))
+
+    @asynchronous
+    async def test_download_goes_on_if_the_copy_fills_the_disk(self) -> None:
+        folder = Path(tempfile.mkdtemp(dir=HOME))
+        (folder / LEFTOVER).write_text(PARTS[0] + PARTS[1])
+
+        class OnSmallDisk(io.FileIO):
+            def write(self, data: Any) -> int:
+                if (free := 900_000 - sum(each.stat().st_size for each in folder.iterdir())) <= 0:
+                    raise OSError(errno.ENOSPC, "full")
+                return super().write(data[:free])
+
+        async with self.gateway(), unibus.connect() as bus:
+            with mock.patch("os.fdopen", lambda descriptor, _: io.BufferedRandom(OnSmallDisk(descriptor, "r+"))):
+                saving = asyncio.ensure_future((await bus.room("r")).files.get("f", folder))
+                self.send_parts(read := await self.held.get(), 1, 2)
+                self.assertEqual((await saving).read_text(), "".join(PARTS))
+        self.assertEqual(base64.urlsafe_b64decode(read["params"]["kept"] + "="), hashlib.sha256(PARTS[0].encode()).digest())
 
     @asynchronous
     async def test_download_does_not_deliver_the_file_of_a_later_one(self) -> None:

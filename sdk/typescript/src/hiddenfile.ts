@@ -21,13 +21,14 @@ export interface PartSource extends Abortable {
 }
 
 /**
- * A download, which grows under a hidden name at which the next one finds it. That one takes over the name and copies the content.
+ * A download, which grows under a hidden name at which the next one finds it. That one copies the content, then takes the name.
  * Each thus writes and delivers only a file that it has created, and needs no lock, which Node.js could not take.
  */
 export class HiddenFile {
   readonly #source: PartSource;
   readonly #mode: number | undefined;
   readonly #resumable: string;
+  readonly #copying: string;
   readonly #private: string;
 
   constructor(source: PartSource, target: string, mode: number | undefined) {
@@ -36,6 +37,7 @@ export class HiddenFile {
     this.#source = source;
     this.#mode = mode;
     this.#resumable = join(dirname(target), `.unibus-${key}.part`);
+    this.#copying = join(dirname(target), `.unibus-${key}.copy.part`); // fixed, so that a killed copy is replaced
     this.#private = join(dirname(target), `.unibus-${randomUUID()}.part`);
   }
 
@@ -47,6 +49,7 @@ export class HiddenFile {
       await this.#makePrivate(file);
       await deliver(this.#private);
     } catch (error) {
+      if (await names(this.#copying, file)) await unlink(this.#copying).catch(ignore);
       const isUseless = isFinal(error) || (await file.stat()).size === 0;
       if (isUseless && (await names(this.#resumable, file))) await unlink(this.#resumable).catch(ignore);
       throw error;
@@ -62,26 +65,37 @@ export class HiddenFile {
     return file;
   }
 
+  /** Copies as much of the leftover as the disk takes. Replacing it then frees the space for the rest. */
   async #takeOver(file: FileHandle): Promise<Buffer> {
     const hashes: Buffer[] = [];
+    await this.#move(file, this.#copying);
     const leftover = await open(this.#resumable, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK).catch(ignore);
     try {
-      await rename(this.#private, this.#resumable).catch(ignore); // the name may be another user's
       for await (const part of leftover && (await leftover.stat()).isFile() ? this.#partsOf(leftover) : []) {
         if (part.data.length < PART_BYTES || part.offset + PART_BYTES > this.#source.size) break;
         await write(file, part);
         hashes.push(sha256(part.data));
       }
-      return Buffer.concat(hashes);
+    } catch {
+      this.#source.signal?.throwIfAborted();
     } finally {
       await leftover?.close();
+    }
+    await this.#move(file, this.#resumable);
+    return Buffer.concat(hashes);
+  }
+
+  /** Tries to rename the file. Another download may have taken its name, and the new one may be another user's. */
+  async #move(file: FileHandle, to: string): Promise<void> {
+    for (const name of [this.#private, this.#copying, this.#resumable]) {
+      if (await names(name, file)) return rename(name, to).catch(ignore);
     }
   }
 
   /** Brings the content to the disk under the private name. That takes a copy if another download has taken over. */
   async #makePrivate(file: FileHandle): Promise<void> {
     await file.sync();
-    if (await names(this.#resumable, file)) await rename(this.#resumable, this.#private).catch(ignore);
+    await this.#move(file, this.#private);
     if (await names(this.#private, file)) return;
     await unlink(this.#private).catch(ignore);
     const copy = await this.#create();

@@ -12,9 +12,11 @@ type Params = Abortable & Fields;
 export class Reads {
   readonly #waiters = new Set<(isResumed: true) => void>();
   #mayAsk = false;
+  #resumptions = 0;
   #hasEnded = false;
 
   resume(): void {
+    this.#resumptions++;
     this.#mayAsk = true;
     for (const wake of this.#waiters) wake(true);
   }
@@ -35,12 +37,13 @@ export class Reads {
     for (let isFirst = true; ; isFirst = false) {
       const isLate = !(isFirst && this.#mayAsk);
       while (!this.#mayAsk && (timeoutMs > 0 || method === 'jobs.wait')) await this.#untilResumed(deadline, params.signal);
-      const hadGateway = this.#mayAsk;
+      const [wasPaused, resumptions] = [!this.#mayAsk, this.#resumptions];
       const leftMs = Math.max(1, Math.ceil(deadline - performance.now()));
       try {
         return await request(isLate && timeoutMs > 0 ? { ...params, timeoutMs: leftMs } : params);
       } catch (error) {
         const isLoss = error instanceof GatewayError && error.code !== 'gateway-incompatible' && !params.signal?.aborted;
+        const hadGateway = !wasPaused || resumptions !== this.#resumptions;
         if (!isLoss || this.#hasEnded || !hadGateway) throw error;
       }
     }

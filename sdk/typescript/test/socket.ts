@@ -1,7 +1,7 @@
 // Tests the library's rules for UNIBUS_GATEWAY against a scripted gateway.
 import assert from 'node:assert/strict';
 import { createHash, randomUUID } from 'node:crypto';
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, open as openFile, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -14,6 +14,7 @@ const SEED = `SU${'A'.repeat(56)}`;
 const OTHER_SEED = `SU${'B'.repeat(56)}`;
 const PROFILE = `# seed=${OTHER_SEED}\nversion=1\nseed=${SEED}\n`;
 const PARTS = ['a'.repeat(256 << 10), 'b'.repeat(256 << 10), 'c'];
+const LEFTOVER = `.unibus-${createHash('sha256').update('f/report').digest('hex').slice(0, 32)}.part`;
 const RESULTS: Record<string, object> = {
   'rooms.list': { rooms: [] },
   'rooms.join': { room_id: 'r' },
@@ -51,6 +52,15 @@ function scriptedGateway(t: TestContext, path = socketPath(randomUUID())) {
     if (numbers.includes(PARTS.length - 1)) say({ id: stream, result: {} });
   };
   return { env: { UNIBUS_GATEWAY: path }, hello, methods, connections, heldMethods, held, say, sendParts };
+}
+
+/** Makes a directory with a leftover of two parts, and calls `fail` in place of the write that copies the second. */
+async function folderWithLeftover(t: TestContext, fail: () => never): Promise<string> {
+  const folder = await mkdtemp(join(directory, 'leftover-'));
+  await using file = await openFile(join(folder, LEFTOVER), 'w');
+  await file.writeFile(PARTS.slice(0, 2).join(''));
+  t.mock.method(Object.getPrototypeOf(file) as typeof file, 'write').mock.mockImplementationOnce(fail, 1);
+  return folder;
 }
 
 test('only an identity in the options gives a private gateway', async () => {
@@ -141,7 +151,7 @@ test('a wait without a gateway ends with its time-out, its signal or its bus', a
   await Promise.all([assert.rejects(endless, { code: 'closed' }), bus.close()]);
 });
 
-test('a download resumes at the next gateway', async (t) => {
+test('a download resumes at each next gateway', async (t) => {
   const { env, methods, connections, held, sendParts } = scriptedGateway(t);
   const folder = await mkdtemp(join(directory, 'resumed-'));
   await using bus = await open({ env });
@@ -150,10 +160,40 @@ test('a download resumes at the next gateway', async (t) => {
   await until(() => methods.includes('ack'));
 
   connections.at(-1)?.destroy();
-  await sendParts(1, [1, 2]);
-  assert.equal(held[1]?.params.kept, createHash('sha256').update(String(PARTS[0])).digest('base64url'));
+  await until(() => held.length === 2);
+  connections.at(-1)?.destroy();
+  await sendParts(2, [1, 2]);
+  assert.equal(held[2]?.params.kept, createHash('sha256').update(String(PARTS[0])).digest('base64url'));
   assert.equal(await readFile(await saving, 'utf8'), PARTS.join(''));
   assert.deepEqual(await readdir(folder), ['report']);
+});
+
+test('a download that ends while it copies keeps the leftover', async (t) => {
+  const abort = new AbortController();
+  const folder = await folderWithLeftover(t, () => {
+    abort.abort();
+    throw abort.signal.reason;
+  });
+  await writeFile(join(folder, LEFTOVER.replace('.part', '.copy.part')), 'of a killed program');
+  await using bus = await open({ env: scriptedGateway(t).env });
+
+  await assert.rejects((await bus.room('r')).files.get('f', folder, { signal: abort.signal }), { name: 'AbortError' });
+  assert.deepEqual([await readdir(folder), (await readFile(join(folder, LEFTOVER))).length], [[LEFTOVER], 512 << 10]);
+});
+
+test('a download goes on if the copy fills the disk', async (t) => {
+  const { env, held, sendParts } = scriptedGateway(t);
+  const folder = await folderWithLeftover(t, () => {
+    throw Object.assign(new Error('full'), { code: 'ENOSPC', syscall: 'write' });
+  });
+  await using bus = await open({ env });
+  const saving = (await bus.room('r')).files.get('f', folder);
+  await until(() => held.length === 1);
+
+  assert.deepEqual(await readdir(folder), [LEFTOVER]);
+  assert.equal(held[0]?.params.kept, createHash('sha256').update(String(PARTS[0])).digest('base64url'));
+  await sendParts(0, [1, 2]);
+  assert.equal(await readFile(await saving, 'utf8'), PARTS.join(''));
 });
 
 test('a download does not deliver the file of a later one', async (t) => {

@@ -56,7 +56,7 @@ def reading(path: str) -> Iterator[IO[bytes]]:
 class SaveTarget:
     """A file, which is replaced; or a directory, in which the file gets its safe name and replaces nothing.
 
-    A download grows under a hidden name, at which the next one finds it. That one takes over the name and copies the content.
+    A download grows under a hidden name, at which the next one finds it. That one copies the content, then takes the name.
     Each thus writes and delivers only a file that it has created, and needs no lock, which the TypeScript library could not take.
     """
 
@@ -67,6 +67,7 @@ class SaveTarget:
         # Java relies on a lock for its hidden files, so their names must differ from these.
         key = hashlib.sha256(os.fsencode(f"{stored['id']}/{self.path.name}")).hexdigest()[:32]
         self._resumable = self.path.parent / f".unibus-{key}.part"
+        self._copying = self.path.parent / f".unibus-{key}.copy.part"  # fixed, so that a killed copy is replaced
         self._private = self.path.parent / f".unibus-{os.urandom(16).hex()}.part"
 
     @contextlib.asynccontextmanager
@@ -78,6 +79,8 @@ class SaveTarget:
                 await self._make_private(file)
                 self._rename()
             except BaseException as error:
+                if _names(self._copying, file):
+                    self._copying.unlink(missing_ok=True)
                 if _names(self._resumable, file) and (_is_final(error) or not file.tell()):
                     self._resumable.unlink(missing_ok=True)
                 raise
@@ -87,22 +90,29 @@ class SaveTarget:
             await _sync(os.open(self.path.parent, os.O_RDONLY))
 
     async def _take_over(self, file: IO[bytes]) -> bytes:
+        """Copies as much of the leftover as the disk takes. Replacing it then frees the space for the rest."""
         hashes = bytearray()
-        with _open_leftover(self._resumable) as leftover:
-            with contextlib.suppress(OSError):  # the name may be another user's
-                self._private.replace(self._resumable)
+        self._move(file, self._copying)
+        with _open_leftover(self._resumable) as leftover, contextlib.suppress(OSError):
             while file.tell() + PART_BYTES <= self._size and len(part := leftover.read(PART_BYTES)) == PART_BYTES:
                 file.write(part)
                 hashes += hashlib.sha256(part).digest()
                 await asyncio.sleep(0)
+        self._move(file, self._resumable)
         return bytes(hashes)
+
+    def _move(self, file: IO[bytes], to: Path) -> None:
+        """Tries to rename the file. Another download may have taken its name, and the new one may be another user's."""
+        for name in self._private, self._copying, self._resumable:
+            if _names(name, file):
+                with contextlib.suppress(OSError):
+                    name.replace(to)
+                return
 
     async def _make_private(self, file: IO[bytes]) -> None:
         """Brings the content to the disk under the private name. That takes a copy if another download has taken over."""
         await _flush(file)
-        if _names(self._resumable, file):
-            with contextlib.suppress(FileNotFoundError):
-                self._resumable.replace(self._private)
+        self._move(file, self._private)
         if not _names(self._private, file):
             self._private.unlink(missing_ok=True)
             file.seek(0)

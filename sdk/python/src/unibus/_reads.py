@@ -23,9 +23,11 @@ class Reads:
     def __init__(self, request: Callable[[str, Json], Awaitable[Json]]) -> None:
         self._request = request
         self._may_ask = asyncio.Event()
+        self._resumptions = 0
         self._ended = False
 
     def resume(self) -> None:
+        self._resumptions += 1
         self._may_ask.set()
 
     def pause(self) -> None:
@@ -42,10 +44,11 @@ class Reads:
             if deadline or method == "jobs.wait":
                 await self._until_resumed(deadline)
                 params = params | {"timeout_ms": _wire.timeout(_left(deadline))}
-            had_gateway = self._may_ask.is_set()
+            was_paused, resumptions = not self._may_ask.is_set(), self._resumptions
             try:
                 return await self._request(method, params)
             except GatewayError:
+                had_gateway = not was_paused or resumptions != self._resumptions
                 if self._ended or not had_gateway:
                     raise
 
