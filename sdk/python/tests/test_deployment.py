@@ -123,6 +123,7 @@ class RestartTest(BusTest):
                 os.kill(int(launcher.with_suffix(".pid").read_text()), signal.SIGKILL)
                 await eventually(lambda: str(logs.output).count("starting another gateway") == 2)
                 self.assertEqual(await server["report"](12), {"week": 12})
+            self.assertEqual(str(logs.output).count("connected again"), 1)
 
     @asynchronous
     async def test_web_server_of_the_guide_keeps_its_users_apart(self) -> None:

@@ -27,6 +27,7 @@ export function keepRunning(gateway: Gateway): void {
 async function start(gateway: Gateway, next: Transport): Promise<void> {
   try {
     await gateway.launch({ signal: AbortSignal.timeout(START_MS) });
+    gateway.log('unibus: connected again');
     if (gateway.inviters.size > 0) await gateway.request('invitations.accept', { from: [...gateway.inviters] });
   } catch (cause) {
     if (cause instanceof UnibusError && cause.code === 'revoked') {

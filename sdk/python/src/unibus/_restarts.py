@@ -53,6 +53,7 @@ class Restarts:
         transport = self._gateway.transport
         try:
             await asyncio.wait_for(self._gateway.start(), self._timeout)
+            _log.warning("connected again")
             if self.inviters:
                 self._gateway.begin("invitations.accept", {"from": sorted(self.inviters)})
         except asyncio.TimeoutError:

@@ -17,6 +17,7 @@ import io.unibus.protocol.chain.ChainMember;
 import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -24,6 +25,7 @@ import java.util.function.Predicate;
 /** Prints the events of a client other than messages, such as refused frames, on standard error. */
 public final class StderrNotices implements ClientListener {
     private final PrintWriter err;
+    private final AtomicBoolean isDisconnected = new AtomicBoolean();
     private volatile BiConsumer<RoomId, RuntimeException> onEnd = this::tellEnd;
     private volatile Predicate<String> isNew = event -> true;
     private volatile Consumer<RoomInvitation> invitations = invitation -> {};
@@ -154,11 +156,16 @@ public final class StderrNotices implements ClientListener {
 
     @Override
     public void onDisconnected(String reason) {
+        isDisconnected.set(true);
         tell("lost the connection to the bus, reconnecting");
     }
 
     @Override
-    public void onConnected(String server) {}
+    public void onConnected(String server) {
+        if (isDisconnected.getAndSet(false)) {
+            tell("connected to the bus again");
+        }
+    }
 
     /** Prints a line. */
     public void tell(String event) {

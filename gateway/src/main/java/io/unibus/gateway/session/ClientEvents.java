@@ -16,6 +16,7 @@ import io.unibus.protocol.chain.ChainMember;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Logs the events of the client, and passes them to those who listen. Thread-safe. */
 public final class ClientEvents implements ClientListener {
@@ -34,6 +35,7 @@ public final class ClientEvents implements ClientListener {
     }
 
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean isDisconnected = new AtomicBoolean();
 
     /** Adds a watcher, and returns the action that removes it. */
     public Runnable watch(Watcher watcher) {
@@ -150,11 +152,15 @@ public final class ClientEvents implements ClientListener {
 
     @Override
     public void onConnected(String server) {
+        if (isDisconnected.getAndSet(false)) {
+            GatewayException.LOG.log(System.Logger.Level.INFO, "connected to the bus again");
+        }
         tell("connected", Json.object().with("server", server));
     }
 
     @Override
     public void onDisconnected(String reason) {
+        isDisconnected.set(true);
         LOGGING.onDisconnected(reason);
         tell("disconnected", Json.object().with("reason", reason));
     }
