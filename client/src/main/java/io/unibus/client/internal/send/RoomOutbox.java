@@ -30,7 +30,7 @@ public final class RoomOutbox {
     private final ArrayDeque<PendingMessage> waiting = new ArrayDeque<>();
 
     /** The messages whose publishers wait for space. They get it in this order, so that a fast publisher starves no other. */
-    private final ArrayDeque<PendingMessage> blocked = new ArrayDeque<>();
+    private final ArrayDeque<Turn> blocked = new ArrayDeque<>();
 
     private long bytes;
     private Optional<ClientException> closed = Optional.empty();
@@ -108,18 +108,19 @@ public final class RoomOutbox {
 
     /** Waits until a message is accepted. One that can wait no longer passes the others, if it fits. */
     private void awaitTurn(PendingMessage message) {
-        blocked.add(message);
+        Turn turn = new Turn(message);
+        blocked.add(turn);
         String why = "for " + BLOCK_LIMIT.toSeconds() + " s";
         long deadline = System.nanoTime() + BLOCK_LIMIT.toNanos();
         try {
-            while (closed.isEmpty() && isBlocked(message) && deadline - System.nanoTime() > 0) {
+            while (closed.isEmpty() && blocked.contains(turn) && deadline - System.nanoTime() > 0) {
                 TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             why = "and the thread that waited was interrupted";
         }
-        if (blocked.removeIf(other -> other.receipt().equals(message.receipt()))) {
+        if (blocked.remove(turn)) {
             throwIfClosed();
             acceptBlocked();
             if (!hasSpaceFor(message)) {
@@ -129,15 +130,19 @@ public final class RoomOutbox {
         }
     }
 
-    /** Finds a message by its receipt, since comparing the messages could read their whole payloads. */
-    private boolean isBlocked(PendingMessage message) {
-        return blocked.stream().anyMatch(other -> other.receipt().equals(message.receipt()));
+    /** A place in the line. It equals only itself, since comparing messages could read their whole payloads. */
+    private static final class Turn {
+        final PendingMessage message;
+
+        Turn(PendingMessage message) {
+            this.message = message;
+        }
     }
 
     /** Accepts messages on behalf of their publishers, so that later ones need not wait until those threads have woken. */
     private void acceptBlocked() {
-        while (closed.isEmpty() && !blocked.isEmpty() && hasSpaceFor(blocked.element())) {
-            accept(blocked.remove());
+        while (closed.isEmpty() && !blocked.isEmpty() && hasSpaceFor(blocked.element().message)) {
+            accept(blocked.remove().message);
             notifyAll();
         }
     }
