@@ -29,7 +29,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The commands of a peer and the Java library work under Wine, against a node on Linux with {@code enforce} and TLS. */
 final class WindowsPeerIT {
     private static final String TEXT = "Grüße 日本語 *.txt";
-    private static final String ADDRESS = "127\\.0\\.0\\.1:\\d+";
+
+    /** The address at which a command listens. That of the node, which an error can name, has TLS. */
+    private static final String ADDRESS = "(?<!https://)127\\.0\\.0\\.1:\\d+";
 
     @RegisterExtension
     static final Scenario scenario = new Scenario();

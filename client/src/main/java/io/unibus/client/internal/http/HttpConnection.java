@@ -68,6 +68,10 @@ final class HttpConnection implements AutoCloseable {
         }
         try {
             connection.begin(url, port, proxy, tls);
+            connection.alarm.ringIn(IDLE_LIMIT);
+            if (connection.alarm.hasRung()) { // after the last byte of the handshake, which therefore did not fail
+                throw new ConnectTimeoutException();
+            }
             return connection;
         } catch (IOException | RuntimeException e) {
             connection.close();

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -86,6 +87,22 @@ final class ConnectionPoolTest {
 
         try (SocketChannel channel = HostDialer.connect(addresses, server.getLocalPort(), deadline)) {
             assertThat(channel.getRemoteAddress()).isEqualTo(server.getLocalSocketAddress());
+        }
+    }
+
+    @Test
+    void limitOfTheConnectNeverClosesAConnectionThatWasMade() throws Exception {
+        for (int i = 0; i < 40; i++) {
+            try (HttpConnection late = HttpConnection.open(url, Optional.empty(), Optional.empty(), Duration.ZERO)) {
+                CountDownLatch earlierAlarms = new CountDownLatch(1);
+                new SocketAlarm(earlierAlarms::countDown).ringIn(Duration.ZERO);
+                assertThat(earlierAlarms.await(HangLimit.SECONDS, TimeUnit.SECONDS))
+                        .isTrue();
+
+                assertThat(late.isOpen()).isTrue();
+            } catch (IOException e) {
+                assertThat(e).isInstanceOf(ConnectTimeoutException.class);
+            }
         }
     }
 
