@@ -236,6 +236,25 @@ final class CallPromisesTest {
     }
 
     @Test
+    void callWhoseSecondHandlerHasResumedOutlastsTheDeathOfItsWorker() {
+        serve(bob, call -> {
+            runs.add("bob");
+            call.setSuspended(true);
+            time.pass(ofSeconds(3));
+            call.setSuspended(false);
+            time.pass(ofSeconds(100));
+        });
+        CompletableFuture<CallReply> call = begin(WORK.idempotent());
+        time.pass(ofSeconds(12));
+        serve(carol, ofSeconds(1));
+        time.pass(ofMillis(100));
+        bob.kill();
+
+        assertThat(outcome(call)).isEqualTo("carol");
+        assertThat(runs).containsExactly("bob", "bob", "carol");
+    }
+
+    @Test
     void suspendedIdempotentCallStaysWhileNobodyOffersItsService() {
         ServiceHandle service = serveSuspended(ofSeconds(20));
         CompletableFuture<CallReply> call = begin(WORK.idempotent());

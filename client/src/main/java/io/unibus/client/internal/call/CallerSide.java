@@ -27,6 +27,9 @@ final class CallerSide extends CallSide {
     /** The parts that a call takes from its program while it waits in a line. Further ones wait for the worker. */
     private static final int WAITING_BYTES = 4 << 10;
 
+    /** The time without a notice after which a suspension is over. A worker repeats its notice each second. */
+    private static final Duration NOTICE_LIFETIME = Duration.ofSeconds(5);
+
     /** The progress of the current attempt. An unanswered opening is due again with each probe. */
     private enum State {
         SEEKING,
@@ -58,6 +61,7 @@ final class CallerSide extends CallSide {
     private boolean wasDenied;
     private int attempts;
     private int suspendedAttempt = -1;
+    private long suspendedUntil;
     private int suspensions;
     private int openings;
     private long firstFrame;
@@ -232,6 +236,7 @@ final class CallerSide extends CallSide {
             suspendedAttempt = attempts;
             suspensions++;
         }
+        suspendedUntil = clock.after(NOTICE_LIFETIME);
         if (hasAlternative && mayRepeat()) {
             seeksUntil = clock.now() + SILENCE_LIMIT;
             setback = Optional.of(workerLost());
@@ -256,7 +261,7 @@ final class CallerSide extends CallSide {
     @Override
     void lost() {
         CallException error = workerLost();
-        if (suspendedAttempt != attempts) { // or only one handler is silent
+        if (!isSuspended()) { // or only one handler is silent
             worker.ifPresent(instance -> instance.suspect(true));
         }
         if (openings == 0 && waits()) {
@@ -272,9 +277,14 @@ final class CallerSide extends CallSide {
         }
     }
 
-    /** Returns false also after a second handler has stood still: the call itself may block them, one after another. */
+    private boolean isSuspended() {
+        return suspendedAttempt == attempts && clock.now() < suspendedUntil;
+    }
+
+    /** Returns false also while a second handler stands still: the call itself may block them, one after another. */
     private boolean mayRepeat() {
-        return request.isIdempotent() && suspensions < 2 && out.canRestart() && (reply.isPresent() || !in.wasRead());
+        boolean blocksAgain = suspensions > 1 && isSuspended();
+        return request.isIdempotent() && !blocksAgain && out.canRestart() && (reply.isPresent() || !in.wasRead());
     }
 
     private void moveOn(CallException error) {
