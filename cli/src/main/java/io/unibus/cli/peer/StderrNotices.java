@@ -60,7 +60,7 @@ public final class StderrNotices implements ClientListener {
         }
     }
 
-    /** Prints no line twice from now on, for a command that reads the same frames twice. */
+    /** Prints no line about a room twice from now on, for a command that reads the same frames twice. */
     void skipRepeats() {
         isNew = ConcurrentHashMap.<String>newKeySet()::add;
     }
@@ -157,21 +157,25 @@ public final class StderrNotices implements ClientListener {
     @Override
     public void onDisconnected(String reason) {
         isDisconnected.set(true);
-        tell("lost the connection to the bus, reconnecting");
+        print("lost the connection to the bus, reconnecting");
     }
 
     @Override
     public void onConnected(String server) {
         if (isDisconnected.getAndSet(false)) {
-            tell("connected to the bus again");
+            print("connected to the bus again");
         }
     }
 
     /** Prints a line. */
     public void tell(String event) {
         if (isNew.test(event)) {
-            err.println("unibus: " + PrintableText.of(event));
-            err.flush();
+            print(event);
         }
+    }
+
+    private void print(String event) {
+        err.println("unibus: " + PrintableText.of(event));
+        err.flush();
     }
 }

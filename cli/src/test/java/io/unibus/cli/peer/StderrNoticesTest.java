@@ -21,4 +21,17 @@ final class StderrNoticesTest {
                 .containsExactly(
                         "unibus: lost the connection to the bus, reconnecting", "unibus: connected to the bus again");
     }
+
+    @Test
+    void tellsOfEachLostConnectionWhileItSkipsRepeats() {
+        StringWriter err = new StringWriter();
+        StderrNotices notices = new StderrNotices(new PrintWriter(err));
+        notices.skipRepeats();
+
+        notices.onDisconnected("reset");
+        notices.onConnected("a");
+        notices.onDisconnected("reset");
+
+        assertThat(err.toString().lines()).last().isEqualTo("unibus: lost the connection to the bus, reconnecting");
+    }
 }
