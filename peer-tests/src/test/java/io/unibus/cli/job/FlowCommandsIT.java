@@ -128,6 +128,11 @@ final class FlowCommandsIT {
         String first = job.question().orElseThrow().id().substring(0, 6);
         assertThat(succeed("job questions flows"))
                 .contains("| Pay\\u001b[2J?", "| CHOICE All", "HEARS Bob (you cannot answer)");
+        Polling.everyMillis(50)
+                .await("the wait", () -> job.details().awaitedSignal().isPresent());
+        assertThat(succeed("job show flows " + job.id()).lines()).contains("WAITS FOR answer");
+        assertThat(succeed("job list flows").lines())
+                .anyMatch(row -> row.startsWith(job.id()) && row.endsWith(" - answer"));
         assertFails("alice", answer + " pay", 1, "(question-not-yours)");
         assertThat(scene.run("bob", answer + " pay --comment now --question " + first)
                         .exitCode())

@@ -14,9 +14,14 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The values of a job as cells of a {@link TextTable}, which escapes them. */
 public final class JobCells {
+    /** The name of the signal that answers a question. The name of the question's step ends with the same id. */
+    private static final Pattern ANSWER = Pattern.compile("answer ([0-9a-f]{32})(-[0-9]+)?");
+
     private JobCells() {}
 
     public static String state(JobInfo job) {
@@ -38,9 +43,17 @@ public final class JobCells {
 
     /** Returns what a delayed job waits for, other than a time. */
     public static Optional<String> awaited(JobDetails job) {
+        if (awaitsAnswer(job)) {
+            return Optional.of("answer");
+        }
         return job.waitsFor()
                 .map(reason -> JsonViews.word(reason)
                         + job.awaitedSignal().map(name -> " " + name).orElse(""));
+    }
+
+    private static boolean awaitsAnswer(JobDetails job) {
+        Matcher signal = ANSWER.matcher(job.awaitedSignal().orElse(""));
+        return signal.matches() && job.steps().stream().anyMatch(step -> step.endsWith(signal.group(1)));
     }
 
     public static String child(JobDetails.ChildInfo child) {
