@@ -2,7 +2,7 @@ package io.unibus.cli.value;
 
 import io.unibus.client.internal.host.TypedPath;
 import io.unibus.protocol.internal.text.SavedText;
-import io.unibus.protocol.internal.text.Setting;
+import io.unibus.protocol.internal.text.SettingEntry;
 import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.File;
 import java.util.Map;
@@ -37,7 +37,7 @@ public record GivenPath(String text, Optional<String> warning) {
      *
      * @throws IllegalArgumentException when the meaning is not certain
      */
-    public static GivenPath ofSetting(Setting setting, Map<String, String> environment) {
+    public static GivenPath ofSetting(SettingEntry setting, Map<String, String> environment) {
         String literal = setting.literal();
         GivenPath path = choose(literal, () -> TypedPath.expand(setting.value(), environment));
         String parent = Optional.ofNullable(new File(literal).getParent()).orElse("");

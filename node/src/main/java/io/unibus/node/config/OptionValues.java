@@ -1,7 +1,7 @@
 package io.unibus.node.config;
 
 import io.unibus.cli.value.GivenPath;
-import io.unibus.protocol.internal.text.Setting;
+import io.unibus.protocol.internal.text.SettingEntry;
 import io.unibus.protocol.internal.text.SettingLines;
 import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.IOException;
@@ -191,11 +191,11 @@ public final class OptionValues {
         }
     }
 
-    private static Collection<Setting> settingsIn(Path file) throws IOException {
+    private static Collection<SettingEntry> settingsIn(Path file) throws IOException {
         return SettingLines.parse(TextFile.read(file, MAX_FILE_BYTES)).values();
     }
 
-    private void addSetting(String file, Setting setting) {
+    private void addSetting(String file, SettingEntry setting) {
         String key = setting.key();
         String place = file + ": line " + setting.line();
         Optional<NodeOption> option = NodeOption.ofKey(key).filter(known -> known != NodeOption.CONFIG);

@@ -1,7 +1,7 @@
 package io.unibus.client.internal.profile;
 
 import io.unibus.protocol.internal.text.SavedText;
-import io.unibus.protocol.internal.text.Setting;
+import io.unibus.protocol.internal.text.SettingEntry;
 import io.unibus.protocol.internal.text.SettingLines;
 import io.unibus.protocol.internal.text.TypedUrl;
 import io.unibus.protocol.internal.text.UnclearTextException;
@@ -54,9 +54,9 @@ public record ProfileText(String seed, List<URI> urls, List<X509Certificate> aut
         }
         lines.replaceAll(
                 line -> line.startsWith("SU") ? "SU" : line); // messages name keys, and a stray seed would be one
-        Map<String, Setting> settings = SettingLines.parse(String.join("\n", lines));
+        Map<String, SettingEntry> settings = SettingLines.parse(String.join("\n", lines));
         requireKnownVersion(settings);
-        for (Setting setting : settings.values()) {
+        for (SettingEntry setting : settings.values()) {
             if (!KEYS.contains(setting.key())) {
                 throw new IllegalArgumentException(
                         "line " + setting.line() + " is none of version=, seed=, urls= and a certificate");
@@ -69,7 +69,7 @@ public record ProfileText(String seed, List<URI> urls, List<X509Certificate> aut
         return new ProfileText(required(settings, "seed"), urls, authorities);
     }
 
-    private static void requireKnownVersion(Map<String, Setting> settings) throws UnclearTextException {
+    private static void requireKnownVersion(Map<String, SettingEntry> settings) throws UnclearTextException {
         if (!settings.containsKey("version") && settings.containsKey("SU")) {
             throw new IllegalArgumentException("it is the seed file of an identity, which --identity takes");
         }
@@ -82,8 +82,8 @@ public record ProfileText(String seed, List<URI> urls, List<X509Certificate> aut
         }
     }
 
-    private static String required(Map<String, Setting> settings, String key) throws UnclearTextException {
-        Setting setting = settings.get(key);
+    private static String required(Map<String, SettingEntry> settings, String key) throws UnclearTextException {
+        SettingEntry setting = settings.get(key);
         if (setting == null) {
             throw new IllegalArgumentException("it has no line " + key + "=");
         }

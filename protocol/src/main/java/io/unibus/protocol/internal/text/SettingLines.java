@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses lines of {@code key=value}. The syntax is that of {@link Properties}, with its escapes, separators and
- * continued lines; {@link Setting#value} also knows quotes, and comments after a value.
+ * continued lines; {@link SettingEntry#value} also knows quotes, and comments after a value.
  */
 public final class SettingLines {
     private SettingLines() {}
@@ -20,21 +20,21 @@ public final class SettingLines {
      * @param text text from {@link SavedText}
      * @throws UnclearTextException when a key has two different values, or a line cannot be read
      */
-    public static Map<String, Setting> parse(String text) throws UnclearTextException {
-        Map<String, Setting> settings = new LinkedHashMap<>();
+    public static Map<String, SettingEntry> parse(String text) throws UnclearTextException {
+        Map<String, SettingEntry> settings = new LinkedHashMap<>();
         ListIterator<String> lines = List.of(text.split("\n", -1)).listIterator();
         while (lines.hasNext()) {
             String line = withoutIndent(lines.next());
             if (line.isEmpty() || line.equals("\\") || line.startsWith("#") || line.startsWith("!")) {
                 continue;
             }
-            Setting setting = continued(line, lines);
+            SettingEntry setting = continued(line, lines);
             requireSame(settings.put(setting.key(), setting), setting);
         }
         return settings;
     }
 
-    private static Setting continued(String first, ListIterator<String> lines) throws UnclearTextException {
+    private static SettingEntry continued(String first, ListIterator<String> lines) throws UnclearTextException {
         int number = lines.nextIndex();
         StringBuilder whole = new StringBuilder();
         String part = first;
@@ -42,7 +42,7 @@ public final class SettingLines {
             whole.append(part, 0, part.length() - 1);
             part = lines.hasNext() ? withoutIndent(lines.next()) : "";
         }
-        return Setting.parse(number, whole + part, whole.length());
+        return SettingEntry.parse(number, whole + part, whole.length());
     }
 
     private static boolean isContinued(String line) {
@@ -61,7 +61,7 @@ public final class SettingLines {
         return line.substring(from);
     }
 
-    private static void requireSame(@Nullable Setting earlier, Setting later) throws UnclearTextException {
+    private static void requireSame(@Nullable SettingEntry earlier, SettingEntry later) throws UnclearTextException {
         if (earlier != null
                 && !earlier.literal().equals(later.literal())
                 && !earlier.value().equals(later.value())) {

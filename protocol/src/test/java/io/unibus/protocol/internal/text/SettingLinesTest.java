@@ -74,7 +74,7 @@ final class SettingLinesTest {
 
     private static Map<String, String> values(String text) throws UnclearTextException {
         Map<String, String> values = new HashMap<>();
-        for (Setting setting : SettingLines.parse(text).values()) {
+        for (SettingEntry setting : SettingLines.parse(text).values()) {
             values.put(setting.key(), setting.value());
         }
         return values;

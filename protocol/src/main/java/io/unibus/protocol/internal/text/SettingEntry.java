@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** One {@code key=value} of a file. Immutable. The value may be a secret: no message has it. */
-public final class Setting {
+public final class SettingEntry {
     /** The key and the separator, as {@link Properties#load(java.io.Reader)} finds them. Spaces stay: a comment may follow. */
     private static final Pattern KEY = Pattern.compile("(?s)((?:[^\\\\=: \t\f]|\\\\.)*+)(?:[ \t\f]*+[=:])?");
 
@@ -20,7 +20,7 @@ public final class Setting {
     private final String literal;
     private final int lastPart;
 
-    private Setting(int line, String key, String typed, String literal, int lastPart) {
+    private SettingEntry(int line, String key, String typed, String literal, int lastPart) {
         this.line = line;
         this.key = key;
         this.typed = typed;
@@ -33,13 +33,13 @@ public final class Setting {
      *
      * @param lastPart the index in the text at which the last of these lines begins
      */
-    static Setting parse(int line, String text, int lastPart) throws UnclearTextException {
+    static SettingEntry parse(int line, String text, int lastPart) throws UnclearTextException {
         Matcher key = KEY.matcher(text);
         if (!key.lookingAt()) {
             throw new IllegalStateException("the pattern matches the empty text");
         }
         String typed = text.substring(key.end());
-        return new Setting(
+        return new SettingEntry(
                 line,
                 SavedText.strip(unescape(line, readable(line, key.group(1)))),
                 typed,
