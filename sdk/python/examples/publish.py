@@ -22,7 +22,7 @@ async def main() -> None:
         queue = await bus.room("team.jobs")
         await queue.work("translate", translate)
         await queue.work("publish", publish)
-        await bus.run()
+        await bus.run(drain=30)
 
 
 asyncio.run(main())

@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  unibus room create team.jobs2 --queue",
+            "  unibus room create team.jobs2 --queue --flows",
             "  unibus job salvage team.jobs team.jobs2"
         })
 final class JobSalvageCommand extends JobRoomCommand {

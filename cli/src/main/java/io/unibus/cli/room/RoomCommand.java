@@ -65,7 +65,7 @@ public final class RoomCommand extends BaseCommand {
                 "Examples:",
                 "  unibus room create --name Alice team.chat",
                 "  unibus room create --history 168h --history-bytes 64M team.log",
-                "  unibus room create --queue team.jobs"
+                "  unibus room create --queue --flows team.jobs"
             })
     static final class Create extends RoomSubcommand {
         private static final Duration QUEUE_AGE = Duration.ofDays(7);
