@@ -5,9 +5,12 @@ import static io.unibus.client.QueueScene.LONG;
 import static io.unibus.client.QueueScene.MOMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
@@ -57,6 +60,27 @@ final class QueueBatchingTest {
     @Test
     void aSlowHandlerWaitsForNoOther() {
         assertThat(millisToFirstResult(100, 1_000)).isCloseTo(millisToFirstResult(100), JITTER);
+    }
+
+    @Test
+    void aLoneChildWaitsNoLongerThanAPlainJob() {
+        scene.world.alice.in(scene.room).upgrade();
+        JobRequest quick = JobRequest.to("quick");
+        List<Long> starts = new ArrayList<>();
+        SimulatedProcess worker = scene.world.bob.process();
+        scene.jobs(scene.world.bob)
+                .work(
+                        ServiceOffer.named("quick").concurrency(1),
+                        job -> starts.add(Duration.ofNanos(worker.nanoTime()).toMillis()));
+        scene.jobs(scene.world.bob)
+                .work("parent", job -> job.join(job.spawnAll("child", Collections.nCopies(12, quick))));
+
+        scene.jobs(scene.world.alice).submitAll(Collections.nCopies(12, quick)).forEach(job -> job.await(LONG));
+        scene.submit(JobRequest.to("parent")).await(LONG);
+
+        long plain = (starts.get(11) - starts.get(1)) / 10;
+        long child = (starts.get(23) - starts.get(13)) / 10;
+        assertThat(child).isCloseTo(plain, JITTER);
     }
 
     /** Runs jobs that take so many milliseconds side by side, until all have ended. */

@@ -4,6 +4,7 @@ import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.RecordNote;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -33,7 +34,7 @@ final class BatchLinger {
             QueueRecord record = records.get(i);
             if (record instanceof QueueRecord.Take) {
                 jobs.addAll(verdicts.get(i).jobs());
-            } else if (record instanceof QueueRecord.Step step) {
+            } else if (record instanceof QueueRecord.Step step && !RecordNote.isNote(step)) {
                 jobs.add(step.job());
             } else if (record instanceof QueueRecord.Spawn spawn) {
                 jobs.add(spawn.job());

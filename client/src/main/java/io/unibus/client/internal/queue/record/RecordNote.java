@@ -27,12 +27,14 @@ public final class RecordNote {
 
     /** Returns the note of the record at an index. */
     public static Optional<RecordNote> after(List<QueueRecord> records, int index) {
-        return index + 1 < records.size()
-                        && records.get(index + 1) instanceof QueueRecord.Step step
-                        && step.job().equals(BinaryId.ZERO)
-                        && step.value().type().equals(TYPE)
+        return index + 1 < records.size() && records.get(index + 1) instanceof QueueRecord.Step step && isNote(step)
                 ? Optional.of(new RecordNote(step.value().bytes()))
                 : Optional.empty();
+    }
+
+    /** Returns whether a step only carries a note, so that no handler has written it. */
+    public static boolean isNote(QueueRecord.Step step) {
+        return step.job().equals(BinaryId.ZERO) && step.value().type().equals(TYPE);
     }
 
     public QueueRecord toRecord() {
