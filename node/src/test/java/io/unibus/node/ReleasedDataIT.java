@@ -18,10 +18,17 @@ import io.unibus.client.UnibusClient;
 import io.unibus.client.invitation.InvitationInfo;
 import io.unibus.client.invitation.InvitationString;
 import io.unibus.client.job.ChildJob;
+import io.unibus.client.job.ChildOutcome;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobAnswer;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobQuestion;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSignal;
+import io.unibus.client.job.OpenQuestion;
 import io.unibus.client.job.SharedValue;
+import io.unibus.client.job.StepOption;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.bus.keys.KeyLogin;
@@ -43,10 +50,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -60,10 +69,12 @@ import org.junit.jupiter.params.provider.CsvSource;
  *
  * <p>{@code node/src/test/resources/releases} has what a release really stored, with its snapshots and responses.
  * {@code dev/make-release-fixtures VERSION COMMIT} makes these archives, and this test opens them: add each release
- * here and in {@code ReleasedStateDirectoryTest}. The messages and files of 0.1 to 0.4 expire in December 2036.
+ * here and in {@code ReleasedStateDirectoryTest}. The messages and files of 0.1 to 0.5 expire in December 2036.
  * {@code ReleasedExamplesIT} runs the examples of 0.0.
  */
 final class ReleasedDataIT {
+    private static final Duration QUESTION_TIME_OUT = Duration.ofDays(3650);
+
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -81,7 +92,9 @@ final class ReleasedDataIT {
         "0.3, sqlite",
         "0.3, kv",
         "0.4, sqlite",
-        "0.4, kv"
+        "0.4, kv",
+        "0.5, sqlite",
+        "0.5, kv"
     })
     void nodeHasTheRecordsOfTheRelease(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
@@ -103,7 +116,9 @@ final class ReleasedDataIT {
         "0.3, sqlite",
         "0.3, kv",
         "0.4, sqlite",
-        "0.4, kv"
+        "0.4, kv",
+        "0.5, sqlite",
+        "0.5, kv"
     })
     void snapshotsAreImportedWhole(String version, String store) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
@@ -116,7 +131,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.0", "0.1", "0.2", "0.3", "0.4"})
+    @CsvSource({"0.0", "0.1", "0.2", "0.3", "0.4", "0.5"})
     void commandsReadADatabaseBeforeTheFirstStartAndLeaveItAsItIs(String version) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "sqlite", directory);
         Path database = fixture.dataDir().resolve("unibus.db");
@@ -133,7 +148,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.0", "0.1", "0.2", "0.3", "0.4"})
+    @CsvSource({"0.0", "0.1", "0.2", "0.3", "0.4", "0.5"})
     void bucketsAreRescuedBeforeTheFirstStart(String version) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "kv", directory);
 
@@ -174,7 +189,18 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1, sqlite", "0.1, kv", "0.2, sqlite", "0.2, kv", "0.3, sqlite", "0.3, kv", "0.4, sqlite", "0.4, kv"})
+    @CsvSource({
+        "0.1, sqlite",
+        "0.1, kv",
+        "0.2, sqlite",
+        "0.2, kv",
+        "0.3, sqlite",
+        "0.3, kv",
+        "0.4, sqlite",
+        "0.4, kv",
+        "0.5, sqlite",
+        "0.5, kv"
+    })
     void peerReadsTheHistoryAndGoesOnAtItsSavedPosition(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
         List<String> stored = storedMessages("history.jsonl");
@@ -221,7 +247,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1", "0.2", "0.3", "0.4"})
+    @CsvSource({"0.1", "0.2", "0.3", "0.4", "0.5"})
     void clusterKeyGivesTheSameAuthority(String version) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "kv", directory);
 
@@ -230,7 +256,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.2, sqlite", "0.2, kv", "0.3, sqlite", "0.3, kv", "0.4, sqlite", "0.4, kv"})
+    @CsvSource({"0.2, sqlite", "0.2, kv", "0.3, sqlite", "0.3, kv", "0.4, sqlite", "0.4, kv", "0.5, sqlite", "0.5, kv"})
     void profileJobsAndInvitationRemainUsable(String version, String store) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
 
@@ -241,7 +267,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.2, kv", "0.3, kv", "0.4, kv"})
+    @CsvSource({"0.2, kv", "0.3, kv", "0.4, kv", "0.5, kv"})
     void snapshotRestoresMessagesJobsAndInvitation(String version, String store) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
         Path restored = directory.resolve("restored");
@@ -258,7 +284,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.3, sqlite", "0.3, kv", "0.4, sqlite", "0.4, kv"})
+    @CsvSource({"0.3, sqlite", "0.3, kv", "0.4, sqlite", "0.4, kv", "0.5, sqlite", "0.5, kv"})
     void queueSharedHistoryAndFileRemainUsable(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
 
@@ -269,7 +295,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.3, kv", "0.4, kv"})
+    @CsvSource({"0.3, kv", "0.4, kv", "0.5, kv"})
     void snapshotRestoresQueueSharedHistoryAndFile(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
         Path restored = directory.resolve("restored");
@@ -283,7 +309,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.4, sqlite", "0.4, kv"})
+    @CsvSource({"0.4, sqlite", "0.4, kv", "0.5, sqlite", "0.5, kv"})
     void limitsHoldAndWaitingParentContinues(String version, String store) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
 
@@ -294,7 +320,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.4, kv"})
+    @CsvSource({"0.4, kv", "0.5, kv"})
     void snapshotRestoresLimitsAndWaitingParent(String version, String store) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
         Path restored = directory.resolve("restored");
@@ -305,6 +331,136 @@ final class ReleasedDataIT {
             assertLimitsHold(fixture, node);
             assertFlowContinues(fixture, node);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.5, sqlite", "0.5, kv"})
+    void questionsKeptFailuresAndNotesHold(String version, String store) {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
+
+        try (TestNode node = fixture.startNode()) {
+            assertShopContinues(fixture, node);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.5, kv"})
+    void snapshotRestoresQuestionsKeptFailuresAndNotes(String version, String store) {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
+        Path restored = directory.resolve("restored");
+
+        run("snapshot import " + fixture.snapshot() + " --data-dir " + restored);
+
+        try (TestNode node = TestNode.start(restored, Map.of())) {
+            assertShopContinues(fixture, node);
+        }
+    }
+
+    private static void assertShopContinues(ReleaseFixture fixture, TestNode node) {
+        try (UnibusClient bob = UnibusClient.connect(node.http(), fixture.seed("bob"));
+                UnibusClient alice = UnibusClient.connect(node.http(), fixture.seed("alice"))) {
+            JobQueue jobs = bob.room("team.shop").jobs();
+            OpenQuestion question = assertOneQuestionIsOpen(jobs);
+
+            alice.room("team.shop").jobs().work("shop", ReleasedDataIT::continueInShop);
+
+            assertAnswersCount(jobs, question);
+            assertFailuresAreFinal(jobs);
+            assertSwappedChildrenAreNoticed(jobs);
+        }
+    }
+
+    /** Runs a job of {@code team.shop}. Unlike in the release, the payments would succeed, and the two texts have changed places. */
+    private static void continueInShop(IncomingJob job) throws Exception {
+        switch (job.text()) {
+            case "refund" -> job.reply(askForRefund(job));
+            case "order" -> job.reply(payOrder(job));
+            case "texts" -> {
+                job.spawn("first", JobRequest.to("shop").text("fr"));
+                job.reply("the swap was not noticed");
+            }
+            default -> job.reply("a new result");
+        }
+    }
+
+    private static String askForRefund(IncomingJob job) {
+        JobQuestion refund = JobQuestion.of("refund", "Refund **order 17**?")
+                .choices(List.of("Refund", "Decline"))
+                .allow(List.of("Bob"))
+                .timeout(QUESTION_TIME_OUT);
+        JobAnswer decision = job.ask(refund).orElseThrow();
+        return decision.text().equals("Refund")
+                ? describe(decision)
+                : describe(decision) + ", "
+                        + describe(job.ask(JobQuestion.of("reason", "Why?")).orElseThrow());
+    }
+
+    private static String payOrder(IncomingJob job) throws Exception {
+        String card;
+        try {
+            card = job.step("card", StepOption.KEEP_FAILURE, () -> "paid by card");
+        } catch (CallException e) {
+            card = e.code();
+        }
+        ChildJob pay = job.spawn("pay", JobRequest.to("shop").text("pay"));
+        ChildOutcome outcome = job.joinOutcomes(List.of(pay), Optional.empty()).get(0);
+        String bank = outcome.error().map(CallException::code).orElse("paid by the bank");
+        return String.join(", ", card, bank, job.step("invoice", () -> "a new invoice"));
+    }
+
+    private static OpenQuestion assertOneQuestionIsOpen(JobQueue jobs) {
+        List<OpenQuestion> questions = jobs.questions();
+        assertThat(questions).singleElement().satisfies(question -> {
+            assertThat(question.job()).isEqualTo(inShop(jobs, "open").id());
+            assertThat(question.service()).isEqualTo("shop");
+            assertThat(question.name()).isEqualTo("refund");
+            assertThat(question.text()).isEqualTo("Refund **order 17**?");
+            assertThat(question.choices()).containsExactly("Refund", "Decline");
+            assertThat(question.allowed()).containsExactly("Bob");
+            assertThat(question.mayAnswer()).isTrue();
+            assertThat(question.deadline()).contains(question.asked().plus(QUESTION_TIME_OUT));
+        });
+        return questions.get(0);
+    }
+
+    private static void assertAnswersCount(JobQueue jobs, OpenQuestion question) {
+        JobHandle open = inShop(jobs, "open");
+
+        assertThat(open.answer("Refund", Optional.of("It was lost."), Optional.of(question.id())))
+                .isTrue();
+
+        assertThat(open.await(HangLimit.DURATION).text()).isEqualTo("Bob: Refund (It was lost.)");
+        assertThat(inShop(jobs, "answered").await(HangLimit.DURATION).text())
+                .isEqualTo("Bob: Decline (It was delivered.), Alice: Bob has signed for it.");
+    }
+
+    /** Asserts that a retry repeats neither payment. It reopens the child, whose failure only the note of the next step keeps. */
+    private static void assertFailuresAreFinal(JobQueue jobs) {
+        JobHandle order = inShop(jobs, "order");
+        assertFails("no-stock", order);
+
+        assertThat(order.retry()).isTrue();
+
+        assertThat(order.await(HangLimit.DURATION).text()).isEqualTo("exit-3, declined, stored invoice");
+    }
+
+    /** Asserts that a replay compares the request of a child with the note of its result and with that of its sibling's spawn. */
+    private static void assertSwappedChildrenAreNoticed(JobQueue jobs) {
+        JobHandle texts = inShop(jobs, "texts");
+
+        texts.signal("go", "yes");
+
+        assertFails("child-changed", texts);
+    }
+
+    private static JobHandle inShop(JobQueue jobs, String key) {
+        return jobs.submit(JobRequest.to("shop").key(key));
+    }
+
+    private static void assertFails(String code, JobHandle job) {
+        assertThatThrownBy(() -> job.await(HangLimit.DURATION))
+                .isInstanceOfSatisfying(
+                        CallException.class, e -> assertThat(e.code()).isEqualTo(code));
     }
 
     private static void assertLimitsHold(ReleaseFixture fixture, TestNode node) {
@@ -512,6 +668,11 @@ final class ReleasedDataIT {
                 message.sentAt().toString(),
                 Long.toString(message.position().orElseThrow()),
                 message.text());
+    }
+
+    private static String describe(JobAnswer answer) {
+        return answer.senderName().orElseThrow().value() + ": " + answer.text()
+                + answer.comment().map(comment -> " (" + comment + ")").orElse("");
     }
 
     private static JsonObject json(String text) {
