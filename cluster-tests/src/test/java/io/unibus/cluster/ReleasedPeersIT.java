@@ -57,6 +57,19 @@ final class ReleasedPeersIT {
         assertFilesPass(team.worker, team.caller);
         assertQueuePasses(team.worker, team.caller);
         assertFlowPasses(team.worker, team.caller);
+        assertQuestionPasses(team.worker, team.caller);
+    }
+
+    @ParameterizedTest(name = "the worker is of the release: {0}")
+    @ValueSource(booleans = {true, false})
+    void workPassesWithTheReleaseBeforeQuestions(boolean isWorkerReleased) throws Exception {
+        Team team = meet(ReleasedTree.of(scenario.unibus(), "0.4.0"), "0.4.0", isWorkerReleased);
+
+        assertCallsJobsAndMcpPass(team.worker, team.caller);
+        assertCallsWait(team.worker, team.caller);
+        assertFilesPass(team.worker, team.caller);
+        assertQueuePasses(team.worker, team.caller);
+        assertFlowPasses(team.worker, team.caller);
     }
 
     @ParameterizedTest(name = "the worker is of the release: {0}")
@@ -196,6 +209,22 @@ final class ReleasedPeersIT {
             assertThat(caller.run("job result work " + parent, "")).isEqualTo("TIDEyes");
         }
         assertThat(worker.run("value get work model", "")).isEqualTo("small");
+    }
+
+    /** Lets one version ask in the upgraded queue {@code work}, while the other lists the question and answers it. */
+    private static void assertQuestionPasses(Member worker, Member caller) throws IOException {
+        String script = "UNIBUS_JAR=\"$1\" \"$0\" job ask ship Today --choice Yes --choice No --allow caller --json";
+        try (Running service =
+                        worker.start("serve work ship --jobs -- sh -c", script, worker.launcher(), worker.jar());
+                Running questions = caller.start("job questions work --follow --json")) {
+            String job = caller.run("job submit work ship", "").strip();
+            service.await("ship");
+            assertThat(questions.await(".*Today.*\\n")).contains(job, "[\"Yes\",\"No\"]");
+
+            caller.run("job answer work " + job + " no --comment tomorrow", "");
+
+            assertThat(caller.run("job result work " + job, "")).contains("\"No\"", "\"tomorrow\"", "\"caller\"");
+        }
     }
 
     /**
