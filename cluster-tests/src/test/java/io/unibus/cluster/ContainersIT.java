@@ -11,6 +11,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Types the manual's commands for containers on a host of namespaces. There, {@code docker.py} replays the last stage of
@@ -71,7 +73,7 @@ final class ContainersIT {
 
     @Test
     void volumeAndSettingsOfTheReleasedImageKeepWorking() {
-        provideRelease();
+        provideRelease(ReleasedTree.VERSION);
         String start = """
                 docker build -f packaging/Dockerfile -t unibus .
                 docker run -d --name node -v data:/var/lib/unibus -v ./node.properties:/etc/node.properties:ro \
@@ -96,9 +98,12 @@ final class ContainersIT {
         assertThat(printed).endsWith("alice: from the host\nalice: after the upgrade\n");
     }
 
-    @Test
-    void volumesAndPeersOfTheReleasedComposeFileKeepWorking() {
-        provideRelease();
+    /** The nodes of 0.4.0 have other names, and their invitations lead into their own network by default. */
+    @ParameterizedTest
+    @CsvSource({ReleasedTree.VERSION + ", '--public-url=https://a:8420,https://b:8420,https://c:8420'", "0.4.0, ''"})
+    void volumesAndPeersOfTheReleasedComposeFileKeepWorking(String version, String inviteOptions) {
+        provideRelease(version);
+        variables.put("INVITE_OPTIONS", inviteOptions);
 
         String printed = type("""
                 check_out "$RELEASED_TREE"
@@ -106,7 +111,7 @@ final class ContainersIT {
                 docker compose -f packaging/compose.yaml up --build --wait
                 # This peer is in the network of the nodes. Its own node only keeps the container running.
                 docker run -d --name peer -e XDG_CONFIG_HOME=/var/lib/unibus/config unibus node --http 127.0.0.1:0 --nats 127.0.0.1:0
-                docker exec peer unibus join "$(docker exec a unibus invite --name bob --admin)"
+                docker exec peer unibus join "$(docker exec a unibus invite --name bob --admin $INVITE_OPTIONS)"
                 docker exec peer unibus room create team.chat --name bob --history 1h
                 docker exec peer unibus send team.chat 'before the upgrade'
 
@@ -122,8 +127,9 @@ final class ContainersIT {
         assertThat(printed).endsWith("bob: before the upgrade\nbob: after the upgrade\n");
     }
 
-    private void provideRelease() {
-        variables.put("RELEASED_TREE", ReleasedTree.provide(scenario.unibus()).toString());
+    private void provideRelease(String version) {
+        variables.put(
+                "RELEASED_TREE", ReleasedTree.of(scenario.unibus(), version).toString());
     }
 
     private static String manual(String text) {
