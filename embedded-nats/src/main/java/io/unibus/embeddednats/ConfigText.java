@@ -17,10 +17,10 @@ final class ConfigText {
      */
     private static final int TRACED_LENGTH = 40;
     /**
-     * Limits the unacknowledged data that a server sends to replicas that catch up. Pings wait behind this data on the one
-     * route, so the server's default of 64 MiB breaks a slow route again and again.
+     * Limits the unacknowledged records that a server sends to replicas that catch up. Pings wait behind them on the one
+     * route, which is closed if a pong takes over 2 s. This much passes a link of 2 Mbit/s in one second.
      */
-    private static final int CATCH_UP_BYTES = 2 << 20;
+    private static final int CATCH_UP_BYTES = 256 << 10;
 
     private final StringBuilder text = new StringBuilder(2048);
 
