@@ -29,10 +29,12 @@ final class ConfigText {
     /**
      * Returns the configuration file of one child.
      *
+     * @param routes the addresses that the child dials
      * @param clientPort the port for clients; 0 lets the server choose
      * @param maxStore the size that the store may reach, in bytes
      */
-    static String render(ServerConfig config, RunDirectory files, int clientPort, long maxStore) {
+    static String render(
+            ServerConfig config, List<HostPort> routes, RunDirectory files, int clientPort, long maxStore) {
         ConfigText out = new ConfigText();
         out.line("# Written by the program that runs this server, anew at every start. It holds secrets.");
         out.value("server_name", config.serverName());
@@ -55,7 +57,7 @@ final class ConfigText {
         out.value("lame_duck_grace_period", "100ms");
         out.debugging(config.debugMode);
         config.storeDirectory().ifPresent(directory -> out.jetStream(directory.toString(), maxStore));
-        config.cluster().ifPresent(cluster -> out.cluster(cluster, files));
+        config.cluster().ifPresent(cluster -> out.cluster(cluster, routes, files));
         out.accounts(config);
         return out.text.toString();
     }
@@ -102,12 +104,12 @@ final class ConfigText {
         line("}");
     }
 
-    private void cluster(ClusterConfig cluster, RunDirectory files) {
+    private void cluster(ClusterConfig cluster, List<HostPort> routes, RunDirectory files) {
         line("cluster {");
         value("  name", cluster.name());
         value("  listen", cluster.listen().toString());
         line("  routes: ["
-                + cluster.routes().stream()
+                + routes.stream()
                         .map(route -> ConfigQuoting.quoted("nats-route://" + loginInUrl(cluster) + route))
                         .collect(Collectors.joining(", "))
                 + "]");

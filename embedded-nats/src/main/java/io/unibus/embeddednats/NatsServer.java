@@ -3,6 +3,7 @@ package io.unibus.embeddednats;
 import io.unibus.embeddednats.NatsServerException.Reason;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import javax.net.ssl.SSLContext;
@@ -22,12 +23,14 @@ public final class NatsServer implements AutoCloseable {
     private final Builder settings;
     private final ServerLifecycle lifecycle;
     private final TlsFiles tlsFiles;
+    private final ConfigFile configFile;
     private @Nullable Thread supervisor;
 
     private NatsServer(Builder settings) {
         this.settings = settings;
         this.lifecycle = new ServerLifecycle(settings.listener, settings.timing.nanoTime());
         this.tlsFiles = new TlsFiles(settings.config);
+        this.configFile = new ConfigFile(settings.config);
     }
 
     /**
@@ -79,7 +82,7 @@ public final class NatsServer implements AutoCloseable {
         if (supervisor != null || lifecycle.stopExpected()) {
             throw new IllegalStateException("a server is started once; build another");
         }
-        Supervisor work = new Supervisor(settings, lifecycle, tlsFiles);
+        Supervisor work = new Supervisor(settings, lifecycle, tlsFiles, configFile);
         work.claimDirectories();
         lifecycle.transitionTo(ServerState.STARTING, "");
         supervisor = ServerThreads.create("nats-server-supervisor", work);
@@ -226,6 +229,21 @@ public final class NatsServer implements AutoCloseable {
             throw new IllegalStateException("clients of this server connect without TLS");
         }
         tlsFiles.replaceClientTls(next, new RunDirectory(settings.runDirectory));
+    }
+
+    /**
+     * Replaces the addresses that the current child dials, from the next reload of its configuration on. That reload is left to
+     * the caller, as for {@link #replaceClientTls}, and closes the routes to addresses that are left out. Other servers can still
+     * connect. A later child dials all addresses of {@link ClusterConfig#routes} again.
+     *
+     * @throws IllegalStateException when the server has no cluster, or is not ready
+     * @throws NatsServerException when the file cannot be written
+     */
+    public void replaceRoutes(List<HostPort> routes) {
+        if (settings.config.cluster().isEmpty()) {
+            throw new IllegalStateException("this server belongs to no cluster");
+        }
+        configFile.replaceRoutes(routes, () -> state() == ServerState.READY);
     }
 
     /** Stops the server as {@link #stop(Duration)} does, within 10 seconds. */

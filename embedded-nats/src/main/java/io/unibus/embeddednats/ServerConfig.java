@@ -71,6 +71,10 @@ public final class ServerConfig {
         return storeDirectory;
     }
 
+    List<HostPort> routes() {
+        return cluster().map(ClusterConfig::routes).orElse(List.of());
+    }
+
     public Optional<ClusterConfig> cluster() {
         return cluster;
     }

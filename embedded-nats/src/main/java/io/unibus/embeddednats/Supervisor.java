@@ -29,6 +29,7 @@ final class Supervisor implements Runnable {
     private final ServerConfig config;
     private final RunDirectory files;
     private final TlsFiles tlsFiles;
+    private final ConfigFile configFile;
     private final LauncherPrograms launchers;
     private final TimeSource timing;
     private final ServerLifecycle lifecycle;
@@ -45,7 +46,7 @@ final class Supervisor implements Runnable {
     private boolean inShortage;
 
     /** Creates the run directory. */
-    Supervisor(NatsServer.Builder settings, ServerLifecycle lifecycle, TlsFiles tlsFiles) {
+    Supervisor(NatsServer.Builder settings, ServerLifecycle lifecycle, TlsFiles tlsFiles, ConfigFile configFile) {
         this.binary = settings.binary;
         this.config = settings.config;
         this.launchers = settings.launchers;
@@ -53,6 +54,7 @@ final class Supervisor implements Runnable {
         this.lifecycle = lifecycle;
         this.files = new RunDirectory(PrivateFiles.directory(settings.runDirectory));
         this.tlsFiles = tlsFiles;
+        this.configFile = configFile;
         this.guard = new ParentDeathGuard(launchers, files.configFile());
         this.storeListener = settings.storeListener;
         this.lines = new LogDelivery(settings.logListener);
@@ -230,7 +232,7 @@ final class Supervisor implements Runnable {
 
     private void writeFiles(StoreSize store) {
         tlsFiles.write(files);
-        PrivateFiles.write(files.configFile(), ConfigText.render(config, files, clientPort, store.limit()));
+        configFile.write(files, clientPort, store.limit());
     }
 
     /** Runs one child from start to end. Returns nothing when the end was requested. */

@@ -1,5 +1,8 @@
 package io.unibus.embeddednats;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
 import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,12 +41,36 @@ class ClusterConfigIT {
                 () -> dialled("second", third) || dialled("third", second));
     }
 
+    @Test
+    void replacedRoutesHoldFromAReloadUntilARestart() throws Exception {
+        HostPort first = address("127.0.0.1");
+        HostPort second = address("127.0.0.2");
+        HostPort third = address("127.0.0.3");
+        NatsServer server = start("first", first, second);
+        start("third", third, third);
+
+        server.replaceRoutes(List.of(third));
+        assertThat(new ProcessBuilder("sh", "-c", "kill -HUP " + server.pid().orElseThrow())
+                        .start()
+                        .waitFor())
+                .isZero();
+        Scenario.await("a route to the new address", HangLimit.DURATION, () -> dialled("first", third));
+
+        server.restart("a test");
+        server.awaitReady(HangLimit.DURATION);
+        start("second", second, second);
+        Scenario.await("a route to the configured address", HangLimit.DURATION, () -> dialled("first", second));
+
+        server.stop();
+        assertThatIllegalStateException().isThrownBy(() -> server.replaceRoutes(List.of()));
+    }
+
     private boolean dialled(String from, HostPort to) {
         return lines.getOrDefault(from, Set.of()).stream()
                 .anyMatch(line -> line.startsWith(to + " - rid:") && line.endsWith(CONNECTED));
     }
 
-    private void start(String name, HostPort listen, HostPort route) {
+    private NatsServer start(String name, HostPort listen, HostPort route) {
         Path data = scenario.root.resolve(name);
         Set<String> said = ConcurrentHashMap.newKeySet();
         lines.put(name, said);
@@ -54,6 +81,7 @@ class ClusterConfigIT {
         NatsServer server = scenario.build(
                 Scenario.builder(scenario.binary, config, data).logListener(line -> said.add(line.message())));
         server.start(HangLimit.DURATION);
+        return server;
     }
 
     private static HostPort address(String host) throws IOException {

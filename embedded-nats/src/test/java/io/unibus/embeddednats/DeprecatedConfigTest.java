@@ -53,6 +53,6 @@ final class DeprecatedConfigTest {
 
     private static String text(ServerConfig.Builder builder) {
         ServerConfig config = builder.jetStream(Path.of("/data/jetstream")).build();
-        return ConfigText.render(config, new RunDirectory(Path.of("/data")), 0, 1_000_000);
+        return ConfigText.render(config, config.routes(), new RunDirectory(Path.of("/data")), 0, 1_000_000);
     }
 }

@@ -35,7 +35,8 @@ class ServerConfigIT {
         ServerConfig config = ServerConfigTest.full(scenario.root.resolve("jet stream"), Scenario.freeAddress())
                 .build();
         Path file = scenario.root.resolve("full.conf");
-        PrivateFiles.write(file, ConfigText.render(config, new RunDirectory(scenario.root), 0, 1_000_000));
+        PrivateFiles.write(
+                file, ConfigText.render(config, config.routes(), new RunDirectory(scenario.root), 0, 1_000_000));
         Process check = new ProcessBuilder(scenario.binary.executable().toString(), "-t", "-c", file.toString())
                 .redirectErrorStream(true)
                 .start();

@@ -40,7 +40,7 @@ class ServerConfigTest {
     void rendersEverythingQuoted() throws IOException {
         ServerConfig config = full(Path.of("/data/jet stream"), new HostPort("127.0.0.1", 6222))
                 .build();
-        assertThat(ConfigText.render(config, new RunDirectory(Path.of("/data")), 0, 1_000_000))
+        assertThat(ConfigText.render(config, config.routes(), new RunDirectory(Path.of("/data")), 0, 1_000_000))
                 .isEqualTo(golden());
     }
 
@@ -59,7 +59,7 @@ class ServerConfigTest {
         ServerConfig config = ServerConfig.builder("n")
                 .clientTls(new ClientTls("CERTIFICATE", "KEY"))
                 .build();
-        assertThat(ConfigText.render(config, new RunDirectory(Path.of("/data")), 0, 1_000_000))
+        assertThat(ConfigText.render(config, config.routes(), new RunDirectory(Path.of("/data")), 0, 1_000_000))
                 .contains("""
                         tls {
                           cert_file: "/data/nats-server.clients.crt"
@@ -75,7 +75,7 @@ class ServerConfigTest {
     @Test
     void theClientPortThatWasLearntIsKept() {
         ServerConfig config = ServerConfig.builder("n").build();
-        assertThat(ConfigText.render(config, new RunDirectory(Path.of("/data")), 4321, 1_000_000))
+        assertThat(ConfigText.render(config, config.routes(), new RunDirectory(Path.of("/data")), 4321, 1_000_000))
                 .contains("\nport: 4321\n")
                 .doesNotContain("jetstream")
                 .doesNotContain("cluster")
