@@ -450,6 +450,11 @@ public final class ControlPlaneClient {
         }
 
         @Override
+        public boolean preferReady() {
+            return http.preferReady();
+        }
+
+        @Override
         public List<MemberRoom> roomsOf(Endpoint member) {
             return ControlPlaneClient.this.roomsOf(member);
         }

@@ -10,6 +10,9 @@ import java.util.Optional;
 public final class RoomHint {
     public static final String HEADER = "Unibus-Changed";
 
+    /** The value by which a node says that it has no routes to a majority, so that the client looks for a node that is ready. */
+    public static final String NO_MAJORITY = "no-majority";
+
     /** The largest number of rooms in a hint, and in a request for their entries in a member's list. */
     public static final int MAX_ROOMS = 50;
 

@@ -65,6 +65,7 @@ public final class BusSession implements AutoCloseable {
     private final Consumer<Throwable> onEnd;
     private final SerialTask maintenance;
     private final SerialTask inquiry;
+    private final SerialTask search;
     private final Map<String, Subscribed> subscribed = new ConcurrentHashMap<>();
 
     /** The subjects whose subscription on the link must be made, repeated or ended. */
@@ -78,6 +79,9 @@ public final class BusSession implements AutoCloseable {
 
     private volatile boolean isSuspended;
     private volatile boolean hasFirstSubject;
+
+    /** The link whose node has no majority while another node is ready. */
+    private volatile Optional<BusLink> stranded = Optional.empty();
 
     // Guarded by this session.
     private State state = State.STARTING;
@@ -103,7 +107,8 @@ public final class BusSession implements AutoCloseable {
         this.listener = listener;
         this.onEnd = onEnd;
         this.maintenance = new SerialTask(runtime, ClientRuntime.Work.CONNECTION, this::maintain, onEnd);
-        this.inquiry = new SerialTask(runtime, ClientRuntime.Work.REQUESTS, this::askWhetherRefused, onEnd);
+        this.inquiry = new SerialTask(runtime, ClientRuntime.Work.REQUESTS, () -> ask(nodes::fetch), onEnd);
+        this.search = new SerialTask(runtime, ClientRuntime.Work.REQUESTS, () -> ask(this::leaveIfStranded), onEnd);
     }
 
     /** Makes each login name rooms that will probably be subscribed to, given in the order in which they were joined. */
@@ -194,6 +199,19 @@ public final class BusSession implements AutoCloseable {
         maintenance.request();
     }
 
+    /** Moves to a node that is ready, if there is one. Otherwise the link stays, since it still carries live messages and calls. */
+    public void leaveNodeWithoutMajority() {
+        search.request();
+    }
+
+    private void leaveIfStranded() {
+        Optional<BusLink> current = link();
+        if (current.isPresent() && nodes.findReady()) {
+            stranded = current;
+            maintenance.request();
+        }
+    }
+
     /** Sets whether the session does without a link, as if no node could be reached. */
     public void setSuspended(boolean suspended) {
         isSuspended = suspended;
@@ -209,7 +227,7 @@ public final class BusSession implements AutoCloseable {
             }
             current = link;
         }
-        if (current.isPresent() && !(wantsLink && current.get().isOpen())) {
+        if (current.isPresent() && (!wantsLink || !current.get().isOpen() || current.equals(stranded))) {
             lose(current.get());
             current = Optional.empty();
         }
@@ -225,7 +243,10 @@ public final class BusSession implements AutoCloseable {
             state = wasConnected ? State.RECONNECTING : state;
             link = Optional.empty();
         }
-        String reason = lost.reasonOfEnd();
+        String reason = stranded.equals(Optional.of(lost))
+                ? "its node has no majority, and another is ready"
+                : lost.reasonOfEnd();
+        stranded = Optional.empty();
         lost.close();
         lostServer = lost.server();
         subscribed.values().forEach(each -> each.subject().disconnected());
@@ -342,12 +363,12 @@ public final class BusSession implements AutoCloseable {
     }
 
     /**
-     * Asks a node over HTTP for the current nodes, and so whether this identity is refused for good, or the node was
+     * Asks over HTTP for the current nodes. That also shows whether this identity is refused for good, or the node was
      * migrated, which the bus does not say.
      */
-    private void askWhetherRefused() {
+    private void ask(Runnable question) {
         try {
-            nodes.fetch();
+            question.run();
         } catch (ClientException e) {
             if (e instanceof RevokedException || ClientFailures.isMigration(e)) {
                 end(e);

@@ -64,6 +64,20 @@ public final class NodeFinder {
     }
 
     /**
+     * Looks for a node that is ready, and returns whether there is one. {@link #servers} then begins with it. Fails like
+     * {@link #fetch}.
+     */
+    boolean findReady() {
+        if (!control.preferReady()) {
+            return false;
+        }
+        // A node without a majority lists only its own side. The fetch also shows a proxy that only pretends to be
+        // ready.
+        boolean unused = fetch();
+        return true;
+    }
+
+    /**
      * Returns the addresses of the bus by both transports: first those of the node that answers over HTTP, last those of the
      * node that was just lost.
      */

@@ -100,6 +100,21 @@ public final class ClusterHttp {
         return nodes.stream().map(NodeHttp::url).toList();
     }
 
+    /**
+     * Asks the nodes whether they are ready, and returns whether one is. That one is tried first from now on.
+     *
+     * @throws UnreachableException when none answers
+     */
+    public boolean preferReady() {
+        List<NodeHttp> known;
+        synchronized (this) {
+            known = nodes;
+        }
+        Optional<NodeHttp> ready = NodeRace.readyOf(known);
+        ready.ifPresent(this::putFirst);
+        return ready.isPresent();
+    }
+
     private List<NodeHttp> orderedNodes() {
         List<NodeHttp> known;
         synchronized (this) {

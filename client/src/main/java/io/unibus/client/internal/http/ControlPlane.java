@@ -34,6 +34,9 @@ public interface ControlPlane {
     /** Returns the URLs of the nodes in the order in which they are tried. */
     List<URI> urls();
 
+    /** Asks the nodes whether they are ready, and returns whether one is. That one is tried first from now on. */
+    boolean preferReady();
+
     List<MemberRoom> roomsOf(Endpoint member);
 
     /** Returns the entries of a member's list that concern these rooms. */

@@ -37,6 +37,15 @@ final class NodeRace {
      * @throws UnreachableException when none answers
      */
     static NodeHttp winnerOf(List<NodeHttp> nodes) {
+        return bestOf(nodes).node();
+    }
+
+    /** Returns the first node that is ready, if any is. Waits and fails like {@link #winnerOf}. */
+    static Optional<NodeHttp> readyOf(List<NodeHttp> nodes) {
+        return Optional.of(bestOf(nodes)).filter(Answer::isReady).map(Answer::node);
+    }
+
+    private static Answer bestOf(List<NodeHttp> nodes) {
         ExecutorService threads = Executors.newFixedThreadPool(nodes.size(), ElasticPool.named("unibus-probe"));
         try {
             return run(nodes, threads);
@@ -48,10 +57,10 @@ final class NodeRace {
         }
     }
 
-    private static NodeHttp run(List<NodeHttp> nodes, ExecutorService threads) throws InterruptedException {
+    private static Answer run(List<NodeHttp> nodes, ExecutorService threads) throws InterruptedException {
         BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
         List<UnreachableException> silent = new ArrayList<>();
-        List<NodeHttp> unready = new ArrayList<>();
+        List<Answer> unready = new ArrayList<>();
         int asked = 0;
         while (silent.size() + unready.size() < nodes.size()) {
             if (asked < nodes.size()) {
@@ -65,9 +74,9 @@ final class NodeRace {
                     break;
                 }
             } else if (answer.isReady()) {
-                return answer.node();
+                return answer;
             } else {
-                answer.silence().ifPresentOrElse(silent::add, () -> unready.add(answer.node()));
+                answer.silence().ifPresentOrElse(silent::add, () -> unready.add(answer));
             }
         }
         if (unready.isEmpty()) {

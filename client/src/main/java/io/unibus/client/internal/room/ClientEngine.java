@@ -179,6 +179,10 @@ public final class ClientEngine {
 
         @Override
         public void arrived(BusMessage hint) {
+            if (hint.changed().equals(RoomHint.NO_MAJORITY)) {
+                session.leaveNodeWithoutMajority();
+                return;
+            }
             session.retryDenied();
             RoomHint.rooms(hint.changed()).ifPresentOrElse(directory::hinted, directory::requestUpdate);
             admission.request();

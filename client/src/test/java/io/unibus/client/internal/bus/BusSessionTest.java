@@ -115,6 +115,38 @@ final class BusSessionTest {
     }
 
     @Test
+    void aNodeWithoutAMajorityIsLeftOnlyForOneThatIsReady() {
+        openWithRoom();
+
+        nodes.isAnyReady = false;
+        session.leaveNodeWithoutMajority();
+        runtime.pass(Duration.ofMinutes(1));
+        assertThat(nodes.links).singleElement().matches(RecordingLink::isOpen);
+
+        nodes.isAnyReady = true;
+        session.leaveNodeWithoutMajority();
+        runtime.pass(Duration.ofMinutes(1));
+        assertThat(nodes.links)
+                .extracting(RecordingLink::server)
+                .containsExactly(ScriptedNodes.FIRST, ScriptedNodes.SECOND);
+        assertThat(nodes.links.get(0).isOpen()).isFalse();
+        assertUses(nodes.link());
+        assertThat(room.events).containsExactly("granted", "disconnected", "granted");
+    }
+
+    @Test
+    void aNodeWithoutAMajorityIsKeptIfTheReadyOneCannotDecide() {
+        refuseOverHttp(503, "quorum-unconfirmed");
+        open();
+
+        session.leaveNodeWithoutMajority();
+        runtime.pass(Duration.ofMinutes(1));
+
+        assertThat(nodes.links).singleElement().matches(RecordingLink::isOpen);
+        assertThat(ends).isEmpty();
+    }
+
+    @Test
     void aLoginThatIsRefusedOnceIsNoRevocation() {
         nodes.loginFailures.add(refused);
         open();

@@ -40,6 +40,7 @@ public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
     public final AtomicInteger logins = new AtomicInteger();
     public final AtomicInteger listings = new AtomicInteger();
     public final AtomicInteger historyReads = new AtomicInteger();
+    public volatile boolean isAnyReady = true;
     public Runnable onNodes = () -> {};
 
     /** Runs while a list of rooms is on its way to the client. */
@@ -88,6 +89,11 @@ public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
     @Override
     public List<URI> urls() {
         return List.of(URI.create("http://a.invalid:8420"));
+    }
+
+    @Override
+    public boolean preferReady() {
+        return isAnyReady;
     }
 
     @Override
