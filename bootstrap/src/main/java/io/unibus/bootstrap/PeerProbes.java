@@ -89,10 +89,14 @@ public final class PeerProbes implements AutoCloseable {
     }
 
     private CompletableFuture<Void> begin(PeerAddress peer) {
+        return start(peer).thenAccept(result -> results.put(peer, result));
+    }
+
+    /** Begins to probe one peer. The result comes within the time limit, and is never an exception. */
+    public CompletableFuture<ProbeResult> start(PeerAddress peer) {
         return CompletableFuture.supplyAsync(() -> probe(peer), threads)
                 .orTimeout(LIMIT_MILLIS, TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> ProbeResult.without(peer, ProbeResult.Status.UNKNOWN))
-                .thenAccept(result -> results.put(peer, result));
+                .exceptionally(failure -> ProbeResult.without(peer, ProbeResult.Status.UNKNOWN));
     }
 
     private ProbeResult probe(PeerAddress peer) {

@@ -1,5 +1,6 @@
 package io.unibus.bootstrap;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,6 +12,9 @@ public interface ServerMonitor {
 
     /** Returns the names of the servers that are connected to this node's server; empty if that one does not answer. */
     Optional<Set<String>> connectedPeers();
+
+    /** Returns the routes of the named servers, as far as those answer in time. */
+    RouteMap routesOf(Collection<String> servers);
 
     /** Returns the id of this node's own server; empty if there is no connection to it. */
     Optional<String> ownId();

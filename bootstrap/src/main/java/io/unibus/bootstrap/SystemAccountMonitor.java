@@ -77,12 +77,17 @@ public final class SystemAccountMonitor implements ServerMonitor {
                 .toList();
     }
 
-    /** Returns the names of the servers that are connected to each of the named ones, if that answers in time. */
-    public Map<String, Set<String>> routesOf(Collection<String> servers) {
+    @Override
+    public RouteMap routesOf(Collection<String> servers) {
+        return routesOf(servers, LIMIT);
+    }
+
+    /** Returns the routes once the named servers have answered, or at the limit. */
+    public RouteMap routesOf(Collection<String> servers, Duration limit) {
         Map<String, Set<String>> routes = new HashMap<>();
-        all("ROUTEZ", NOTHING, LIMIT, areFrom(servers))
+        all("ROUTEZ", NOTHING, limit, areFrom(servers))
                 .forEach(answer -> routes.put(sender(answer), remoteNames(data(answer))));
-        return routes;
+        return new RouteMap(routes);
     }
 
     /** Returns the times of the routes of this node's server and of those connected to it. Allows for a congested link. */

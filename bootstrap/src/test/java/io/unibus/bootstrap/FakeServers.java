@@ -1,6 +1,7 @@
 package io.unibus.bootstrap;
 
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -13,6 +14,7 @@ public final class FakeServers implements ServerMonitor {
     public final Queue<List<ServerReport>> earlierReports = new ArrayDeque<>();
 
     public Optional<Set<String>> peers = Optional.of(Set.of("n2", "n3"));
+    public RouteMap routes = RouteMap.UNKNOWN;
 
     @Override
     public List<ServerReport> reports() {
@@ -22,6 +24,11 @@ public final class FakeServers implements ServerMonitor {
     @Override
     public Optional<Set<String>> connectedPeers() {
         return peers;
+    }
+
+    @Override
+    public RouteMap routesOf(Collection<String> servers) {
+        return routes;
     }
 
     @Override

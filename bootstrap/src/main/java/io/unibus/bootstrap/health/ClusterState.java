@@ -2,6 +2,7 @@ package io.unibus.bootstrap.health;
 
 import io.unibus.bootstrap.Quorum;
 import io.unibus.bootstrap.ReplicaReport;
+import io.unibus.bootstrap.RouteMap;
 import io.unibus.bootstrap.ServerReport;
 import io.unibus.bootstrap.StreamReport;
 import io.unibus.protocol.JsonWriter;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
  * @param target the target number of replicas of the buckets
  * @param replicas the smallest configured number of replicas of any bucket; 0 if a bucket does not exist
  * @param tolerance the number of servers, whichever they are, that can fail now with all writes still possible
+ * @param routes the routes of the servers that answered
  * @param degraded the current problems, as sentences
  */
 public record ClusterState(
@@ -42,6 +44,7 @@ public record ClusterState(
         int replicas,
         int tolerance,
         List<BucketState> buckets,
+        RouteMap routes,
         List<String> degraded) {
     /** The difference of sequences from which a replica counts as behind. Servers answer at different moments. */
     private static final long SIGNIFICANT_GAP = 1_000;
@@ -83,11 +86,12 @@ public record ClusterState(
          * Returns the number of replicas that can fail without loss of the quorum; negative without a quorum. A replica that
          * still fetches records does not count: it acknowledges writes, but may block an election. Nor does one whose server is silent.
          */
-        int tolerance() {
-            long counting = replicas.stream()
+        int tolerance(RouteMap routes) {
+            List<String> counting = replicas.stream()
                     .filter(replica -> replica.keepsUp() && !replica.isMissing())
-                    .count();
-            return (int) counting - Quorum.majority(configured);
+                    .map(ReplicaState::server)
+                    .toList();
+            return routes.tolerance(counting, Quorum.majority(configured));
         }
     }
 
@@ -125,7 +129,12 @@ public record ClusterState(
         return of(at, List.of(), target);
     }
 
+    /** Judges reports without regard to the routes. */
     public static ClusterState of(Instant at, List<ServerReport> reports, int target) {
+        return of(at, reports, RouteMap.UNKNOWN, target);
+    }
+
+    public static ClusterState of(Instant at, List<ServerReport> reports, RouteMap routes, int target) {
         Map<String, ServerReport> byName = new TreeMap<>();
         reports.forEach(report -> byName.put(report.name(), report));
         Optional<ServerReport> meta =
@@ -139,10 +148,14 @@ public record ClusterState(
                 .mapToInt(report -> Math.max(1, report.metaSize()))
                 .max()
                 .orElse(0);
-        int tolerance = buckets.stream().mapToInt(BucketState::tolerance).min().orElse(0);
+        int tolerance = buckets.stream()
+                .mapToInt(bucket -> bucket.tolerance(routes))
+                .min()
+                .orElse(0);
         if (clustered) {
             tolerance =
                     Math.min(tolerance, meta.map(ServerReport::metaTolerance).orElse(-1));
+            tolerance = Math.min(tolerance, routes.tolerance(List.copyOf(byName.keySet()), Quorum.majority(size)));
         }
         return new ClusterState(
                 at,
@@ -154,7 +167,8 @@ public record ClusterState(
                 buckets.stream().mapToInt(BucketState::configured).min().orElse(0),
                 Math.max(0, tolerance),
                 buckets,
-                degraded(byName, meta, clustered, size, target, buckets));
+                routes,
+                degraded(byName, meta, clustered, size, target, buckets, routes));
     }
 
     private static BucketState bucket(
@@ -278,7 +292,8 @@ public record ClusterState(
             boolean clustered,
             int size,
             int target,
-            List<BucketState> buckets) {
+            List<BucketState> buckets,
+            RouteMap routes) {
         if (servers.isEmpty()) {
             return List.of("this node's own nats-server does not answer");
         }
@@ -289,8 +304,9 @@ public record ClusterState(
         if (servers.size() < size) {
             sentences.add(servers.size() + " of " + size + " servers answer (" + String.join(", ", servers.keySet())
                     + ")"
-                    + missing(absent(servers, meta), buckets));
+                    + missing(absent(servers, meta), buckets, routes));
         }
+        routes.gaps().forEach(gap -> sentences.add("there is no route " + gap));
         Map<String, List<String>> bySentence = new LinkedHashMap<>();
         for (BucketState bucket : buckets) {
             problem(bucket, target)
@@ -312,10 +328,12 @@ public record ClusterState(
     }
 
     /** Names the absent servers. Advises their removal only if it can succeed, which needs a quorum in each bucket. */
-    private static String missing(List<String> absent, List<BucketState> buckets) {
+    private static String missing(List<String> absent, List<BucketState> buckets, RouteMap routes) {
         boolean removable = buckets.stream().allMatch(BucketState::quorum);
         String names = absent.stream()
-                .map(name -> removable ? name + " (if it is gone for good: unibus cluster remove " + name + ")" : name)
+                .map(name -> removable && !routes.running().contains(name)
+                        ? name + " (if it is gone for good: unibus cluster remove " + name + ")"
+                        : name)
                 .collect(Collectors.joining(", "));
         return names.isEmpty() ? "" : ", missing: " + names;
     }

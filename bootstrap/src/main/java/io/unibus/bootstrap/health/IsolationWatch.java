@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reports whether this node is isolated: no quorum confirms its writes, routes are missing or jammed, and a majority may be working
- * without it. Makes a small write twice a second, unless the store has just made one. Does not confirm reads, which is the task
+ * without it. Decides from that, and from the {@link SplitWatch}, how the node treats its peers. Makes a small write twice a second, unless the store has just made one. Does not confirm reads, which is the task
  * of the store's read barriers. Thread-safe; started once, closed by whoever started it.
  */
 public final class IsolationWatch implements AutoCloseable {
@@ -50,7 +50,8 @@ public final class IsolationWatch implements AutoCloseable {
     private final ServerMonitor servers;
     private final Probes probes;
     private final IntSupplier clusterSize;
-    private final Consumer<Boolean> listener;
+    private final SplitWatch split;
+    private final Consumer<PeerService> listener;
     private final TimeSource timing;
     private final PeriodicService service = new PeriodicService("isolation-watch", log);
     private final AtomicLong lastConfirmed;
@@ -62,6 +63,8 @@ public final class IsolationWatch implements AutoCloseable {
     private int nextBucket;
     private boolean reachesMajority;
     private OptionalLong suspectSince = OptionalLong.empty();
+    private OptionalLong minoritySince = OptionalLong.empty();
+    private long lastSuspicion;
 
     /** Probes the route ports of the other nodes. */
     @FunctionalInterface
@@ -73,19 +76,21 @@ public final class IsolationWatch implements AutoCloseable {
      * Creates the watch. Call {@link #start} to begin.
      *
      * @param clusterSize returns the number of servers, including absent ones
-     * @param listener is told after each check whether the node must keep its peers out
+     * @param listener is told after each check how the node must treat its peers
      */
     public IsolationWatch(
             BucketAdmin buckets,
             ServerMonitor servers,
             Probes probes,
             IntSupplier clusterSize,
-            Consumer<Boolean> listener,
+            SplitWatch split,
+            Consumer<PeerService> listener,
             TimeSource timing) {
         this.buckets = buckets;
         this.servers = servers;
         this.probes = probes;
         this.clusterSize = clusterSize;
+        this.split = split;
         this.listener = listener;
         this.timing = timing;
         this.lastConfirmed = new AtomicLong(timing.nanoTime().getAsLong());
@@ -130,6 +135,7 @@ public final class IsolationWatch implements AutoCloseable {
     void check() throws InterruptedException {
         Optional<String> before = isolation;
         if (isOpen && (sinceConfirmed().compareTo(PERIOD) < 0 || confirm())) {
+            minoritySince = OptionalLong.empty();
             clear();
         } else {
             Optional<Set<String>> connected = servers.connectedPeers();
@@ -139,13 +145,25 @@ public final class IsolationWatch implements AutoCloseable {
                 suspectSince = before.isPresent() ? suspectSince : OptionalLong.empty();
             }
         }
-        listener.accept(isolation.isPresent()
-                || dismissal.filter(end -> !end.hasPassed()).isPresent());
+        listener.accept(peerService());
         if (before.isEmpty()) {
             isolation.ifPresent(reason -> log.warn("this node is isolated, and serves no peers: {}", reason));
         } else if (isolation.isEmpty()) {
             log.info("this node is no longer isolated");
         }
+    }
+
+    private PeerService peerService() {
+        boolean yields = split.check();
+        if (isolation.isPresent() || dismissal.filter(end -> !end.hasPassed()).isPresent()) {
+            return PeerService.NONE;
+        }
+        if (yields) {
+            return PeerService.YIELDED;
+        }
+        return minoritySince.stream().anyMatch(since -> timing.millisSince(since) >= PATIENCE_MILLIS)
+                ? PeerService.LAST_RESORT
+                : PeerService.FULL;
     }
 
     private boolean confirm() {
@@ -166,11 +184,17 @@ public final class IsolationWatch implements AutoCloseable {
         long stopped = count(probed, ProbeResult.Status.REFUSED);
         int majority = Quorum.majority(size);
         reachesMajority = connected + 1 >= majority;
+        minoritySince =
+                reachesMajority ? OptionalLong.empty() : OptionalLong.of(minoritySince.orElseGet(timing.nanoTime()));
         boolean isCutOff = Math.min(missing, count(probed, ProbeResult.Status.UNREACHABLE)) >= majority;
         if (!isCutOff && ((missing <= stopped && !isJammed()) || size - 1 - stopped < majority)) {
-            clear();
+            // A firewall limits the rate of its ICMP rejections, so its ports seem refused and silent by turns.
+            if (reachesMajority || isolation.isEmpty() || timing.millisSince(lastSuspicion) >= PATIENCE_MILLIS) {
+                clear();
+            }
             return;
         }
+        lastSuspicion = timing.nanoTime().getAsLong();
         suspectSince = OptionalLong.of(suspectSince.orElseGet(timing.nanoTime()));
         if (isCutOff || timing.millisSince(suspectSince.getAsLong()) >= PATIENCE_MILLIS) {
             isolation = Optional.of("no quorum confirms its writes, and a majority may be working without it: "

@@ -3,9 +3,11 @@ package io.unibus.bootstrap.health;
 import io.unibus.bootstrap.PeerId;
 import io.unibus.bootstrap.Quorum;
 import io.unibus.bootstrap.ReplicaReport;
+import io.unibus.bootstrap.RouteMap;
 import io.unibus.bootstrap.StreamReport;
 import io.unibus.bootstrap.health.ClusterState.ReplicaState;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -75,12 +77,19 @@ public record ReplicaGroup(Optional<String> leader, List<ReplicaState> replicas,
         return (int) replicas.stream().filter(ReplicaState::keepsUp).count() - Quorum.majority(replicas.size());
     }
 
-    /** Returns whether a majority keeps up without the replica on a server, which is given by its name or id. */
-    public boolean keepsQuorumWithout(String server) {
-        boolean counts = replicas.stream()
-                .anyMatch(replica ->
-                        replica.keepsUp() && PeerId.of(replica.server()).equals(PeerId.of(server)));
-        return tolerance() >= (counts ? 1 : 0);
+    /** Returns whether a connected majority keeps up without the replicas on some servers, which are given by their names or ids. */
+    public boolean keepsQuorumWithout(Collection<String> servers, RouteMap routes) {
+        return routes.connects(keepingUpWithout(servers), Quorum.majority(replicas.size()));
+    }
+
+    /** Returns the other servers whose replicas keep up. */
+    public List<String> keepingUpWithout(Collection<String> servers) {
+        List<String> ids = servers.stream().map(PeerId::of).toList();
+        return replicas.stream()
+                .filter(ReplicaState::keepsUp)
+                .map(ReplicaState::server)
+                .filter(server -> !ids.contains(PeerId.of(server)))
+                .toList();
     }
 
     /** Returns whether a second look could show more replicas that keep up. */

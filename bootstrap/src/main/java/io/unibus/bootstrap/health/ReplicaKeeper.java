@@ -2,9 +2,12 @@ package io.unibus.bootstrap.health;
 
 import io.unibus.bootstrap.BucketAdmin;
 import io.unibus.bootstrap.BucketResponse;
+import io.unibus.bootstrap.RouteMap;
 import io.unibus.bootstrap.ServerMonitor;
+import io.unibus.bootstrap.ServerReport;
 import io.unibus.store.thread.PeriodicService;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,7 +106,12 @@ public final class ReplicaKeeper implements AutoCloseable {
     }
 
     private ClusterState ask(List<Integer> wanted) {
-        return ClusterState.of(clock.instant(), servers.reports(), ReplicaTarget.target(wanted));
+        Instant now = clock.instant();
+        List<ServerReport> reports = servers.reports();
+        RouteMap routes = reports.size() > 1
+                ? servers.routesOf(reports.stream().map(ServerReport::name).toList())
+                : RouteMap.UNKNOWN;
+        return ClusterState.of(now, reports, routes, ReplicaTarget.target(wanted));
     }
 
     private List<Integer> wanted() {

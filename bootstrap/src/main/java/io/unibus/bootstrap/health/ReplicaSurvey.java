@@ -1,5 +1,6 @@
 package io.unibus.bootstrap.health;
 
+import io.unibus.bootstrap.RouteMap;
 import io.unibus.bootstrap.ServerReport;
 import io.unibus.bootstrap.StreamReport;
 import java.util.HashMap;
@@ -17,8 +18,10 @@ import java.util.stream.Collectors;
  * @param servers the names of the servers that answered
  * @param meta the meta group; empty if no server answered
  * @param streams the streams of which an answering server has a replica, by name
+ * @param routes the routes between the servers, if they were asked for
  */
-public record ReplicaSurvey(Set<String> servers, Optional<ReplicaGroup> meta, Map<String, ReplicaGroup> streams) {
+public record ReplicaSurvey(
+        Set<String> servers, Optional<ReplicaGroup> meta, Map<String, ReplicaGroup> streams, RouteMap routes) {
     private static final long MILLIS_BETWEEN_LOOKS = 250;
     private static final StreamReport.Digest NO_CONTENT = new StreamReport.Digest(0, 0, 0, 0, 0, 0);
 
@@ -48,7 +51,13 @@ public record ReplicaSurvey(Set<String> servers, Optional<ReplicaGroup> meta, Ma
         return new ReplicaSurvey(
                 second.stream().map(ServerReport::name).collect(Collectors.toSet()),
                 second.isEmpty() ? Optional.empty() : Optional.of(ReplicaGroup.of(meta(first), meta(second))),
-                streams);
+                streams,
+                RouteMap.UNKNOWN);
+    }
+
+    /** Returns this survey with the routes of its servers. A route that neither end has reported counts as missing. */
+    public ReplicaSurvey with(RouteMap reported) {
+        return new ReplicaSurvey(servers, meta, streams, reported.distrusting(servers));
     }
 
     private static Map<String, Map<String, StreamReport>> byStream(List<ServerReport> reports) {

@@ -8,6 +8,7 @@ import io.nats.client.support.JsonValue;
 import io.nats.client.support.JsonValueUtils;
 import io.unibus.bootstrap.PeerId;
 import io.unibus.bootstrap.ReplicaReport;
+import io.unibus.bootstrap.RouteMap;
 import io.unibus.bootstrap.ServerMonitor;
 import io.unibus.bootstrap.ServerReport;
 import io.unibus.protocol.JsonWriter;
@@ -78,8 +79,10 @@ public final class ServerRemoval {
     private Optional<Rejection> objection(String name, Collection<String> alive) {
         for (int attempt = 1; true; attempt++) {
             try {
-                return objection(
-                        name, servers.reports(), alive, servers.connectedPeers().orElse(Set.of()));
+                List<ServerReport> reports = servers.reports();
+                RouteMap routes = servers.routesOf(
+                        reports.stream().map(ServerReport::name).toList());
+                return objection(name, reports, alive, routes.running());
             } catch (QuorumUnconfirmedException e) {
                 if (attempt == ATTEMPTS) {
                     throw e;
@@ -88,7 +91,11 @@ public final class ServerRemoval {
         }
     }
 
-    /** Returns why a server cannot be removed, if anything stands against it. */
+    /**
+     * Returns why a server cannot be removed, if anything stands against it.
+     *
+     * @param connected the servers to which any of the reporting ones has a route
+     */
     static Optional<Rejection> objection(
             String name, List<ServerReport> reports, Collection<String> alive, Set<String> connected) {
         ServerReport leader = reports.stream()

@@ -9,6 +9,7 @@ import io.unibus.bootstrap.PeerAddress;
 import io.unibus.bootstrap.ProbeResult;
 import io.unibus.bootstrap.ServerReport;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +24,15 @@ final class IsolationWatchTest {
     private final FakeBuckets buckets = new FakeBuckets();
     private final FakeServers servers = new FakeServers();
     private List<ProbeResult> others = List.of();
-    private boolean isIsolated;
+    private PeerService service = PeerService.FULL;
     private final IsolationWatch watch = new IsolationWatch(
-            buckets, servers, () -> others, () -> others.size() + 1, found -> isIsolated = found, time.timing());
+            buckets,
+            servers,
+            () -> others,
+            () -> others.size() + 1,
+            new SplitWatch("n1", () -> ClusterState.unknown(Instant.EPOCH, 3), time.timing()),
+            found -> service = found,
+            time.timing());
 
     @ParameterizedTest
     @CsvSource({
@@ -48,6 +55,35 @@ final class IsolationWatchTest {
         assertThat(isIsolatedAfter(60)).isEqualTo(inTheEnd);
         buckets.quorum = true;
         assertThat(isIsolatedAfter(1)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, REFUSED REFUSED, LAST_RESORT",
+        "0, REFUSED UNREACHABLE, LAST_RESORT",
+        "1, REACHABLE REFUSED REFUSED REFUSED, LAST_RESORT",
+        "1, REACHABLE REFUSED, FULL" // an election
+    })
+    void nodeAmongRefusedPortsAdvisesItsPeersToLookElsewhere(int routes, String probes, PeerService inTheEnd)
+            throws InterruptedException {
+        watch.opened();
+        loseQuorum(routes, probes);
+        assertThat(serviceAfter(9)).isEqualTo(PeerService.FULL);
+        assertThat(serviceAfter(2)).isEqualTo(inTheEnd);
+        buckets.quorum = true;
+        assertThat(serviceAfter(1)).isEqualTo(PeerService.FULL);
+    }
+
+    @Test
+    void isolationOutlastsPortsThatAreRefusedAndSilentByTurns() throws InterruptedException {
+        watch.opened();
+        for (int round = 0; round < 5; round++) {
+            loseQuorum(0, "UNREACHABLE UNREACHABLE");
+            assertThat(isIsolatedAfter(1)).isTrue();
+            loseQuorum(0, "REFUSED UNREACHABLE");
+            assertThat(isIsolatedAfter(5)).isTrue();
+        }
+        assertThat(serviceAfter(5)).isEqualTo(PeerService.LAST_RESORT);
     }
 
     @Test
@@ -103,10 +139,14 @@ final class IsolationWatchTest {
     }
 
     private boolean isIsolatedAfter(int seconds) throws InterruptedException {
+        return serviceAfter(seconds) == PeerService.NONE;
+    }
+
+    private PeerService serviceAfter(int seconds) throws InterruptedException {
         for (int i = 0; i < seconds; i++) {
             time.pass(Duration.ofSeconds(1));
             watch.check();
         }
-        return isIsolated;
+        return service;
     }
 }

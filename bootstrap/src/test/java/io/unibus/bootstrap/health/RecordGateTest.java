@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.bootstrap.FakeTime;
+import io.unibus.bootstrap.RouteMap;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -119,6 +120,7 @@ class RecordGateTest {
     }
 
     private static ClusterState state(Optional<String> leader, List<String> servers, List<String> absent, int size) {
-        return new ClusterState(Instant.EPOCH, leader, servers, absent, size, 3, 3, 0, List.of(), List.of());
+        return new ClusterState(
+                Instant.EPOCH, leader, servers, absent, size, 3, 3, 0, List.of(), RouteMap.UNKNOWN, List.of());
     }
 }

@@ -40,7 +40,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -111,7 +110,8 @@ public final class BusChild {
         try {
             NatsServer temporary =
                     builder(server, control).logListener(troubles).build();
-            RouteMeeting begun = new RouteMeeting(temporary, control, this::clusterTroubles);
+            RouteMeeting begun =
+                    new RouteMeeting(temporary, control, BusKeys.user(key, BusAccounts.SYS), this::clusterTroubles);
             register(() -> meeting = begun);
             begun.open(START_LIMIT, OWN_LOGIN_LIMIT);
             return begun;
@@ -349,18 +349,25 @@ public final class BusChild {
      */
     public void takeCertificate() {
         childConfig.clientTls().ifPresent(started().server()::replaceClientTls);
+        reloadNow("the new certificate");
+        log.info("the bus uses the new certificate");
+    }
+
+    /**
+     * Makes the present child dial only these addresses. A later child dials all again.
+     *
+     * @throws IllegalStateException when that is not possible now; to be called again then
+     */
+    public void dial(List<HostPort> routes) {
+        started().server().replaceRoutes(routes);
+        reloadNow("its routes");
+    }
+
+    private void reloadNow(String change) {
         String server = serverId()
                 .filter(id -> answersLogins())
                 .orElseThrow(() -> new IllegalStateException("nats-server is being started"));
-        try {
-            reload(server).get();
-            log.info("the bus uses the new certificate");
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("nats-server did not accept the new certificate: " + e.getCause(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
-        }
+        ServerRequests.await(reload(server), change);
     }
 
     /** Reloads the child without the loss of a receipt. */

@@ -78,6 +78,12 @@ final class HintPublisher implements AutoCloseable {
         endpoints.forEach(endpoint -> send(endpoint, Set.of()));
     }
 
+    /** Tells each endpoint that this node has no majority. */
+    void publishNoMajority(Collection<Endpoint> endpoints) {
+        endpoints.forEach(endpoint ->
+                send(BusSubjects.hints(endpoint), new Headers().put(RoomHint.HEADER, RoomHint.NO_MAJORITY)));
+    }
+
     private void send(Endpoint endpoint, Set<RoomId> rooms) {
         Headers headers = new Headers();
         RoomHint.header(rooms).ifPresent(value -> headers.put(RoomHint.HEADER, value));

@@ -1,6 +1,7 @@
 package io.unibus.node.bus;
 
 import io.nats.client.Connection;
+import io.unibus.bootstrap.health.PeerService;
 import io.unibus.cli.program.FatalException;
 import io.unibus.embeddednats.StateListener;
 import io.unibus.node.bus.access.AllowlistLoginPolicy;
@@ -50,6 +51,9 @@ public final class NodeBus implements AutoCloseable {
     /** The account that owns the histories of rooms. */
     public static final String HISTORY = BusAccounts.HISTORY;
 
+    /** The {@link #problem} of a node that has yielded its peers. */
+    public static final String YIELDED = "this node lacks a route, and sends its peers to other nodes";
+
     private final BusChild child;
     private final InstantSource clock;
     /** Present with bus-auth {@code soft} only. */
@@ -65,8 +69,11 @@ public final class NodeBus implements AutoCloseable {
 
     private final LoginGate gate;
     private final PeerSweep sweep;
+    private final MoveAdvice moveAdvice;
     /** Present for a node with a database. */
     private final Optional<MigrationFence> fence;
+
+    private volatile PeerService service = PeerService.FULL;
 
     /**
      * @param tls provides the certificate for clients; opened by {@link #start}
@@ -107,6 +114,7 @@ public final class NodeBus implements AutoCloseable {
                 child::controlConnection);
         this.gate = new LoginGate(loginPolicy(), AllowlistLoginPolicy.HOLD_LIMIT, nanoTime);
         this.sweep = new PeerSweep(servers, child::askableServer);
+        this.moveAdvice = new MoveAdvice(roster.local(), hints, nanoTime);
         this.fence = config.store() == StoreKind.KV
                 ? Optional.empty()
                 : Optional.of(new MigrationFence(config.dataDir().resolve("unibus.db"), gate, sweep));
@@ -160,14 +168,23 @@ public final class NodeBus implements AutoCloseable {
     }
 
     /**
-     * Disconnects the peers of an isolated node and holds their logins, so that they move to nodes that learn of revocations.
-     * Call it repeatedly while the isolation lasts, since a busy server can leave some connected.
+     * Sets how this node treats its peers. To keep them out, it disconnects them and holds their logins, so that they move to
+     * other nodes. Call it repeatedly and from one thread, since a busy server can leave some connected.
      */
-    public void setIsolated(boolean isIsolated) {
-        gate.set(isIsolated ? LoginGate.State.PAUSED : LoginGate.State.OPEN);
-        if (isIsolated) {
+    public void servePeers(PeerService next) {
+        boolean keepsOut = next == PeerService.NONE || next == PeerService.YIELDED;
+        service = next;
+        gate.set(keepsOut ? LoginGate.State.PAUSED : LoginGate.State.OPEN);
+        if (keepsOut) {
             var unused = sweep.run();
+        } else if (next == PeerService.LAST_RESORT) {
+            moveAdvice.repeat();
         }
+    }
+
+    /** Returns what prevents peers from connecting, as a clause; empty when they can, or only a quorum is missing. */
+    public Optional<String> problem() {
+        return child.problem().or(() -> Optional.of(YIELDED).filter(text -> service == PeerService.YIELDED));
     }
 
     /** Begins to pass on the receipts of servers that do not forward them, whenever the cluster has such a server. */

@@ -12,6 +12,7 @@ import io.unibus.bootstrap.JoinNegotiation;
 import io.unibus.bootstrap.JoinRefusedException;
 import io.unibus.bootstrap.PeerAddress;
 import io.unibus.bootstrap.PeerProbes;
+import io.unibus.bootstrap.RouteDialer;
 import io.unibus.bootstrap.StoreWarmUp;
 import io.unibus.bootstrap.SystemAccountMonitor;
 import io.unibus.bootstrap.TimeSource;
@@ -26,6 +27,7 @@ import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.bootstrap.health.ReplicaKeeper;
 import io.unibus.bootstrap.health.ServerRemoval;
 import io.unibus.bootstrap.health.SlowLeaderGuard;
+import io.unibus.bootstrap.health.SplitWatch;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.embeddednats.HostPort;
@@ -131,7 +133,8 @@ public final class ClusterKeeper implements AutoCloseable {
                         .filter(peer -> !peer.equals(listen))
                         .toList()),
                 () -> replicas.clusterSizeOr(disk().record().nodes()),
-                bus::setIsolated,
+                new SplitWatch(config.name(), replicas::state, TimeSource.system()),
+                bus::servePeers,
                 TimeSource.system());
         List<Leaderships.Account> accounts = List.of(
                 new Leaderships.Account(NodeBus.CONTROL, bus.child()::controlConnection),
@@ -213,13 +216,30 @@ public final class ClusterKeeper implements AutoCloseable {
         JoinNegotiation negotiation =
                 new JoinNegotiation(config.name(), listen, record, peers, config.newCluster(), probes);
         MetaRepair repair = MetaRepair.before(negotiation, bus.child().storeGuard(), config.repairsDisk());
-        try (RouteMeeting meeting = bus.child().meet()) {
+        try (RouteMeeting meeting = bus.child().meet();
+                RouteDialer dialer =
+                        dialer(new SystemAccountMonitor(meeting::systemConnection, NodeBus.CONTROL), meeting::dial)) {
+            dialer.start();
             ServiceManager.notifyReady(); // the other hosts may not even be set up yet
             ClusterAdmission admitted = negotiation.await(meeting, config.bootstrapTimeout());
             whenAdmitted.accept(meeting.connection());
             repair.approve();
             return admitted;
         }
+    }
+
+    private RouteDialer dialer(SystemAccountMonitor server, Consumer<List<HostPort>> dial) {
+        NodeConfig.ClusterConfig cluster = config.cluster().orElseThrow();
+        return new RouteDialer(
+                config.name(),
+                cluster.name(),
+                cluster.others().stream().map(ClusterKeeper::peer).toList(),
+                server,
+                probes::start,
+                routes -> dial.accept(routes.stream()
+                        .map(route -> new HostPort(route.host(), route.port()))
+                        .toList()),
+                TimeSource.system());
     }
 
     private static ClusterAdmission standaloneAdmission(DiskRecord record) {
@@ -248,6 +268,8 @@ public final class ClusterKeeper implements AutoCloseable {
         startPart(heartbeats, heartbeats::start);
         if (config.cluster().isPresent()) {
             startPart(responder, responder::start);
+            RouteDialer dialer = dialer(servers, bus.child()::dial);
+            startPart(dialer, dialer::start);
         }
         startPart(quorum, quorum::start);
         try {
@@ -418,11 +440,6 @@ public final class ClusterKeeper implements AutoCloseable {
 
     public HeartbeatExchange heartbeats() {
         return heartbeats;
-    }
-
-    /** Returns the names of the servers to which each of the named ones has a route. */
-    public Map<String, Set<String>> links(List<String> names) {
-        return servers.routesOf(names);
     }
 
     private synchronized void startPart(AutoCloseable part, Runnable start) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -148,9 +149,10 @@ record RepairPolicy(String ownName, ReplicaSurvey survey, Function<String, Set<S
 
     /** Returns whether every group keeps its quorum while this node's server restarts. A stream without a leader has none to lose. */
     boolean keepsQuorum() {
-        return survey.meta().filter(meta -> meta.keepsQuorumWithout(ownName)).isPresent()
+        Predicate<ReplicaGroup> keepsQuorum = group -> group.keepsQuorumWithout(List.of(ownName), survey.routes());
+        return survey.meta().filter(keepsQuorum).isPresent()
                 && survey.streams().values().stream()
-                        .allMatch(group -> group.leader().isEmpty() || group.keepsQuorumWithout(ownName));
+                        .allMatch(group -> group.leader().isEmpty() || keepsQuorum.test(group));
     }
 
     /** Returns whether this node's replica leads, or has caught up with its leader. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Asks the servers for the streams of both accounts. Needs no quorum. Thread-safe; each call has a time limit. */
 public final class ServerSurveys {
@@ -58,16 +59,21 @@ public final class ServerSurveys {
 
     /** Returns the replicas of the buckets on all servers that answer. */
     public ReplicaSurvey buckets() throws InterruptedException {
-        return ReplicaSurvey.take(control::reports);
+        return take(control::reports);
     }
 
     /** Returns the replicas of the histories. Waits only for the named servers. */
     public ReplicaSurvey histories(Collection<String> servers) throws InterruptedException {
-        return ReplicaSurvey.take(() -> history.reportsOf(servers, LIMIT));
+        return take(() -> history.reportsOf(servers, LIMIT));
     }
 
     ReplicaSurvey replicas() throws InterruptedException {
-        return ReplicaSurvey.take(this::all);
+        return take(this::all);
+    }
+
+    private ReplicaSurvey take(Supplier<List<ServerReport>> reports) throws InterruptedException {
+        ReplicaSurvey survey = ReplicaSurvey.take(reports);
+        return survey.servers().size() > 1 ? survey.with(control.routesOf(survey.servers(), LIMIT)) : survey;
     }
 
     private static Optional<ServerReport> merge(ServerReport one, ServerReport other) {

@@ -4,15 +4,18 @@ import static io.unibus.node.health.Sentences.byNumber;
 import static io.unibus.node.health.Sentences.listed;
 
 import io.unibus.bootstrap.Quorum;
+import io.unibus.bootstrap.RouteMap;
 import io.unibus.bootstrap.health.ClusterState;
 import io.unibus.bootstrap.health.ClusterState.BucketState;
 import io.unibus.bootstrap.health.Heartbeat;
 import io.unibus.node.health.Finding.Kind;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Finds the problems of a cluster. */
 final class ClusterFindings {
@@ -25,6 +28,7 @@ final class ClusterFindings {
     static List<Finding> of(ClusterFacts facts, Optional<Histories> histories, boolean hasQuorum) {
         List<Finding> found = new ArrayList<>();
         ClusterState state = facts.state();
+        missingRoutes(state.routes().gaps()).ifPresent(found::add);
         if (!hasQuorum) {
             found.add(lostQuorum(facts));
         } else if (!state.servers().isEmpty()) {
@@ -85,9 +89,24 @@ final class ClusterFindings {
                         + " recovers by itself.");
     }
 
+    private static Optional<Finding> missingRoutes(List<RouteMap.Gap> gaps) {
+        return gaps.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Finding.warning(
+                        Kind.NODES,
+                        Sentences.of(Sentences.aboutGaps(gaps) + ", although " + byNumber(gaps.size(), "both", "these")
+                                + " nodes run"),
+                        "Check the network and the firewalls between those hosts, and their --routes. Before you stop a node:"
+                                + " unibus cluster safe-to-stop"));
+    }
+
+    /** Leaves out the nodes that only lack a route to this one. */
     private static Optional<Finding> absentNodes(ClusterState state) {
-        List<String> absent = state.absent();
-        int count = state.clusterSize() - state.servers().size();
+        Set<String> running = new HashSet<>(state.servers());
+        state.routes().gaps().forEach(gap -> running.addAll(List.of(gap.one(), gap.other())));
+        List<String> absent =
+                state.absent().stream().filter(name -> !running.contains(name)).toList();
+        int count = state.clusterSize() - running.size();
         if (absent.isEmpty()) { // only the meta leader knows their names
             return count < 1
                     ? Optional.empty()

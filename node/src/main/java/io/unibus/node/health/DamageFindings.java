@@ -1,7 +1,6 @@
 package io.unibus.node.health;
 
-import io.unibus.bootstrap.PeerId;
-import io.unibus.bootstrap.Quorum;
+import io.unibus.bootstrap.RouteMap;
 import io.unibus.bootstrap.health.ReplicaGroup;
 import io.unibus.bootstrap.health.ReplicaSurvey;
 import io.unibus.embeddednats.internal.ReplicaFolder;
@@ -11,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -55,7 +53,7 @@ final class DamageFindings {
                 .collect(Collectors.groupingBy(DamagedReplica::stream, LinkedHashMap::new, Collectors.toList()));
         return byStream.values().stream()
                 .filter(damaged -> groupOf(damaged.get(0).stream(), buckets, histories)
-                        .filter(group -> !hasWholeMajority(group, node, damaged))
+                        .filter(group -> !hasWholeMajority(group, histories.routes(), node, damaged))
                         .isPresent())
                 .limit(MAX_NAMED)
                 .map(damaged -> Sentences.of(damaged.get(0).subject() + " would have too few whole replicas: "
@@ -74,13 +72,11 @@ final class DamageFindings {
                         .getOrDefault(stream, histories.streams().get(stream)));
     }
 
-    private static boolean hasWholeMajority(ReplicaGroup group, String stopped, List<DamagedReplica> damaged) {
-        Set<String> out = Stream.concat(Stream.of(stopped), damaged.stream().map(DamagedReplica::node))
-                .map(PeerId::of)
-                .collect(Collectors.toSet());
-        return group.replicas().stream()
-                        .filter(replica -> replica.keepsUp() && !out.contains(PeerId.of(replica.server())))
-                        .count()
-                >= Quorum.majority(group.replicas().size());
+    private static boolean hasWholeMajority(
+            ReplicaGroup group, RouteMap routes, String stopped, List<DamagedReplica> damaged) {
+        return group.keepsQuorumWithout(
+                Stream.concat(Stream.of(stopped), damaged.stream().map(DamagedReplica::node))
+                        .toList(),
+                routes);
     }
 }

@@ -1,5 +1,6 @@
 package io.unibus.node.health;
 
+import io.unibus.node.bus.NodeBus;
 import io.unibus.node.health.Finding.Kind;
 import io.unibus.protocol.JsonWriter;
 import java.util.ArrayList;
@@ -76,7 +77,9 @@ public record Health(Verdict verdict, String summary, List<Finding> problems) {
                 : Finding.critical(
                         Kind.BUS,
                         Sentences.of("peers cannot connect: " + result),
-                        "The node restarts its nats-server by itself. If that lasts, read the log of this node.");
+                        result.equals(NodeBus.YIELDED)
+                                ? "The node takes peers again by itself when the route is back."
+                                : "The node restarts its nats-server by itself. If that lasts, read the log of this node.");
     }
 
     private static String tolerance(ClusterFacts facts, boolean isDamaged) {
@@ -87,6 +90,9 @@ public record Health(Verdict verdict, String summary, List<Finding> problems) {
         }
         if (isDamaged) {
             return "The cluster works, but the loss of one more node can lose data.";
+        }
+        if (!facts.state().routes().gaps().isEmpty()) {
+            return "The cluster works, but the loss of a node that joins the others stops it.";
         }
         return facts.state().tolerance() > 0
                 ? "The cluster works, but a history would not survive the loss of one more node."

@@ -1,5 +1,6 @@
 package io.unibus.node.health;
 
+import io.unibus.bootstrap.RouteMap;
 import io.unibus.bootstrap.health.ClusterState.ReplicaState;
 import io.unibus.store.records.Bucket;
 import java.util.ArrayList;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Builds the parts of sentences that depend on numbers and names. */
 final class Sentences {
@@ -48,6 +50,13 @@ final class Sentences {
                 ? Optional.empty()
                 : Optional.of(byNumber(names.size(), "the replica on %s is %s", "the replicas on %s are %s")
                         .formatted(listed(names), state));
+    }
+
+    /** Returns "there is no route between a and b, nor between a and c". */
+    static String aboutGaps(List<RouteMap.Gap> gaps) {
+        return gaps.stream()
+                .map(RouteMap.Gap::toString)
+                .collect(Collectors.joining(", nor ", "there is no route ", ""));
     }
 
     /** Returns "all buckets", "bucket a" or "buckets a and b". */

@@ -2,6 +2,7 @@ package io.unibus.node.health;
 
 import static io.unibus.node.health.Sentences.byNumber;
 
+import io.unibus.bootstrap.RouteMap;
 import io.unibus.bootstrap.health.ReplicaGroup;
 import io.unibus.bootstrap.health.ReplicaSurvey;
 import io.unibus.protocol.JsonWriter;
@@ -16,7 +17,7 @@ import java.util.function.Predicate;
 
 /**
  * The answer to whether every bucket, every history, the files and the meta group keep their quorum without a node. Only replicas that
- * answer and keep up count.
+ * answer, keep up and have routes to each other count.
  *
  * @param reasons the reasons against the stop, as sentences; empty if it is safe
  */
@@ -33,11 +34,11 @@ public record StopVerdict(String node, List<String> reasons) {
             return new StopVerdict(node, List.of("The nats-server of the node that was asked does not answer."));
         }
         List<String> reasons = new ArrayList<>();
-        obstacle(buckets.meta(), node)
+        obstacle(buckets.meta(), buckets.routes(), node)
                 .ifPresent(why -> reasons.add(reason("the meta group, which places buckets and histories,", why)));
         Map<String, List<String>> alike = new TreeMap<>();
         for (Bucket bucket : Bucket.values()) {
-            obstacle(Optional.ofNullable(buckets.streams().get(bucket.stream())), node)
+            obstacle(Optional.ofNullable(buckets.streams().get(bucket.stream())), buckets.routes(), node)
                     .ifPresent(why -> add(alike, why, bucket.bucketName()));
         }
         alike.forEach((why, names) -> reasons.add(reason(Sentences.buckets(names), why)));
@@ -56,7 +57,8 @@ public record StopVerdict(String node, List<String> reasons) {
         return survey.streams().keySet().stream()
                 .filter(names)
                 .sorted()
-                .flatMap(name -> obstacle(Optional.ofNullable(survey.streams().get(name)), node).stream())
+                .flatMap(name ->
+                        obstacle(Optional.ofNullable(survey.streams().get(name)), survey.routes(), node).stream())
                 .findFirst();
     }
 
@@ -64,8 +66,8 @@ public record StopVerdict(String node, List<String> reasons) {
         Map<String, List<String>> alike = new TreeMap<>();
         new TreeMap<>(histories.streams())
                 .forEach((stream, group) -> StreamNames.roomOf(stream)
-                        .ifPresent(room ->
-                                obstacle(Optional.of(group), node).ifPresent(why -> add(alike, why, room.toString()))));
+                        .ifPresent(room -> obstacle(Optional.of(group), histories.routes(), node)
+                                .ifPresent(why -> add(alike, why, room.toString()))));
         return alike.entrySet().stream()
                 .map(entry ->
                         reason(histories(entry.getValue().stream().distinct().toList()), entry.getKey()))
@@ -87,7 +89,7 @@ public record StopVerdict(String node, List<String> reasons) {
     }
 
     /** Returns why a group has no quorum without the node, as a clause; empty if it has one. */
-    private static Optional<String> obstacle(Optional<ReplicaGroup> found, String node) {
+    private static Optional<String> obstacle(Optional<ReplicaGroup> found, RouteMap routes, String node) {
         if (found.isEmpty()) {
             return Optional.of("no node that answers has a replica");
         }
@@ -95,8 +97,11 @@ public record StopVerdict(String node, List<String> reasons) {
         if (group.leader().isEmpty()) {
             return Optional.of("there is no leader now");
         }
-        if (group.keepsQuorumWithout(node)) {
+        if (group.keepsQuorumWithout(List.of(node), routes)) {
             return Optional.empty();
+        }
+        if (group.keepsQuorumWithout(List.of(node), RouteMap.UNKNOWN)) {
+            return Optional.of(Sentences.aboutGaps(routes.gapsAmong(group.keepingUpWithout(List.of(node)))));
         }
         int count = group.replicas().size();
         return Sentences.aboutReplicas(group.replicas())

@@ -36,7 +36,8 @@ public final class StopPolicy {
         /** The restart is claimed. Ask the other nodes now, and then call {@link #confirm}. */
         CLAIMED(""),
         TOO_EARLY(""),
-        NO_QUORUM("a restart of its server would cost a quorum: start the nodes that do not run"),
+        NO_QUORUM(
+                "a restart of its server would cost a quorum: start the nodes that do not run, or repair the network between them"),
         BACKOFF("its server has just been restarted"),
         LEASED("an operator is about to stop another node"),
         OTHER_REPAIR("another node is repairing its own disk, or does not answer");

@@ -3,10 +3,12 @@ package io.unibus.node.damage;
 import static io.unibus.node.damage.Replicas.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.bootstrap.RouteMap;
 import io.unibus.bootstrap.ServerReport;
 import io.unibus.bootstrap.StreamReport.Digest;
 import io.unibus.bootstrap.health.ReplicaSurvey;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -39,6 +41,18 @@ final class RepairPolicyTest {
         assertThat(policy("n2", Set.of(), CURRENT, CURRENT, BEHIND).keepsQuorum())
                 .isFalse();
         assertThat(policy("n2", Set.of(), CURRENT, CURRENT).keepsQuorum()).isFalse();
+    }
+
+    @Test
+    void repairDoesNotTakeAwayTheNodeThatJoinsTheOthers() {
+        ReplicaSurvey survey = policy("n2", Set.of(), CURRENT, CURRENT, CURRENT)
+                .survey()
+                .with(new RouteMap(Map.of("n1", Set.of("n2"), "n2", Set.of("n1", "n3"), "n3", Set.of("n2"))));
+
+        assertThat(new RepairPolicy("n2", survey, any -> Set.of()).keepsQuorum())
+                .isFalse();
+        assertThat(new RepairPolicy("n3", survey, any -> Set.of()).keepsQuorum())
+                .isTrue();
     }
 
     @Test

@@ -44,6 +44,32 @@ final class HealthTest {
     }
 
     @Test
+    void missingRouteIsNamedAndCostsTheTolerance() {
+        ClusterState state = ClusterState.of(Instant.EPOCH, Reports.of(Reports.BUCKETS, 5, 5, 5), Reports.ONE_GAP, 3);
+        Health health = health(READY, state, history(5, 5, 5));
+
+        assertThat(state.tolerance()).isZero();
+        assertThat(health.verdict()).isEqualTo(Verdict.DEGRADED);
+        assertThat(health.summary()).doesNotContain("survives");
+        assertThat(health.problems())
+                .extracting(Finding::text)
+                .containsExactly("There is no route between n1 and n3, although both nodes run.");
+    }
+
+    @Test
+    void nodeBehindAMissingRouteIsNotTakenForGone() {
+        ClusterState state = ClusterState.of(Instant.EPOCH, Reports.of(Reports.BUCKETS, 5, 5), Reports.ONE_GAP, 3);
+        Health health = health(READY, state, history(5, 5));
+
+        assertThat(health.problems().toString())
+                .contains("no route between n1 and n3")
+                .doesNotContain("does not answer", "cluster remove");
+        assertThat(state.degraded().toString())
+                .contains("no route between n1 and n3")
+                .doesNotContain("cluster remove");
+    }
+
+    @Test
     void absentNodeIsMissingAndNotAlsoBehind() {
         Health health = health(READY, buckets(5, 5), history(5, 5));
 

@@ -1,6 +1,7 @@
 package io.unibus.node.health;
 
 import io.unibus.bootstrap.ReplicaReport;
+import io.unibus.bootstrap.RouteMap;
 import io.unibus.bootstrap.ServerReport;
 import io.unibus.bootstrap.StreamReport;
 import io.unibus.bootstrap.health.ReplicaSurvey;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Makes up the reports of three servers, of which n1 leads all groups and calls all followers current. */
 final class Reports {
@@ -20,6 +22,10 @@ final class Reports {
     static final String HISTORY = BusSubjects.historyStream(ROOM);
     static final List<String> BUCKETS =
             Arrays.stream(Bucket.values()).map(Bucket::stream).toList();
+
+    /** The routes while only the link between n1 and n3 is cut. */
+    static final RouteMap ONE_GAP =
+            new RouteMap(Map.of("n1", Set.of("n2"), "n2", Set.of("n1", "n3"), "n3", Set.of("n2")));
 
     private Reports() {}
 

@@ -33,6 +33,18 @@ final class StopVerdictTest {
     }
 
     @Test
+    void nodeThatJoinsTheOthersMayNotStop() {
+        ReplicaSurvey buckets = WHOLE.with(Reports.ONE_GAP);
+        ReplicaSurvey histories = survey(HISTORY, 9, 9, 9).with(Reports.ONE_GAP);
+
+        assertThat(StopVerdict.of("n2", buckets, histories).reasons())
+                .hasSize(3)
+                .allMatch(reason -> reason.endsWith("would have no quorum: there is no route between n1 and n3."));
+        assertThat(StopVerdict.of("n1", buckets, histories).isSafe()).isTrue();
+        assertThat(StopVerdict.of("n3", buckets, histories).isSafe()).isTrue();
+    }
+
+    @Test
     void onlyTheNodeThatIsBehindMayStop() {
         ReplicaSurvey behind = survey(HISTORY, 9, 9, 8);
 

@@ -99,6 +99,14 @@ public final class LocalPeers implements AutoCloseable {
                 .collect(Collectors.groupingBy(LocalPeers::wayOf, Collectors.counting())));
     }
 
+    /** Returns the endpoints that are connected; none when the child does not answer. */
+    public Set<Endpoint> endpoints() {
+        return list().stream()
+                .flatMap(peers -> peers.values().stream())
+                .flatMap(peer -> peer.endpoint().stream())
+                .collect(Collectors.toSet());
+    }
+
     /** Returns the peers by the numbers of their connections; empty when the child does not answer. */
     Optional<NavigableMap<Long, ConnectedPeer>> list() {
         return open().map(all -> {

@@ -63,6 +63,23 @@ public final class ServerRequests {
         return request(serverId, "RELOAD", "", RELOAD_LIMIT).thenAccept(ServerRequests::requireNoError);
     }
 
+    /**
+     * Waits for a reload.
+     *
+     * @param change names what the server was to accept
+     * @throws IllegalStateException when it has failed
+     */
+    public static void await(CompletableFuture<Void> reload, String change) {
+        try {
+            reload.get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("nats-server did not accept " + change + ": " + e.getCause(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted", e);
+        }
+    }
+
     /** Returns what a server has counted. Fails when it does not answer. */
     public CompletableFuture<ServerStatistics> statistics(String serverId) {
         return request(serverId, "VARZ", "", LIMIT).thenApply(ServerStatistics::of);

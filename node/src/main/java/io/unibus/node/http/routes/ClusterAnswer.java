@@ -13,7 +13,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** Writes the object {@code cluster} of the status. */
@@ -41,11 +40,10 @@ final class ClusterAnswer {
         state.metaLeader().ifPresent(leader -> json.field("meta_leader", leader));
         json.strings("problems", keeper.problems());
         json.since(ApiLevel.V2, later -> later.object("record_level", keeper.recordGate()::writeFields));
-        Map<String, Set<String>> links = keeper.links(state.servers());
         Map<String, Duration> clocks = keeper.heartbeats().clockOffsets();
         json.array("nodes", nodes(), (node, object) -> {
             writeNode(node, object);
-            object.since(ApiLevel.V2, later -> writeRelations(node.name(), links, clocks, later));
+            object.since(ApiLevel.V2, later -> writeRelations(node.name(), clocks, later));
         });
         json.array("buckets", state.buckets(), ClusterAnswer::writeBucket);
     }
@@ -77,11 +75,9 @@ final class ClusterAnswer {
         });
     }
 
-    private void writeRelations(
-            String node, Map<String, Set<String>> links, Map<String, Duration> clocks, JsonWriter json) {
+    private void writeRelations(String node, Map<String, Duration> clocks, JsonWriter json) {
         json.field("answers", state.servers().contains(node));
-        json.strings(
-                "links", links.getOrDefault(node, Set.of()).stream().sorted().toList());
+        json.strings("links", state.routes().neighborsOf(node).stream().sorted().toList());
         Optional.ofNullable(clocks.get(node)).ifPresent(offset -> json.field("clock_offset_ms", offset.toMillis()));
         report.histories().ifPresent(histories -> json.field("leads_histories", histories.ledBy(node)));
     }

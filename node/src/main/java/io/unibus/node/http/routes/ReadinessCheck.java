@@ -20,7 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks whether this node is ready: a write to the store has just become durable, and the child answers. Thread-safe.
+ * Checks whether this node is ready: a write to the store has just become durable, the child answers, and the node has not
+ * yielded its peers. Thread-safe.
  *
  * <p>Callers share one write to the store while it is in progress and for half a second after it. So polling costs at
  * most two writes a second, and a store that hangs blocks one thread only. The state of the child is always the present
@@ -98,7 +99,7 @@ public final class ReadinessCheck {
     }
 
     private Report reportOf(Result stored) {
-        String nats = bus.child().problem().orElse(OK);
+        String nats = bus.problem().orElse(OK);
         return new Report(checks(stored.summary(), nats), checks(stored.detail(), nats));
     }
 

@@ -1,0 +1,16 @@
+package io.unibus.bootstrap.health;
+
+/** The ways in which a node of a cluster treats its peers, by the state of its routes. */
+public enum PeerService {
+    /** It serves them. */
+    FULL,
+    /**
+     * It serves them without a majority, and advises them to look for a node that has one. It cannot tell whether the others are
+     * stopped or a firewall rejects its connections.
+     */
+    LAST_RESORT,
+    /** It keeps them out, since they would not hear the peers of another node. */
+    YIELDED,
+    /** It keeps them out, since it is isolated or congested. */
+    NONE
+}

@@ -1,0 +1,76 @@
+package io.unibus.bootstrap.health;
+
+import io.unibus.bootstrap.Quorum;
+import io.unibus.bootstrap.RouteMap;
+import io.unibus.bootstrap.TimeSource;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether this node yields its peers to the others, because it lacks a route to a running node. All nodes apply one rule
+ * to what their neighbors report, and those that keep their peers all have routes to each other. Not thread-safe.
+ */
+public final class SplitWatch {
+    private static final Logger log = LoggerFactory.getLogger(SplitWatch.class);
+
+    /** Outlasts the time in which the routes of a distant node come up one after the other. */
+    private static final long PATIENCE_MILLIS = 15_000;
+
+    /** Keeps one late report from letting the peers in again. */
+    private static final long RECOVERY_MILLIS = 3_000;
+
+    private final String ownName;
+    private final Supplier<ClusterState> state;
+    private final TimeSource timing;
+    private boolean yields;
+
+    /** The time since which the rule has contradicted {@link #yields}. */
+    private OptionalLong contradictedSince = OptionalLong.empty();
+
+    public SplitWatch(String ownName, Supplier<ClusterState> state, TimeSource timing) {
+        this.ownName = ownName;
+        this.state = state;
+        this.timing = timing;
+    }
+
+    /** Returns whether the node yields its peers now. Call it about once a second. */
+    boolean check() {
+        ClusterState now = state.get();
+        if (mustYield(ownName, now.routes(), now.clusterSize()) == yields) {
+            contradictedSince = OptionalLong.empty();
+            return yields;
+        }
+        contradictedSince = OptionalLong.of(contradictedSince.orElseGet(timing.nanoTime()));
+        if (timing.millisSince(contradictedSince.getAsLong()) >= (yields ? RECOVERY_MILLIS : PATIENCE_MILLIS)) {
+            yields = !yields;
+            contradictedSince = OptionalLong.empty();
+            if (yields) {
+                log.warn(
+                        "this node sends its peers to the others, since there is no route {}: check the network",
+                        now.routes().gaps());
+            } else {
+                log.info("this node no longer sends its peers to the others");
+            }
+        }
+        return yields;
+    }
+
+    /**
+     * Applies the rule. Of two nodes without a route, one that lacks routes to a majority yields, or else the one with the greater
+     * name. A node that cannot be asked is taken to have routes to all the others that cannot be asked.
+     */
+    static boolean mustYield(String server, RouteMap routes, int clusterSize) {
+        int majority = Quorum.majority(clusterSize);
+        Set<String> neighbors = routes.neighborsOf(server);
+        int unasked = Math.max(0, clusterSize - neighbors.size() - 2);
+        return routes.byServer().containsKey(server)
+                && routes.running().stream()
+                        .filter(other -> !other.equals(server) && !neighbors.contains(other))
+                        .anyMatch(other -> 1 + neighbors.size() < majority
+                                || (other.compareTo(server) < 0
+                                        && 1 + routes.neighborsOf(other).size() + unasked >= majority));
+    }
+}
