@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -48,8 +49,17 @@ public record RouteMap(Map<String, Set<String>> byServer) {
         return names;
     }
 
-    /** Returns a map in which these servers have no routes but the reported ones, even if they have not answered. */
-    public RouteMap distrusting(Collection<String> servers) {
+    /** Returns the map of only some servers. */
+    public RouteMap among(Predicate<String> isKept) {
+        return new RouteMap(byServer.keySet().stream()
+                .filter(isKept)
+                .collect(Collectors.toMap(
+                        server -> server,
+                        server -> neighborsOf(server).stream().filter(isKept).collect(Collectors.toSet()))));
+    }
+
+    /** Returns a map in which a route between two of these servers is missing unless one of them has reported it. */
+    public RouteMap assumingWorstOf(Collection<String> servers) {
         Map<String, Set<String>> all = new HashMap<>(byServer);
         servers.forEach(server -> all.put(server, neighborsOf(server)));
         return new RouteMap(all);

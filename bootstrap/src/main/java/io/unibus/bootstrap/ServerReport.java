@@ -2,6 +2,9 @@ package io.unibus.bootstrap;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The state of a server and of its Raft groups, as reported by itself. Its information on other replicas is reliable
@@ -28,6 +31,13 @@ public record ServerReport(
 
     public boolean leadsMeta() {
         return metaLeader.equals(name);
+    }
+
+    /** Returns the {@link PeerId}s of the servers in the meta group, if this one leads it. */
+    public Set<String> metaMemberIds() {
+        return Stream.concat(Stream.of(name), metaFollowers.stream().map(ReplicaReport::name))
+                .map(PeerId::of)
+                .collect(Collectors.toSet());
     }
 
     /** Returns how many servers the meta group can lose, if this one leads it; negative without a quorum. */

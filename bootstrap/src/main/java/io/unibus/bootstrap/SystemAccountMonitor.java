@@ -16,7 +16,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,14 +78,21 @@ public final class SystemAccountMonitor implements ServerMonitor {
 
     @Override
     public RouteMap routesOf(Collection<String> servers) {
-        return routesOf(servers, LIMIT);
+        return routesOf(servers, LIMIT, route -> true);
     }
 
-    /** Returns the routes once the named servers have answered, or at the limit. */
-    public RouteMap routesOf(Collection<String> servers, Duration limit) {
+    /** Returns the routes that have stood for 2 s. One that the servers close as a duplicate can stand for a round trip. */
+    public RouteMap lastingRoutesOf(Collection<String> servers, Duration limit) {
+        return routesOf(
+                servers,
+                limit,
+                route -> !JsonValueUtils.readString(route, "uptime", "").matches("[01]s"));
+    }
+
+    private RouteMap routesOf(Collection<String> servers, Duration limit, Predicate<JsonValue> counts) {
         Map<String, Set<String>> routes = new HashMap<>();
         all("ROUTEZ", NOTHING, limit, areFrom(servers))
-                .forEach(answer -> routes.put(sender(answer), remoteNames(data(answer))));
+                .forEach(answer -> routes.put(sender(answer), remoteNames(data(answer), counts)));
         return new RouteMap(routes);
     }
 
@@ -186,15 +192,14 @@ public final class SystemAccountMonitor implements ServerMonitor {
 
     @Override
     public Optional<Set<String>> connectedPeers() {
-        return own("ROUTEZ").map(SystemAccountMonitor::remoteNames);
+        return own("ROUTEZ").map(data -> remoteNames(data, route -> true));
     }
 
-    private static Set<String> remoteNames(JsonValue data) {
-        Set<String> names = new HashSet<>();
-        for (JsonValue route : JsonValueUtils.readArray(data, "routes")) {
-            names.add(JsonValueUtils.readString(route, "remote_name", ""));
-        }
-        return names;
+    private static Set<String> remoteNames(JsonValue data, Predicate<JsonValue> counts) {
+        return JsonValueUtils.readArray(data, "routes").stream()
+                .filter(counts)
+                .map(route -> JsonValueUtils.readString(route, "remote_name", ""))
+                .collect(Collectors.toSet());
     }
 
     @Override

@@ -27,11 +27,11 @@ final class RouteMapTest {
     }
 
     @Test
-    void routeOfTwoSilentServersIsMissingOnlyIfTheyAreDistrusted() {
+    void routeOfTwoSilentServersIsMissingOnlyInTheWorstCase() {
         RouteMap routes = new RouteMap(Map.of("n2", Set.of("n1", "n3")));
 
         assertThat(routes.gaps()).isEmpty();
-        assertThat(routes.distrusting(Meshes.names(3)).gaps()).containsExactly(new Gap("n1", "n3"));
+        assertThat(routes.assumingWorstOf(Meshes.names(3)).gaps()).containsExactly(new Gap("n1", "n3"));
     }
 
     @ParameterizedTest

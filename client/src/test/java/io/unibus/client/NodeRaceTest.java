@@ -84,17 +84,34 @@ final class NodeRaceTest {
                 .contains("GET /nodes as " + profile.identity().endpoint().nkey());
     }
 
+    @Test
+    void searchForAReadyNodeChangesTheOrderOnlyIfItFindsOne() {
+        ControlPlaneClient client = clientOf(List.of(first.url(), second.url()));
+        first.answerWith("GET /readyz", 503, "application/json", "{}");
+        second.answerWith("GET /readyz", 503, "application/json", "{}");
+        assertThat(client.routes().preferReady()).isFalse();
+        assertThat(client.preferred()).isEqualTo(first.url());
+
+        second.answerWith("GET /readyz", 200, "application/json", "{}");
+        assertThat(client.routes().preferReady()).isTrue();
+        assertThat(client.preferred()).isEqualTo(second.url());
+    }
+
+    private static ControlPlaneClient clientOf(List<URI> urls) {
+        return ControlPlaneClient.of(
+                new InviterAddress(urls, Optional.empty(), List.of()),
+                Identity.generate(SeededRandom.fresh()),
+                FOR_EVER,
+                FOR_EVER);
+    }
+
     private URI frozenUrl() {
         return URI.create("http://127.0.0.1:" + frozen.getLocalPort());
     }
 
     private static void assertAnsweredBy(FakeNode node, List<URI> urls) {
         node.answerWith("GET /users", 200, "application/json", "[]");
-        ControlPlaneClient client = ControlPlaneClient.of(
-                new InviterAddress(urls, Optional.empty(), List.of()),
-                Identity.generate(SeededRandom.fresh()),
-                FOR_EVER,
-                FOR_EVER);
+        ControlPlaneClient client = clientOf(urls);
 
         assertThat(client.users()).isEmpty();
         assertThat(client.preferred()).isEqualTo(node.url());

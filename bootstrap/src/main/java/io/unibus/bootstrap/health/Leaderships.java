@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +52,15 @@ public final class Leaderships {
      * @param isJammed whether it is of no use to ask the other servers
      */
     int giveUp(boolean isJammed) throws InterruptedException {
+        return giveUp(isJammed, server -> true);
+    }
+
+    /** Hands each group to a replica on one of these servers that keeps up and is whole. Returns for how many that succeeded. */
+    public int giveUpTo(Set<String> servers) throws InterruptedException {
+        return giveUp(false, servers::contains);
+    }
+
+    private int giveUp(boolean isJammed, Predicate<String> mayLead) throws InterruptedException {
         int count = 0;
         Optional<String> metaSuccessor = Optional.empty();
         try {
@@ -68,9 +78,9 @@ public final class Leaderships {
                     count += stepDown(
                             account.connection(),
                             "$JS.API.STREAM.LEADER.STEPDOWN." + stream.getKey(),
-                            successor(own.get(), stream.getKey(), stream.getValue()));
+                            successor(own.get(), stream.getKey(), stream.getValue(), mayLead));
                 }
-                metaSuccessor = survey.meta().flatMap(group -> successor(own.get(), META, group));
+                metaSuccessor = survey.meta().flatMap(group -> successor(own.get(), META, group, mayLead));
             }
             // The meta group goes last, since a server refuses the requests above while that group has no leader.
             count += isJammed && count > 0 ? 0 : stepDown(system, "$JS.API.META.LEADER.STEPDOWN", metaSuccessor);
@@ -94,10 +104,11 @@ public final class Leaderships {
     }
 
     /** Returns who takes over a group, if the own server leads it. The groups are spread over the fit replicas. */
-    Optional<String> successor(String own, String name, ReplicaGroup group) {
+    Optional<String> successor(String own, String name, ReplicaGroup group, Predicate<String> mayLead) {
         List<String> fit = group.replicas().stream()
                 .filter(replica -> !replica.leader() && keepsUp(replica, group))
                 .map(ClusterState.ReplicaState::server)
+                .filter(mayLead)
                 .filter(server -> !damagedNodes.apply(name).contains(server))
                 .toList();
         return group.leader()

@@ -2,6 +2,7 @@ package io.unibus.bootstrap.health;
 
 import io.unibus.bootstrap.BucketAdmin;
 import io.unibus.bootstrap.BucketResponse;
+import io.unibus.bootstrap.PeerId;
 import io.unibus.bootstrap.RouteMap;
 import io.unibus.bootstrap.ServerMonitor;
 import io.unibus.bootstrap.ServerReport;
@@ -12,7 +13,9 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +45,10 @@ public final class ReplicaKeeper implements AutoCloseable {
     private final ConditionLog conditions = new ConditionLog(log);
     private final Map<String, Integer> seen = new TreeMap<>();
     private Map<String, String> believed = Map.of();
+
+    /** Goes by the last report of a meta leader, which a missing route may hide. */
+    private Predicate<String> isMember = name -> true;
+
     private final PeriodicService service = new PeriodicService("replica-keeper", log);
     private volatile ClusterState state;
     private volatile LastKnownTopology topology = LastKnownTopology.UNKNOWN;
@@ -108,10 +115,19 @@ public final class ReplicaKeeper implements AutoCloseable {
     private ClusterState ask(List<Integer> wanted) {
         Instant now = clock.instant();
         List<ServerReport> reports = servers.reports();
-        RouteMap routes = reports.size() > 1
+        return ClusterState.of(now, reports, routesOfMembers(reports), ReplicaTarget.target(wanted));
+    }
+
+    /** Leaves out the servers that were removed or are not admitted yet, since no peer and no quorum depends on their routes. */
+    private RouteMap routesOfMembers(List<ServerReport> reports) {
+        reports.stream().filter(ServerReport::leadsMeta).findFirst().ifPresent(leader -> {
+            Set<String> ids = leader.metaMemberIds();
+            isMember = name -> ids.contains(PeerId.of(name));
+        });
+        return reports.size() > 1
                 ? servers.routesOf(reports.stream().map(ServerReport::name).toList())
+                        .among(isMember)
                 : RouteMap.UNKNOWN;
-        return ClusterState.of(now, reports, routes, ReplicaTarget.target(wanted));
     }
 
     private List<Integer> wanted() {

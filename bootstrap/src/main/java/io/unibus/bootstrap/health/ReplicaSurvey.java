@@ -56,8 +56,8 @@ public record ReplicaSurvey(
     }
 
     /** Returns this survey with the routes of its servers. A route that neither end has reported counts as missing. */
-    public ReplicaSurvey with(RouteMap reported) {
-        return new ReplicaSurvey(servers, meta, streams, reported.distrusting(servers));
+    public ReplicaSurvey withRoutes(RouteMap reported) {
+        return new ReplicaSurvey(servers, meta, streams, reported.assumingWorstOf(servers));
     }
 
     private static Map<String, Map<String, StreamReport>> byStream(List<ServerReport> reports) {

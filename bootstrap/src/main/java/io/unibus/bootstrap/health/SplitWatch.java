@@ -6,6 +6,7 @@ import io.unibus.bootstrap.TimeSource;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,16 +20,15 @@ public final class SplitWatch {
     /** Outlasts the time in which the routes of a distant node come up one after the other. */
     private static final long PATIENCE_MILLIS = 15_000;
 
-    /** Keeps one late report from letting the peers in again. */
-    private static final long RECOVERY_MILLIS = 3_000;
+    /** Outlasts one late report, and a route that is closed as soon as it stands. */
+    private static final long RECOVERY_MILLIS = 2_500;
 
     private final String ownName;
     private final Supplier<ClusterState> state;
     private final TimeSource timing;
+    private OptionalLong splitSince = OptionalLong.empty();
+    private long lastSplit;
     private boolean yields;
-
-    /** The time since which the rule has contradicted {@link #yields}. */
-    private OptionalLong contradictedSince = OptionalLong.empty();
 
     public SplitWatch(String ownName, Supplier<ClusterState> state, TimeSource timing) {
         this.ownName = ownName;
@@ -39,21 +39,21 @@ public final class SplitWatch {
     /** Returns whether the node yields its peers now. Call it about once a second. */
     boolean check() {
         ClusterState now = state.get();
-        if (mustYield(ownName, now.routes(), now.clusterSize()) == yields) {
-            contradictedSince = OptionalLong.empty();
-            return yields;
-        }
-        contradictedSince = OptionalLong.of(contradictedSince.orElseGet(timing.nanoTime()));
-        if (timing.millisSince(contradictedSince.getAsLong()) >= (yields ? RECOVERY_MILLIS : PATIENCE_MILLIS)) {
-            yields = !yields;
-            contradictedSince = OptionalLong.empty();
-            if (yields) {
+        if (mustYield(ownName, now.routes(), now.clusterSize())) {
+            lastSplit = timing.nanoTime().getAsLong();
+            splitSince = OptionalLong.of(splitSince.orElse(lastSplit));
+            if (!yields && timing.millisSince(splitSince.getAsLong()) >= PATIENCE_MILLIS) {
+                yields = true;
                 log.warn(
-                        "this node sends its peers to the others, since there is no route {}: check the network",
-                        now.routes().gaps());
-            } else {
+                        "this node sends its peers to the others, since it lacks a route: check the network {}",
+                        now.routes().gaps().stream().map(RouteMap.Gap::toString).collect(Collectors.joining(", ")));
+            }
+        } else if (timing.millisSince(lastSplit) >= RECOVERY_MILLIS) {
+            if (yields) {
                 log.info("this node no longer sends its peers to the others");
             }
+            yields = false;
+            splitSince = OptionalLong.empty();
         }
         return yields;
     }

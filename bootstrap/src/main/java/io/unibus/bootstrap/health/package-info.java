@@ -1,6 +1,6 @@
 /**
  * Monitors a running cluster: exchanges heartbeats, keeps the number of replicas, reports the isolation of this node, and
- * hands over the leaderships of a server with a slow link. Nothing here stops a server.
+ * hands over the leaderships of a server with a slow link or a missing route. Nothing here stops a server.
  *
  * <p>A node whose routes all stand is never isolated, since the other nodes can close its revoked connections. Without a
  * confirmed write, the route ports of the others decide:

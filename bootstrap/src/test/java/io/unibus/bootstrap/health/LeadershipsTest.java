@@ -20,15 +20,25 @@ final class LeadershipsTest {
     void successorKeepsUpAndIsWhole(String own, long sequenceOfB, String damaged, @Nullable String expected) {
         Map<String, StreamReport> reports = Map.of("a", at(50), "b", at(sequenceOfB), "c", at(50));
 
-        assertThat(knowing(damaged).successor(own, "stream", ReplicaGroup.of(reports, reports)))
+        assertThat(knowing(damaged).successor(own, "stream", ReplicaGroup.of(reports, reports), any -> true))
                 .isEqualTo(Optional.ofNullable(expected));
+    }
+
+    @Test
+    void successorIsOneThatMayLead() {
+        Map<String, StreamReport> reports = Map.of("a", at(50), "b", at(50), "c", at(50));
+
+        for (String server : List.of("b", "c")) {
+            assertThat(knowing("nobody").successor("a", "stream", ReplicaGroup.of(reports, reports), server::equals))
+                    .contains(server);
+        }
     }
 
     @Test
     void jammedLeaderChoosesByAcknowledgements() {
         Map<String, StreamReport> own = Map.of("a", at(50));
 
-        assertThat(knowing("b").successor("a", "stream", ReplicaGroup.of(own, own)))
+        assertThat(knowing("b").successor("a", "stream", ReplicaGroup.of(own, own), any -> true))
                 .contains("c");
     }
 

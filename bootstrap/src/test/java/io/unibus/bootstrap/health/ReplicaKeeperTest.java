@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.bootstrap.FakeBuckets;
 import io.unibus.bootstrap.FakeServers;
 import io.unibus.bootstrap.FakeTime;
+import io.unibus.bootstrap.Meshes;
 import io.unibus.bootstrap.ReplicaReport;
+import io.unibus.bootstrap.RouteMap;
 import io.unibus.bootstrap.ServerReport;
 import io.unibus.bootstrap.StreamReport;
 import io.unibus.store.records.Bucket;
@@ -61,6 +63,18 @@ class ReplicaKeeperTest {
         keeper.check();
         assertThat(buckets.changes).isEmpty();
         assertThat(keeper.state().degraded()).containsExactly("all buckets: 1 of 3 replicas, waiting for servers");
+    }
+
+    @Test
+    void onlyRoutesBetweenMembersCountAlsoWhileTheMetaLeaderIsSilent() {
+        ReplicaKeeper keeper = keeper("n3", 3, 3, 3);
+        servers.routes = Meshes.without(4, "n1 n3", "n3 n4");
+        answering("n1", "n2", "n3");
+        keeper.check();
+        answering("n2", "n3");
+        keeper.check();
+
+        assertThat(keeper.state().routes().gaps()).containsExactly(new RouteMap.Gap("n1", "n3"));
     }
 
     @Test

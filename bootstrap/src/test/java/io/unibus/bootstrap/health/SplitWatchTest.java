@@ -70,8 +70,10 @@ final class SplitWatchTest {
         RouteMap split = Meshes.seenBy("n3", Meshes.without(3, "n1 n3"));
 
         assertThat(yieldsAfter(14, split)).isFalse();
-        assertThat(yieldsAfter(1, Meshes.without(3))).isFalse();
-        assertThat(yieldsAfter(15, split)).isFalse();
+        assertThat(yieldsAfter(3, Meshes.without(3))).isFalse();
+        assertThat(yieldsAfter(7, split)).isFalse();
+        assertThat(yieldsAfter(1, Meshes.without(3))).isFalse(); // a route that does not last
+        assertThat(yieldsAfter(7, split)).isFalse();
         assertThat(yieldsAfter(1, split)).isTrue();
         assertThat(yieldsAfter(2, RouteMap.UNKNOWN)).isTrue();
         assertThat(yieldsAfter(1, split)).isTrue();

@@ -27,10 +27,12 @@ import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.bootstrap.health.ReplicaKeeper;
 import io.unibus.bootstrap.health.ServerRemoval;
 import io.unibus.bootstrap.health.SlowLeaderGuard;
+import io.unibus.bootstrap.health.SplitLeaderGuard;
 import io.unibus.bootstrap.health.SplitWatch;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.embeddednats.HostPort;
+import io.unibus.embeddednats.NatsServerException;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.bus.RouteMeeting;
 import io.unibus.node.config.BusAuth;
@@ -78,6 +80,7 @@ public final class ClusterKeeper implements AutoCloseable {
     private final ReplicaKeeper replicas;
     private final IsolationWatch quorum;
     private final SlowLeaderGuard slowLeader;
+    private final SplitLeaderGuard splitLeader;
     private final JoinResponder responder;
     private final ServerRemoval removal;
     private final PeerAddress listen;
@@ -139,12 +142,9 @@ public final class ClusterKeeper implements AutoCloseable {
         List<Leaderships.Account> accounts = List.of(
                 new Leaderships.Account(NodeBus.CONTROL, bus.child()::controlConnection),
                 new Leaderships.Account(NodeBus.HISTORY, bus.child()::historyConnection));
-        this.slowLeader = new SlowLeaderGuard(
-                config.name(),
-                servers,
-                replicas,
-                quorum,
-                new Leaderships(bus.child()::systemConnection, accounts, damage::damagedNodes));
+        Leaderships leaderships = new Leaderships(bus.child()::systemConnection, accounts, damage::damagedNodes);
+        this.slowLeader = new SlowLeaderGuard(config.name(), servers, replicas, quorum, leaderships);
+        this.splitLeader = new SplitLeaderGuard(config.name(), () -> state().routes(), leaderships::giveUpTo);
         this.responder = new JoinResponder(
                 config.name(),
                 listen,
@@ -236,10 +236,18 @@ public final class ClusterKeeper implements AutoCloseable {
                 cluster.others().stream().map(ClusterKeeper::peer).toList(),
                 server,
                 probes::start,
-                routes -> dial.accept(routes.stream()
-                        .map(route -> new HostPort(route.host(), route.port()))
-                        .toList()),
+                routes -> dial(dial, routes),
                 TimeSource.system());
+    }
+
+    private static void dial(Consumer<List<HostPort>> server, List<PeerAddress> routes) {
+        try {
+            server.accept(routes.stream()
+                    .map(route -> new HostPort(route.host(), route.port()))
+                    .toList());
+        } catch (NatsServerException e) { // as on a full disk, which is reported elsewhere
+            throw new IllegalStateException(e.getMessage(), e);
+        }
     }
 
     private static ClusterAdmission standaloneAdmission(DiskRecord record) {
@@ -339,6 +347,7 @@ public final class ClusterKeeper implements AutoCloseable {
         startPart(replicas, replicas::start);
         quorum.opened();
         startPart(slowLeader, slowLeader::start);
+        startPart(splitLeader, splitLeader::start);
     }
 
     /** Records an acknowledged write of the store; see {@link IsolationWatch#recordWrite}. */

@@ -73,7 +73,9 @@ public final class ServerSurveys {
 
     private ReplicaSurvey take(Supplier<List<ServerReport>> reports) throws InterruptedException {
         ReplicaSurvey survey = ReplicaSurvey.take(reports);
-        return survey.servers().size() > 1 ? survey.with(control.routesOf(survey.servers(), LIMIT)) : survey;
+        return survey.servers().size() > 1
+                ? survey.withRoutes(control.lastingRoutesOf(survey.servers(), LIMIT))
+                : survey;
     }
 
     private static Optional<ServerReport> merge(ServerReport one, ServerReport other) {

@@ -47,7 +47,7 @@ final class RepairPolicyTest {
     void repairDoesNotTakeAwayTheNodeThatJoinsTheOthers() {
         ReplicaSurvey survey = policy("n2", Set.of(), CURRENT, CURRENT, CURRENT)
                 .survey()
-                .with(new RouteMap(Map.of("n1", Set.of("n2"), "n2", Set.of("n1", "n3"), "n3", Set.of("n2"))));
+                .withRoutes(new RouteMap(Map.of("n1", Set.of("n2"), "n2", Set.of("n1", "n3"), "n3", Set.of("n2"))));
 
         assertThat(new RepairPolicy("n2", survey, any -> Set.of()).keepsQuorum())
                 .isFalse();

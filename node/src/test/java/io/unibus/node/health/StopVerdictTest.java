@@ -34,8 +34,8 @@ final class StopVerdictTest {
 
     @Test
     void nodeThatJoinsTheOthersMayNotStop() {
-        ReplicaSurvey buckets = WHOLE.with(Reports.ONE_GAP);
-        ReplicaSurvey histories = survey(HISTORY, 9, 9, 9).with(Reports.ONE_GAP);
+        ReplicaSurvey buckets = WHOLE.withRoutes(Reports.ONE_GAP);
+        ReplicaSurvey histories = survey(HISTORY, 9, 9, 9).withRoutes(Reports.ONE_GAP);
 
         assertThat(StopVerdict.of("n2", buckets, histories).reasons())
                 .hasSize(3)

@@ -37,18 +37,18 @@ final class NodeRace {
      * @throws UnreachableException when none answers
      */
     static NodeHttp winnerOf(List<NodeHttp> nodes) {
-        return bestOf(nodes).node();
+        return bestOf(nodes, false).node();
     }
 
-    /** Returns the first node that is ready, if any is. Waits and fails like {@link #winnerOf}. */
+    /** Returns the first node that is ready, if any is. Waits for all answers, since the ready nodes may be distant. */
     static Optional<NodeHttp> readyOf(List<NodeHttp> nodes) {
-        return Optional.of(bestOf(nodes)).filter(Answer::isReady).map(Answer::node);
+        return Optional.of(bestOf(nodes, true)).filter(Answer::isReady).map(Answer::node);
     }
 
-    private static Answer bestOf(List<NodeHttp> nodes) {
+    private static Answer bestOf(List<NodeHttp> nodes, boolean awaitsAll) {
         ExecutorService threads = Executors.newFixedThreadPool(nodes.size(), ElasticPool.named("unibus-probe"));
         try {
-            return run(nodes, threads);
+            return run(nodes, awaitsAll, threads);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new UnreachableException("interrupted before a node answered; nothing was sent", e);
@@ -57,7 +57,8 @@ final class NodeRace {
         }
     }
 
-    private static Answer run(List<NodeHttp> nodes, ExecutorService threads) throws InterruptedException {
+    private static Answer run(List<NodeHttp> nodes, boolean awaitsAll, ExecutorService threads)
+            throws InterruptedException {
         BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
         List<UnreachableException> silent = new ArrayList<>();
         List<Answer> unready = new ArrayList<>();
@@ -70,7 +71,7 @@ final class NodeRace {
             boolean areAllAsked = asked == nodes.size();
             Answer answer = answers.poll(areAllAsked ? GRACE_MILLIS : HEAD_START_MILLIS, TimeUnit.MILLISECONDS);
             if (answer == null) {
-                if (areAllAsked && !unready.isEmpty()) {
+                if (areAllAsked && !awaitsAll && !unready.isEmpty()) {
                     break;
                 }
             } else if (answer.isReady()) {
