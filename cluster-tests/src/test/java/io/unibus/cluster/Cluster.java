@@ -289,13 +289,22 @@ final class Cluster {
 
     /** Waits until the other nodes have current replicas of all buckets and histories, so that they can do without a node. */
     void awaitSafeToStop(ClusterNode node) {
+        awaitSafeToStop(node, node);
+    }
+
+    void awaitSafeToStop(ClusterNode node, ClusterNode asked) {
         Retries.value("the others to be able to do without " + node, () -> {
-            Http.Answer answer = Http.get(node.hostUrl(), "/nodes/" + node.name() + "/safe-to-stop");
+            Http.Answer answer = Http.get(asked.hostUrl(), "/nodes/" + node.name() + "/safe-to-stop");
             if (answer.status() != 200 || !answer.json().strings("reasons").isEmpty()) {
                 throw new SetbackException(answer.toString());
             }
             return answer;
         });
+    }
+
+    /** Returns the network, for faults of single paths. */
+    ClusterNetwork network() {
+        return network;
     }
 
     /** Drops all packets between a node and the others. */

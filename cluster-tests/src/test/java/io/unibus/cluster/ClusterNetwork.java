@@ -47,6 +47,12 @@ interface ClusterNetwork {
     /** Drops all packets from one node to another from now on. */
     void cut(int from, int to);
 
+    /** Makes a node answer all packets of another with TCP resets from now on. Needs {@code nft}. */
+    void reject(int from, int to);
+
+    /** Drops the packets with which one node opens connections to another, for good. Needs {@code nft}. */
+    void forbidDialing(int from, int to);
+
     /** Delays the packets from and to a node from now on, and loses some. */
     void congest(int node);
 
@@ -56,6 +62,6 @@ interface ClusterNetwork {
     /** Delays all packets between nodes by half of {@link #SLOW_ROUND_TRIP} from now on. It replaces any cuts. */
     void slowAll();
 
-    /** Undoes every {@link #cut}, {@link #congest}, {@link #throttle} and {@link #slowAll}. */
+    /** Undoes every {@link #cut}, {@link #reject}, {@link #congest}, {@link #throttle} and {@link #slowAll}. */
     void heal();
 }

@@ -42,6 +42,16 @@ abstract class DirectNetwork implements ClusterNetwork {
     }
 
     @Override
+    public void reject(int from, int to) {
+        throw new AssertionError("loopback paths have no firewall: ask for withPartitions()");
+    }
+
+    @Override
+    public void forbidDialing(int from, int to) {
+        reject(from, to);
+    }
+
+    @Override
     public void congest(int node) {
         throw new AssertionError("loopback paths cannot be congested: ask for withPartitions()");
     }

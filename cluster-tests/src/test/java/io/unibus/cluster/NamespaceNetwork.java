@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Assumptions;
  */
 final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
     private static final String PREFIX = "unibus-";
-    static final String NETWORK = "10.77.0.";
+    private static final String NETWORK = "10.77.0.";
     private static final String NOBODY = "02:00:00:00:00:ff";
     private static final String CONGESTED = "rate 1mbit burst 4kb latency 200ms";
     private static final Path NAMESPACES = Path.of("/run/netns");
@@ -41,6 +41,7 @@ final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
     private final List<Process> processes = new ArrayList<>();
     private final List<Relay> relays = new ArrayList<>();
     private final Set<Integer> congested = new TreeSet<>();
+    private final Set<Integer> rejecting = new TreeSet<>();
     private boolean hasDelayPort;
 
     private NamespaceNetwork(int size, LoopbackNetwork outside, Path directory) {
@@ -191,6 +192,28 @@ final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
     }
 
     @Override
+    public void reject(int from, int to) {
+        // Resets pass, or else two nodes that reject each other would only see silence.
+        filter(from, to, "resets", "tcp flags & rst == 0 reject with tcp reset");
+        rejecting.add(to);
+    }
+
+    @Override
+    public void forbidDialing(int from, int to) {
+        filter(from, to, "dialing", "tcp dport " + CLUSTER_PORT + " drop");
+    }
+
+    private void filter(int from, int to, String table, String rule) {
+        nft(to, "add table ip " + table);
+        nft(to, "add chain ip " + table + " incoming { type filter hook input priority 0; }");
+        nft(to, "add rule ip " + table + " incoming ip saddr " + NETWORK + from + " " + rule);
+    }
+
+    private void nft(int node, String command) {
+        Command.run(Stream.concat(on(node).stream(), Stream.of("nft", command)).toList());
+    }
+
+    @Override
     public void congest(int node) {
         limitLink(node, CONGESTED);
     }
@@ -242,6 +265,8 @@ final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
             Command.run(List.of(("tc -n " + name + "bridge qdisc del dev port" + node + " root").split(" ", -1)));
         }
         congested.clear();
+        rejecting.forEach(node -> nft(node, "delete table ip resets"));
+        rejecting.clear();
         pointAllTo(NamespaceNetwork::station);
     }
 

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -96,37 +95,22 @@ final class PartitionIT {
     void clusterStartsServesAndRestartsANodeOverSlowLinks() {
         Cluster cluster = prepare(3);
         cluster.slowAll();
-        dialOneWay(cluster);
         start(cluster);
         List<Proc> servers = serversOf(cluster);
-        List<BusMember> peers = pin(cluster.others(cluster.node(3)), admin);
+        ClusterNode restarted = cluster.node(1); // the others would yield their peers to it
+        List<BusMember> peers = pin(cluster.others(restarted), admin);
 
-        cluster.awaitSafeToStop(cluster.node(3));
-        cluster.node(3).stop();
+        cluster.awaitSafeToStop(restarted);
+        restarted.stop();
         Timeline.print("a node has stopped");
-        cluster.node(3).restart();
+        restarted.restart();
         Timeline.print("it is ready again");
-        Rooms rooms = new Rooms(cluster.node(3).client(owner), owner);
+        Rooms rooms = new Rooms(restarted.client(owner), owner);
         Retries.value("a write", () -> rooms.create(Optional.empty(), RoomPolicy.DEFAULT));
         cluster.awaitReplicas(3);
 
         assertThat(peers).allMatch(peer -> peer.losses() == 0);
-        assertThat(servers.subList(0, 2)).allMatch(Proc::isRunning);
-    }
-
-    /**
-     * Lets only one server of each pair dial. Two that dial within half a round trip of each other each close the other's route as a
-     * duplicate, and nats-server can repeat that for minutes.
-     */
-    private static void dialOneWay(Cluster cluster) {
-        for (ClusterNode node : cluster.nodes()) {
-            for (int lower = 1; lower < node.number(); lower++) {
-                String rule = "ip rule add to " + NamespaceNetwork.NETWORK + lower + " ipproto tcp dport "
-                        + ClusterNetwork.CLUSTER_PORT + " prohibit";
-                Command.run(Stream.concat(node.here().stream(), Stream.of(rule.split(" ", -1)))
-                        .toList());
-            }
-        }
+        assertThat(servers.subList(1, 3)).allMatch(Proc::isRunning);
     }
 
     private Cluster prepare(int size) {

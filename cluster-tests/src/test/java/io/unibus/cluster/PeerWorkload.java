@@ -195,9 +195,13 @@ final class PeerWorkload implements AutoCloseable {
         }
         long invited = System.nanoTime();
         return members.stream()
-                .map(member ->
-                        Retries.value("room " + room.id() + " to open", LIMIT, () -> open(member, room.id(), invited)))
+                .map(member -> awaitRoom(member, room.id(), invited))
                 .toList();
+    }
+
+    /** Opens a room that has listed the member since then. */
+    static BusRoom awaitRoom(UnibusClient member, RoomId room, long invitedNanos) {
+        return Retries.value("room " + room + " to open", LIMIT, () -> open(member, room, invitedNanos));
     }
 
     private static void invite(BusRoom room, Endpoint guest) {

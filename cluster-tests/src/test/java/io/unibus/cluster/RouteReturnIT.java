@@ -1,0 +1,98 @@
+package io.unibus.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.Identity;
+import io.unibus.testsupport.HangLimit;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests that clusters of several set-ups form over round trips of 600 ms, and get their routes back after each cut. */
+@Tag("alone")
+final class RouteReturnIT {
+    private static final int CUTS = 3;
+
+    @RegisterExtension
+    final Scenario scenario = new Scenario();
+
+    @Test
+    void routesOfThreeNodesReturn() {
+        formAndCut(prepare(3));
+    }
+
+    @Test
+    void routesOfFiveNodesWithWildcardAddressesReturn() {
+        Cluster cluster = prepare(5);
+        cluster.nodes().forEach(node -> node.option("--cluster", "0.0.0.0:" + ClusterNetwork.CLUSTER_PORT));
+        formAndCut(cluster);
+    }
+
+    @Test
+    void routesReturnThroughOneWayFirewallsOfBothDirections() {
+        Cluster cluster = prepare(3);
+        cluster.network().forbidDialing(1, 2);
+        cluster.network().forbidDialing(3, 2);
+        formAndCut(cluster);
+    }
+
+    /** The released node never leaves the dialing to another, and has a lesser name than one and a greater one than the other. */
+    @Test
+    void routesToANodeOfTheLastReleaseReturn() {
+        Path released = ReleasedTree.provide(scenario.unibus()).resolve("node/target/unibus.jar");
+        Cluster cluster = prepare(3);
+        cluster.node(2).install(released);
+        formAndCut(cluster);
+    }
+
+    private Cluster prepare(int size) {
+        return scenario.aCluster()
+                .withNodes(size)
+                .withPartitions()
+                .with("--bus-auth", "enforce")
+                .prepare();
+    }
+
+    private void formAndCut(Cluster cluster) {
+        cluster.slowAll();
+        cluster.start();
+        cluster.awaitReady();
+        Timeline.print("the cluster has formed");
+        assertThat(cluster.nodes())
+                .allSatisfy(node -> assertThat(node.status()
+                                .orElseThrow()
+                                .object("cluster")
+                                .orElseThrow()
+                                .requiredLong("servers"))
+                        .isEqualTo(cluster.size()));
+        List<Proc> servers =
+                cluster.nodes().stream().map(node -> node.process().child()).toList();
+        List<BusMember> foreign = pinOneToEachNode(cluster);
+        LastingRoutes routes = new LastingRoutes(scenario, cluster);
+        for (int cut = 0; cut < CUTS; cut++) {
+            cluster.nodes().forEach(node -> cluster.mute(node.number()));
+            routes.awaitNone();
+            cluster.slowAll();
+            routes.requireReturn();
+        }
+        cluster.awaitRecovered();
+        assertThat(servers).allMatch(Proc::isRunning);
+        Await.until(
+                "the held logins", HangLimit.DURATION, () -> foreign.stream().allMatch(BusMember::isConnected));
+    }
+
+    /** Connects plain NATS clients. They give up for good if the reloads of a server refuse their logins twice. */
+    private List<BusMember> pinOneToEachNode(Cluster cluster) {
+        Identity admin = Identity.generate(Randoms.secure(Settings.random()));
+        cluster.addAdmin(admin.endpoint());
+        cluster.awaitKnown(admin);
+        List<BusMember> members = cluster.nodes().stream()
+                .map(node -> BusMember.of(node.nats(), admin))
+                .toList();
+        members.forEach(scenario::closeAfterwards);
+        Await.until("the logins", HangLimit.DURATION, () -> members.stream().allMatch(BusMember::isConnected));
+        return members;
+    }
+}
