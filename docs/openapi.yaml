@@ -1529,7 +1529,9 @@ paths:
       operationId: readyz
       tags: [operations]
       summary: Whether the node is ready
-      description: A node is ready if it has just stored a write durably and its bus answers. A report is at most half a second old.
+      description: >-
+        A node is ready if it has just stored a write durably, its bus answers, and no missing route makes it send its peers to
+        other nodes. A report is at most half a second old.
       security: []
       parameters:
         - name: verbose
