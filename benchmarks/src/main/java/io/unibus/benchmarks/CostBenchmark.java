@@ -101,6 +101,7 @@ final class CostBenchmark {
             String room = startEcho(group, own);
             String oldRoom = startEcho(group, old);
             ProcessBuilder sharing = group.shareGateway(own);
+            ProcessBuilder oldSharing = old.canShareGateway() ? group.shareGateway(old) : old.probe(old.worker());
             Callable<Double> start = () -> millisToFirstReply(own.probe(own.worker()), room);
             Callable<Double> oldStart = () -> millisToFirstReply(old.probe(old.worker()), oldRoom);
             var unused = inTurns(1, start, oldStart); // the first call is slow for those who answer it too
@@ -113,8 +114,9 @@ final class CostBenchmark {
                 double alone = Stats.of(starts.stream().map(Pair::own).toList()).median();
                 double release =
                         Stats.of(starts.stream().map(Pair::old).toList()).median();
-                double shared = millisToFirstReply(sharing, room);
-                run.report().compare(what + "shared", MeasureUnit.MILLIS, shared, RELEASE, release);
+                Pair<Double> shared = inTurns(
+                        round, () -> millisToFirstReply(sharing, room), () -> millisToFirstReply(oldSharing, oldRoom));
+                compare(what + "shared", MeasureUnit.MILLIS, shared, Double::doubleValue);
                 run.report().compare(what + "private", MeasureUnit.MILLIS, alone, RELEASE, release);
             });
         }
@@ -152,13 +154,14 @@ final class CostBenchmark {
                     .filter(options.rows()::contains)
                     .toList()) {
                 boolean isShared = row == Row.FOUR;
+                boolean isOldShared = isShared && old.canShareGateway();
                 int workers = isShared ? 4 : 1;
                 String what = isShared ? "four workers, shared" : "one worker, private";
                 run.eachRound(what, round -> {
                     Pair<WorkCost> costs = inTurns(
                             round,
                             () -> workInQueue(own, submitter, workers, isShared),
-                            () -> workInQueue(old, oldSubmitter, workers, false));
+                            () -> workInQueue(old, oldSubmitter, workers, isOldShared));
                     compareWork(what, costs.own(), RELEASE, costs.old());
                     if (bullSubmitter.isPresent()) {
                         try (ProcessGroup crew = new ProcessGroup()) {

@@ -11,7 +11,7 @@ import java.util.Random;
 
 /**
  * Measures what the check of its disk costs a single node that is whole: at the start, and in the rate of stored messages while it reads in
- * the background. The baseline is a release without that check, on a copy of the same data.
+ * the background. The baseline is the last release, on a copy of the same data.
  */
 final class DiskBenchmark {
     /** The default number of records then makes 2 GiB. */
