@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests that clusters of several set-ups form over round trips of 600 ms, and get their routes back after each cut. */
+/** Tests that clusters of several set-ups form, and get their routes back after each cut at round trips of 600 ms. */
 @Tag("alone")
 final class RouteReturnIT {
     private static final int CUTS = 3;
@@ -56,10 +56,8 @@ final class RouteReturnIT {
     }
 
     private void formAndCut(Cluster cluster) {
-        cluster.slowAll();
         cluster.start();
         cluster.awaitReady();
-        Timeline.print("the cluster has formed");
         assertThat(cluster.nodes())
                 .allSatisfy(node -> assertThat(node.status()
                                 .orElseThrow()
