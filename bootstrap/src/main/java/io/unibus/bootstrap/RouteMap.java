@@ -3,10 +3,10 @@ package io.unibus.bootstrap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -43,8 +43,8 @@ public record RouteMap(Map<String, Set<String>> byServer) {
     }
 
     /** Returns the servers that have answered, or have a route to one that has. */
-    public SortedSet<String> running() {
-        SortedSet<String> names = new TreeSet<>(byServer.keySet());
+    public Set<String> running() {
+        Set<String> names = new HashSet<>(byServer.keySet());
         byServer.values().forEach(names::addAll);
         return names;
     }

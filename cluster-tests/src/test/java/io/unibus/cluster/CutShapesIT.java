@@ -63,9 +63,10 @@ final class CutShapesIT {
     @Test
     void threeNodesPassThroughEachShape() {
         Cluster cluster = start(3);
+        int round = 0;
         for (Harm harm : Harm.values()) {
             // Each harm gives the nodes other roles, since their names decide which one yields.
-            int one = 1 + harm.ordinal();
+            int one = ++round;
             int other = 1 + one % 3;
             int third = 1 + other % 3;
             Link first = new Link(one, other);
