@@ -18,7 +18,9 @@ import io.unibus.client.job.JobResult;
 import io.unibus.client.job.JobSignal;
 import io.unibus.client.job.SignalWait;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -279,6 +281,38 @@ final class FinalOutcomesTest {
     void newTimeStampKeepsTheFirstResult() {
         assertThat(withChangedList("de 9:00", "de 9:05 de", "child").await(LONG).text())
                 .isEqualTo("de 9:00 de");
+    }
+
+    @Test
+    void childOfEachDayKeepsTheDateOfThatDay() {
+        Deque<String> calendar = new ArrayDeque<>(List.of("mon", "tue", "wed", "thu"));
+        scene.work(world.bob, job -> {
+            List<String> reports = new ArrayList<>();
+            for (int day = 0; day < 3; day++) {
+                ChildJob report = job.spawn("report " + day, CHILD.text(calendar.element()));
+                reports.add(job.join(List.of(report)).get(0).text());
+                job.step("midnight " + day, calendar::remove);
+                job.sleep("night " + day, MOMENT);
+            }
+            job.reply(String.join(" ", reports));
+        });
+
+        assertThat(scene.submit(JOB).await(LONG).text()).isEqualTo("mon tue wed");
+        assertThat(effects).containsExactly("mon", "tue", "wed");
+    }
+
+    @Test
+    void singleSpawnsOfOneRunCannotSwap() {
+        JobHandle order = failed(job -> {
+            job.join(List.of(
+                    job.spawn("first", CHILD.text(isDown ? "de" : "da")),
+                    job.spawn("second", CHILD.text(isDown ? "da" : "de"))));
+            requireUp();
+        });
+
+        order.retry();
+
+        assertFails("child-changed", order);
     }
 
     @Test

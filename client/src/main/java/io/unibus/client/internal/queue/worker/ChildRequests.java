@@ -39,15 +39,6 @@ final class ChildRequests {
 
     /** The digests of a request without and with its headers, which a hook may change in each run. Neither covers its options. */
     record Digests(BinaryId content, BinaryId whole) {
-        static Digests of(RecordNote note) {
-            BinaryInput in = note.read();
-            return new Digests(in.id(), in.id());
-        }
-
-        RecordNote toNote() {
-            return new RecordNote(new BinaryOutput().id(content).id(whole));
-        }
-
         /** Returns the digest that shows how another request differs. */
         BinaryId against(Digests other) {
             return content.equals(other.content) ? whole : content;
@@ -56,6 +47,23 @@ final class ChildRequests {
         void putInto(Map<BinaryId, String> names, String name) {
             names.put(content, name);
             names.put(whole, name);
+        }
+    }
+
+    /**
+     * The note of a spawn.
+     *
+     * @param run the token of the run that has spawned the child; 0 in a note of 0.5.0
+     */
+    record SpawnNote(Digests digests, long run) {
+        static SpawnNote of(RecordNote note) {
+            BinaryInput in = note.read();
+            return new SpawnNote(new Digests(in.id(), in.id()), in.isAtEnd() ? 0 : in.number());
+        }
+
+        RecordNote toNote() {
+            return new RecordNote(
+                    new BinaryOutput().id(digests.content()).id(digests.whole()).number(run));
         }
     }
 
@@ -100,8 +108,8 @@ final class ChildRequests {
                         "was spawned for the service " + child.service() + ", and now asks for " + service);
             }
         }
-        Map<String, Digests> differing = storedDigestsOf(known);
-        asked.forEach(differing::remove);
+        Map<String, SpawnNote> differing = notesOf(known);
+        differing.entrySet().removeIf(child -> child.getValue().digests().equals(asked.get(child.getKey())));
         if (!differing.isEmpty()) {
             requireNoSwap(differing, asked);
         }
@@ -109,7 +117,7 @@ final class ChildRequests {
         known.forEach(child -> fresh.remove(child.name()));
         fresh.forEach((name, digest) -> digest.putInto(added, name));
         differing.forEach(
-                (name, digest) -> replaced.put(digest.against(Objects.requireNonNull(asked.get(name))), name));
+                (name, old) -> replaced.put(old.digests().against(Objects.requireNonNull(asked.get(name))), name));
         replaced.forEach((digest, sibling) -> refuseIfPresent(added.get(digest), sibling));
         differing.keySet().stream()
                 .findFirst()
@@ -119,12 +127,24 @@ final class ChildRequests {
         return asked;
     }
 
-    private void requireNoSwap(Map<String, Digests> differing, Map<String, Digests> asked) {
-        Map<BinaryId, String> siblings = new HashMap<>();
-        storedDigestsOf(waits.look(job -> List.copyOf(job.flow().children())))
-                .forEach((name, digest) -> digest.putInto(siblings, name));
-        differing.forEach((name, old) -> refuseIfPresent(
-                name, siblings.get(Objects.requireNonNull(asked.get(name)).against(old))));
+    /**
+     * Compares a child with those of its own spawn, and with those that the same run has spawned. A child of another run may have
+     * got the same request only because that has changed over time, as a date does.
+     */
+    private void requireNoSwap(Map<String, SpawnNote> differing, Map<String, Digests> asked) {
+        Map<BinaryId, String> ofThisSpawn = new HashMap<>();
+        Map<Long, Map<BinaryId, String>> byRun = new HashMap<>();
+        notesOf(waits.look(job -> List.copyOf(job.flow().children()))).forEach((name, note) -> {
+            note.digests().putInto(byRun.computeIfAbsent(note.run(), first -> new HashMap<>()), name);
+            if (asked.containsKey(name)) {
+                note.digests().putInto(ofThisSpawn, name);
+            }
+        });
+        differing.forEach((name, old) -> {
+            BinaryId digest = Objects.requireNonNull(asked.get(name)).against(old.digests());
+            refuseIfPresent(name, ofThisSpawn.get(digest));
+            refuseIfPresent(name, byRun.getOrDefault(old.run(), Map.of()).get(digest));
+        });
     }
 
     private static void refuseIfPresent(@Nullable String name, @Nullable String sibling) {
@@ -140,7 +160,7 @@ final class ChildRequests {
                         + ", so a result would go to the wrong request: make the list in a step, or name the children by a key");
     }
 
-    private Map<String, Digests> storedDigestsOf(List<LedgerChild> children) {
+    private Map<String, SpawnNote> notesOf(List<LedgerChild> children) {
         Map<String, RecordRef> records = waits.look(job -> {
             Map<String, RecordRef> pinned = new LinkedHashMap<>();
             children.forEach(child -> job.flow()
@@ -155,11 +175,11 @@ final class ChildRequests {
         });
         Iterator<Optional<NoteCache.Noted>> read =
                 notes.readAll(waits, List.copyOf(records.values())).iterator();
-        Map<String, Digests> digests = new LinkedHashMap<>();
+        Map<String, SpawnNote> found = new LinkedHashMap<>();
         for (String name : records.keySet()) {
-            read.next().flatMap(NoteCache.Noted::note).ifPresent(note -> digests.put(name, Digests.of(note)));
+            read.next().flatMap(NoteCache.Noted::note).ifPresent(note -> found.put(name, SpawnNote.of(note)));
         }
-        return digests;
+        return found;
     }
 
     /** Reads a request. A stored file counts by its id. */

@@ -194,7 +194,8 @@ final class ChildSpawner {
             if (!space.admits(job, more, write.size() == 0) || !write.offer(record, bytes)) {
                 break;
             }
-            write.noting(Optional.ofNullable(digests.get(record.name())).map(ChildRequests.Digests::toNote));
+            write.noting(Optional.ofNullable(digests.get(record.name()))
+                    .map(digest -> new ChildRequests.SpawnNote(digest, attempt.token).toNote()));
             claim = more;
         }
         if (write.size() == 0) {
