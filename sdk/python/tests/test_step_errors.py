@@ -32,16 +32,18 @@ class FakeStepErrorsTest(Test):
             await FakeJob("").run(handler)
         work.assert_called_once()
 
-    def test_caught_invalid_value_fails_the_job(self) -> None:
+    def test_handler_does_without_an_invalid_value_in_each_run(self) -> None:
         def handler(job: sync.IncomingJob) -> None:
-            for name in "ab":
-                with contextlib.suppress(Exception):
-                    job.step(name, work)
+            with self.fails("invalid-value"):
+                job.step("notify", work)
+            job.sleep("nap", 1)
+            job.step("ship", lambda: "shipped")
 
-        work = Mock(return_value=object())
-        with self.fails("invalid-value"):
-            FakeJob("").run_sync(handler)
+        work, fake = Mock(return_value=object()), FakeJob("")
+        with self.assertLogs("unibus"):
+            fake.run_sync(handler)
         work.assert_called_once()
+        self.assertEqual(fake.steps["ship"], "shipped")
 
     @asynchronous
     async def test_wait_is_delayed_by_a_busy_task_and_not_by_those_that_await_it(self) -> None:

@@ -71,13 +71,7 @@ export function stepsOf(queue: StepStore, steps: StepRun): JobSteps {
     return keptError(text);
   };
   const store = async (name: string, key: string, value: unknown, type: Schema<unknown> | undefined) => {
-    let body: Body;
-    try {
-      body = encodeStep(name, value, type !== undefined);
-    } catch (error) {
-      if (error instanceof PermanentError && failures.hasHandler) failures.fatal ??= error;
-      throw error;
-    }
+    const body = encodeStep(name, value, type !== undefined);
     // A stored value that does not fit would also fail each retry.
     if (type) await readStep(name, decode({ type: typeof body === 'string' ? 'text/plain' : '', ...encodeBody(body) }), type);
     const counts = steps.innerCounts(name);

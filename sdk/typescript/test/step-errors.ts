@@ -4,17 +4,18 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { FakeJob } from 'unibus/testing';
 import { open, test } from './fixture.js';
 
-test('a handler can do without a large value, but cannot hide an invalid one', async (t) => {
+test('a handler can do without a large or invalid value in each run', async (t) => {
   t.mock.method(console, 'warn', () => {});
   const [large, invalid] = [t.mock.fn(() => new Uint8Array(1 << 20)), t.mock.fn(() => new Date())];
-  const run = new FakeJob('').run(async ({ step, sleep }) => {
+  const ship = t.mock.fn(() => 'shipped');
+  await new FakeJob('').run(async ({ step, sleep }) => {
     await assert.rejects(step('large', large), { code: 'too-large' });
+    await assert.rejects(step('invalid', invalid), { code: 'invalid-value' });
     await sleep('nap', 1);
-    for (const name of ['a', 'b']) await step(name, invalid).catch(String);
+    await step('ship', ship);
   });
 
-  await assert.rejects(run, { code: 'invalid-value' });
-  assert.deepEqual([large.mock.callCount(), invalid.mock.callCount()], [1, 1]);
+  assert.deepEqual([large.mock.callCount(), invalid.mock.callCount(), ship.mock.callCount()], [1, 1, 1]);
 });
 
 test('a late step is logged, and neither an undo nor a step beside the wait is', async (t) => {

@@ -78,12 +78,7 @@ class StepWork:
 
     async def _store(self, key: str, value: object) -> Content:
         run = self.running().run
-        try:
-            encoded = encode_step(self.name, value)
-        except _typed.InvalidValueError as error:
-            if run.failures.has_handler:
-                run.failures.fatal = error
-            raise
+        encoded = encode_step(self.name, value)
         if self.type is not None:  # a stored value that does not fit would also fail each retry
             _typed.require_same(value, self._read(encoded), self.type, f"the value of the step {self.name!r}")
         if counts := await run.inner_counts(self.name):

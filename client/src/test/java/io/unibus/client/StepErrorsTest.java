@@ -31,6 +31,11 @@ final class StepErrorsTest {
         return "x".repeat(runs.incrementAndGet() == 1 ? JobRequest.MAX_BYTES + 1 : 1);
     }
 
+    @SuppressWarnings("NullAway") // the mistake that a handler makes
+    private String nullAtFirst() {
+        return runs.incrementAndGet() == 1 ? null : "x";
+    }
+
     @Test
     void handlerDoesWithoutARefusedValueInEachRun() {
         scene.work(scene.world.bob, job -> {
@@ -60,14 +65,27 @@ final class StepErrorsTest {
     }
 
     @Test
-    void caughtInvalidValueFailsTheJob() {
+    void handlerDoesWithoutAnInvalidValueInEachRun() {
         scene.work(scene.world.bob, job -> {
-            assertThrows(JobFailureException.class, () -> job.step("first", () -> null));
-            assertThrows(JobFailureException.class, () -> job.step("second", this::tooLargeAtFirst));
+            String code = assertThrows(JobFailureException.class, () -> job.step("notify", this::nullAtFirst))
+                    .code();
+            job.sleep("nap", MOMENT);
+            job.reply(code + " " + job.step("ship", () -> "shipped"));
         });
 
-        assertFails("invalid-value", scene.submit(JOB));
-        assertThat(runs).hasValue(0);
+        assertThat(scene.submit(JOB).await(LONG).text()).isEqualTo("invalid-value shipped");
+        assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void uncaughtInvalidValueFailsTheJobAndOnlyARetryRunsTheStep() {
+        scene.work(scene.world.bob, job -> job.reply(job.step("notify", this::nullAtFirst)));
+        JobHandle job = scene.submit(JOB);
+
+        assertFails("invalid-value", job);
+        assertThat(runs).hasValue(1);
+        assertThat(job.retry()).isTrue();
+        assertThat(job.await(LONG).text()).isEqualTo("x");
     }
 
     @Test

@@ -74,7 +74,8 @@ final class HandlerGenerator {
 
     private Op caughtError() {
         if (oneIn(6)) {
-            return new Op.Try(List.of(step(name(), false, List.of(LARGE), List.of())), List.of(step()), false);
+            Op refused = step(name(), oneIn(3), List.of(oneIn(2) ? LARGE : INVALID), List.of());
+            return new Op.Try(List.of(refused), List.of(step()), false);
         }
         boolean keeps = oneIn(2);
         // A kept error of an inner step would be no work of the outer one.
@@ -200,18 +201,11 @@ final class HandlerGenerator {
         if (asks && oneIn(2)) {
             return new Op.Try(List.of(ask(Course.EVER_CHANGING)), List.of(), oneIn(2));
         }
-        return switch (random.nextInt(isForFake ? 2 : 3)) {
-            case 0 -> {
-                Op unstorable = step(name(), oneIn(3), List.of(INVALID), List.of());
-                yield new Op.Try(List.of(unstorable), some(0, 1, () -> oneIn(2) ? unstorable : step()), false);
-            }
-            case 1 -> {
-                Op race = new Op.All(
-                        some(2, 2, () -> List.of(new Op.Wait(id(), name(), Optional.empty(), Sending.NEVER))));
-                yield new Op.Try(List.of(race), List.of(), oneIn(2));
-            }
-            default -> new Op.Misuse(id());
-        };
+        if (!isForFake && oneIn(2)) {
+            return new Op.Misuse(id());
+        }
+        Op race = new Op.All(some(2, 2, () -> List.of(new Op.Wait(id(), name(), Optional.empty(), Sending.NEVER))));
+        return new Op.Try(List.of(race), List.of(), oneIn(2));
     }
 
     private Op pause() {

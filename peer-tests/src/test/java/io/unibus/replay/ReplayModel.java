@@ -167,7 +167,10 @@ final class ReplayModel {
             Effect earlier = effects.remove(id);
             require(earlier == null || (earlier.run().isLost && !outcomes.containsKey(id)), "a step runs again", id);
             require(!run.begunTooLate.contains(id), "a step runs after a wait or a mistake has ended its run", id);
-            if (fate == Fate.OK || fate == Fate.LARGE || (step.keepsFailure() && fate != Fate.LOSE)) {
+            if (fate == Fate.OK
+                    || fate == Fate.LARGE
+                    || fate == Fate.INVALID
+                    || (step.keepsFailure() && fate != Fate.LOSE)) {
                 effects.put(id, new Effect(outcome, run));
                 run.follows.put(id, List.copyOf(run.decisions));
                 decisions.values().forEach(Decision::doubt);
@@ -178,7 +181,6 @@ final class ReplayModel {
             deserved.add(outcome);
         }
         run.isLost |= fate == Fate.LOSE;
-        mistake = fate == Fate.INVALID ? outcome : mistake;
     }
 
     void end(int number, int id, String outcome) {

@@ -1,6 +1,5 @@
 package io.unibus.client.job;
 
-import io.unibus.client.CallException;
 import java.lang.System.Logger.Level;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,7 +48,7 @@ final class StepLog {
                 name);
     }
 
-    static void notStored(String job, String name, CallException refusal) {
+    static void notStored(String job, String name, Exception refusal) {
         log.log(
                 Level.WARNING,
                 "job {0} has done the work of \"{1}\", but cannot store it: {2}",

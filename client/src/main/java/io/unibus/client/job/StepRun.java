@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StepRun {
     private static final int DELAYED_JOINS = 4;
+    private static final String INVALID_VALUE = "invalid-value";
 
     /** The errors that no handler may catch, since a replay may not repeat them. Both the fallback and the work would then run. */
     private static final Set<String> FATAL = Set.of("child-changed", "question-changed", "invalid-question");
@@ -31,7 +32,12 @@ public final class StepRun {
     private final StepOrder order;
     private final StepFailures failures;
 
-    /** False while a test calls the steps of a fake directly, so that there is no run to fail. */
+    /** Leaves the work of a step that has returned null. */
+    private static final class NoValueException extends Exception {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** False while a test calls the steps of a fake directly, so that there is no run that could keep a failure. */
     private volatile boolean hasHandler;
 
     /** Creates a run that uses the job's {@code findStep} and its {@code store} methods. Call it on the handler's thread. */
@@ -41,7 +47,7 @@ public final class StepRun {
         this.failures = new StepFailures(job);
     }
 
-    /** Runs a handler, and then calls {@link #finish}. Raced waits, a changed child or question and an invalid value are thrown even if the handler has caught them. */
+    /** Runs a handler, and then calls {@link #finish}. Raced waits and a changed child or question are thrown even if the handler has caught them. */
     public void run(JobHandler handler) throws Exception {
         hasHandler = true;
         try {
@@ -63,13 +69,12 @@ public final class StepRun {
 
     /** Implements {@link IncomingJob#step(String, Callable)}. */
     public String step(String name, Callable<String> work) throws Exception {
-        return step(name, MessageType.TEXT, () -> bytesOf(name, work.call())).text();
+        return step(name, MessageType.TEXT, () -> bytesOf(work.call())).text();
     }
 
     /** Implements {@link IncomingJob#step(String, StepOption, Callable)}. */
     public String step(String name, StepOption option, Callable<String> work) throws Exception {
-        return step(name, option, MessageType.TEXT, () -> bytesOf(name, work.call()))
-                .text();
+        return step(name, option, MessageType.TEXT, () -> bytesOf(work.call())).text();
     }
 
     /** Runs a step whose value is bytes. */
@@ -82,11 +87,9 @@ public final class StepRun {
         return runStep(name, option == StepOption.KEEP_FAILURE, () -> new CallPart(type, work.call()));
     }
 
-    private byte[] bytesOf(String name, @Nullable String text) {
+    private static byte[] bytesOf(@Nullable String text) throws NoValueException {
         if (text == null) {
-            JobFailureException invalid = JobFailureException.permanent(
-                    "invalid-value", "the step '" + name + "' has returned null: return a text");
-            throw hasHandler ? order.fail(invalid) : invalid;
+            throw new NoValueException();
         }
         return text.getBytes(StandardCharsets.UTF_8);
     }
@@ -102,7 +105,7 @@ public final class StepRun {
             }
             Optional<CallPart> failure = replay(use, StepNames.ofFailure(use.stored), repeated);
             if (failure.isPresent()) {
-                throw failures.errorOf(failure.get());
+                throw asThrown(failures.errorOf(failure.get()), keepsFailure);
             }
             return store(use, perform(use, keepsFailure, work));
         } finally {
@@ -144,6 +147,15 @@ public final class StepRun {
     private CallPart perform(StepUse use, boolean keepsFailure, Callable<CallPart> work) throws Exception {
         try {
             return inside(use.name, work);
+        } catch (NoValueException e) {
+            JobFailureException invalid = JobFailureException.permanent(
+                    INVALID_VALUE, "the step '" + use.name + "' has returned null: return a text");
+            if (!hasHandler) {
+                order.threw(use);
+                throw invalid;
+            }
+            StepLog.notStored(job.id(), use.stored, invalid);
+            throw asThrown(keep(use, invalid), keepsFailure);
         } catch (Exception e) {
             if (!keepsFailure || !failures.mayKeep(e)) {
                 order.threw(use);
@@ -154,6 +166,13 @@ public final class StepRun {
             failures.store();
             throw kept;
         }
+    }
+
+    /** Returns a kept failure as the class that the step documents for it. */
+    private static RuntimeException asThrown(CallException kept, boolean keepsFailure) {
+        return !keepsFailure && kept.code().equals(INVALID_VALUE)
+                ? JobFailureException.permanent(INVALID_VALUE, String.valueOf(kept.getMessage()))
+                : kept;
     }
 
     private CallPart store(StepUse use, CallPart value) {
