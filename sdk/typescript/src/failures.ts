@@ -24,6 +24,10 @@ export function isRefusal(error: unknown): error is CallError {
 
 export function failureText(error: unknown): string {
   const text = error instanceof CallError && error.ran === 'yes' ? `${error.code}\n${error.message}` : `failed\n${String(error)}`;
+  return shortened(text);
+}
+
+export function shortened(text: string): string {
   return Buffer.from(text.slice(0, MAX_LENGTH)).toString(); // replaces half of a surrogate pair
 }
 
@@ -32,7 +36,7 @@ export function keptError(text: string): PermanentError {
   return new PermanentError(code, lines.join('\n'));
 }
 
-export type StoreText = (name: string, text: string) => Promise<unknown>;
+type StoreText = (name: string, text: string) => Promise<unknown>;
 
 /**
  * The failures of one run. The refusal of a value is stored only when the handler goes on without that value. Otherwise it ends the job,
@@ -40,7 +44,7 @@ export type StoreText = (name: string, text: string) => Promise<unknown>;
  */
 export class StepFailures {
   /** Fails the whole run, whoever catches it. */
-  fatal: PermanentError | undefined;
+  fatal: unknown;
   /** Is false while a test calls the steps of a fake directly, so that there is no run to fail. */
   hasHandler = false;
   /** The texts by their stored names. A failure follows the note of its inner steps. */

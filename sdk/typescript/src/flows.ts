@@ -1,10 +1,11 @@
 // The children, signals, questions and live output of one run of a job's handler.
-import { type CallError, JobSleep, PermanentError } from './errors.js';
+import { type CallError, PermanentError } from './errors.js';
 import { wrongArgument } from './failures.js';
 import type { WithJson } from './json.js';
-import type { PartSource, PauseKind, StepRun } from './run.js';
+import type { Look } from './run/host.js';
+import type { PartSource, StepRun } from './run/run.js';
 import type { Body, ChildJob, ChildRequest, JobAnswer, JobBody, JobResult, JobSignal, LargeContent } from './types.js';
-import { ignore } from './waiting.js';
+import { handled } from './waiting.js';
 
 export type ChildResult = WithJson<JobResult> & LargeContent;
 
@@ -24,7 +25,7 @@ export interface SignalOptions extends WaitOptions {
 
 /**
  * How a handler works with other jobs and with people. All methods but `emit` need an upgraded queue, and can end the handler with a
- * {@link JobSleep}, as `sleep` does. A job waits for one thing at a time: two waits at once fail it as `step-overlap`.
+ * `JobSleep`, as `sleep` does. Waits combine freely, as with `Promise.all` or `Promise.race`, and a replay has the same winner.
  */
 export interface JobFlows {
   /** Shows at most 64 KiB to those who follow the job's `output`. It never waits for them, and stores nothing. */
@@ -53,14 +54,14 @@ export interface AskOptions extends WaitOptions {
   allow?: readonly string[] | undefined;
 }
 
-/** How a handler in an upgraded queue asks a person. Several questions at once take turns. */
+/** How a handler in an upgraded queue asks a person. Questions side by side are open together. */
 export interface JobQuestions {
   /**
    * Frees the worker as `sleep` does, until a person has answered.
    * A changed question is asked again, so make its text from the job's content and from steps.
    */
   ask(name: string, text: string, options?: Omit<AskOptions, 'timeoutMs'> & { timeoutMs?: undefined }): Promise<JobAnswer>;
-  /** Asks a person, and gives `undefined` after the time-out, which counts from the question's turn. */
+  /** Asks a person, and gives `undefined` after the time-out. Among questions alone, that counts from the end of the earlier ones. */
   ask(name: string, text: string, options?: AskOptions): Promise<JobAnswer | undefined>;
 }
 
@@ -74,33 +75,25 @@ export type NamedRequest = ChildRequest & { name: string };
 /** The queue, or a fake of it. It takes names as they are stored. */
 export interface FlowStore {
   emit(body: Body, source: PartSource): Promise<void>;
-  spawn(children: NamedRequest[]): Promise<ChildJob[] | 'asleep'>;
-  join(name: string, children: string[], options: WaitOptions): Promise<ChildOutcome[] | 'asleep'>;
-  waitForSignal(name: string, signalName: string, options: SignalOptions): Promise<WithJson<JobSignal> | undefined | 'asleep'>;
+  spawn(name: string, children: NamedRequest[]): Promise<Look<ChildJob[]>>;
+  join(name: string, children: string[], options: WaitOptions): Promise<Look<ChildOutcome[]>>;
+  waitForSignal(name: string, signalName: string, options: SignalOptions): Promise<Look<WithJson<JobSignal> | undefined>>;
 }
 
 /** The questions in a queue, or in a fake of it. */
 export interface QuestionStore {
-  /** Gives the stored names of the job's questions so far. */
-  askedNames(): Promise<string[]>;
-  ask(name: string, question: AskedQuestion): Promise<JobAnswer | undefined | 'asleep'>;
+  ask(name: string, question: AskedQuestion, inTurn: boolean): Promise<Look<JobAnswer | undefined>>;
 }
 
 export function refuse(error: unknown): never {
   throw wrongArgument(error);
 }
 
-export function flowsOf(queue: FlowStore, questions: QuestionStore, currentRun: () => StepRun): JobFlows & JobQuestions {
-  const pause = <T>(name: string, kind: PauseKind | 'question', action: (stored: string) => Promise<T | 'asleep'>): Promise<T> => {
-    const run = currentRun();
-    const body = async (stored: string) => {
-      const answer = await action(stored);
-      if (answer === 'asleep') run.abort.abort(new JobSleep('The job waits: let this error end the handler'));
-      run.abort.signal.throwIfAborted();
-      return answer as T;
-    };
-    return kind === 'question' ? run.ask(name, () => questions.askedNames(), body) : run.pause(name, kind, body);
-  };
+export function flowsOf(
+  queue: FlowStore,
+  questions: QuestionStore,
+  currentRun: () => StepRun,
+): JobFlows & JobQuestions & { withdraw(name: string): Promise<boolean> } {
   const emit = async (body: Body) => {
     currentRun().abort.signal.throwIfAborted();
     await queue.emit(body, currentRun().emittingStep()).catch(refuse);
@@ -110,11 +103,11 @@ export function flowsOf(queue: FlowStore, questions: QuestionStore, currentRun: 
     if (names.some((name) => typeof name !== 'string'))
       throw wrongArgument(new TypeError('A join takes the children that spawn gives: await each spawn'));
     const wait = checked(options);
-    return names.length === 0 ? [] : await pause(`join ${names[0]}`, 'wait', (stored) => queue.join(stored, names, wait));
+    return names.length === 0 ? [] : await currentRun().wait(`join ${names[0]}`, 'join', (stored) => queue.join(stored, names, wait));
   };
   const waitForSignal = async (name: string, options?: SignalOptions) => {
     const wait = { ...checked(options), allow: options?.allow };
-    return await pause(`signal ${name}`, 'wait', (stored) => queue.waitForSignal(stored, name, wait));
+    return await currentRun().wait(`signal ${name}`, 'signal', (stored) => queue.waitForSignal(stored, name, wait));
   };
   const ask = async (name: string, text: string, options: AskOptions = {}) => {
     const { choices, allow } = options;
@@ -125,29 +118,35 @@ export function flowsOf(queue: FlowStore, questions: QuestionStore, currentRun: 
     }
     if (allow?.length === 0) throw wrongArgument(new RangeError(`Nobody could answer '${name}': allow a member, or leave out allow`));
     const question = { name, text, ...(choices && { choices: [...choices] }), ...(allow && { allow: [...allow] }), ...checked(options) };
-    return await pause(`ask ${name}`, 'question', (stored) => questions.ask(stored, question));
+    const run = currentRun();
+    return await run.wait(`ask ${name}`, 'question', (stored) => questions.ask(stored, question, run.asksInTurn));
   };
   return {
-    emit(body) {
-      const emitted = emit(body);
-      emitted.catch(ignore); // a callback for tokens may be unable to await it
-      return emitted;
-    },
+    emit: (body) => handled(emit(body)), // a callback for tokens may be unable to await it
     async spawn(name, service, body, options) {
-      const [child] = await pause(name, 'spawn', (stored) => queue.spawn([{ ...options, service, body, name: stored }]));
+      const [child] = await currentRun().wait(name, 'spawn', (stored) =>
+        queue.spawn(stored, [{ ...options, service, body, name: stored }]),
+      );
       return child as ChildJob;
     },
     async spawnAll(name, requests) {
       const jobs = keyed(requests);
-      return await pause(name, 'spawn', (stored) => queue.spawn(jobs.map(([key, job]) => ({ ...job, name: `${stored}[${key}]` }))));
+      return await currentRun().wait(name, 'spawn', (stored) =>
+        queue.spawn(
+          stored,
+          jobs.map(([key, job]) => ({ ...job, name: `${stored}[${key}]` })),
+        ),
+      );
     },
-    join: async (children, options) => (await joinSettled(children, options)).map(resultOrThrow) as Each<typeof children, ChildResult>,
-    joinSettled: async (children, options) => (await joinSettled(children, options)) as Each<typeof children, ChildOutcome>,
-    waitForSignal: waitForSignal as JobFlows['waitForSignal'],
-    ask(name, text, options) {
-      const answer = ask(name, text, options);
-      answer.catch(ignore); // an earlier question may end the handler before it awaits this one
-      return answer as Promise<JobAnswer>;
+    // A wait may fail while the handler still awaits another.
+    join: (children, options) =>
+      handled(joinSettled(children, options).then((all) => all.map(resultOrThrow) as Each<typeof children, ChildResult>)),
+    joinSettled: (children, options) => handled(joinSettled(children, options)) as Promise<Each<typeof children, ChildOutcome>>,
+    waitForSignal: (name, options) => handled(waitForSignal(name, options)) as Promise<WithJson<JobSignal>>,
+    ask: (name, text, options) => handled(ask(name, text, options)) as Promise<JobAnswer>,
+    async withdraw(name) {
+      if (typeof name !== 'string') throw wrongArgument(new TypeError('withdraw takes the name of a question'));
+      return await currentRun().withdraw(`ask ${name}`, new PermanentError('question-withdrawn', `The question '${name}' was withdrawn`));
     },
   };
 }

@@ -1,54 +1,72 @@
-// Asks the gateway for the children, signals and answers of a job, in parts that fit into its lines.
+// Asks the gateway for the steps, children, signals and answers of a job, in parts that fit into its lines.
 import { withCopies } from './files.js';
 import { type ChildOutcome, type FlowStore, type QuestionStore, refuse } from './flows.js';
 import { inBatches, type JobRoom } from './jobs.js';
-import type { WithJson } from './json.js';
-import type { ChildJob, JobAnswer, JobSignal } from './types.js';
-import type { Fields } from './wire.js';
+import type { Look } from './run/host.js';
+import type { StepStore } from './steps.js';
+import type { ChildJob, Content } from './types.js';
+import { encodeBody, type Fields } from './wire.js';
 
-type Request = <T>(method: string, params: Fields) => Promise<{ asleep: true } | ({ asleep: false } & T)>;
+type Request = <T>(method: string, params: Fields) => Promise<T>;
+
+/** Looks at a wait or a spawn, whose value is one field of the answer. A gateway without pending waits ignores the flag. */
+async function look<T>(request: Request, method: string, params: Fields, field = ''): Promise<Look<T>> {
+  const answer = await request<Fields & { endedMs?: number }>(method, { ...params, pending: true });
+  if (answer.pending) return 'pending';
+  return answer.asleep ? 'asleep' : { value: answer[field] as T, endedMs: answer.endedMs };
+}
+
+export function stepStoreOf(request: Request): StepStore {
+  let alsoAbsent: string | undefined;
+  return {
+    progress: (text) => request('progress', { text }),
+    async find(name) {
+      const isKnown = alsoAbsent !== undefined && name === alsoAbsent;
+      const found: { value?: Content; alsoAbsent?: string } = isKnown ? {} : await request('steps.find', { name });
+      alsoAbsent = found.alsoAbsent;
+      return found.value;
+    },
+    store: (name, value) => request('steps.store', { name, ordered: true, ...encodeBody(value) }),
+    sleep: (name, durationMs) => look(request, 'sleep', { name, durationMs }),
+  };
+}
 
 export function flowStoreOf(request: Request, emit: FlowStore['emit'], { contents, submitting }: JobRoom, signal: AbortSignal): FlowStore {
   const load = async (outcome: ChildOutcome) =>
     outcome.result ? { ...outcome, result: await contents.load(outcome.result, { signal }) } : outcome;
-  const spawn: FlowStore['spawn'] = (requests) =>
+  const spawn: FlowStore['spawn'] = (name, requests) =>
     withCopies(async (copies) => {
       const spawned: ChildJob[] = [];
       for (const children of await inBatches(requests, contents, copies).catch(refuse)) {
-        const answer = await request<{ children: ChildJob[] }>('children.spawn', { children });
-        if (answer.asleep) return 'asleep';
-        spawned.push(...answer.children);
+        const batch = await look<ChildJob[]>(request, 'children.spawn', { name, children }, 'children');
+        if (typeof batch === 'string') return batch;
+        spawned.push(...batch.value);
       }
-      return spawned;
+      return { value: spawned };
     });
   return {
     emit,
-    spawn: async (requests) => (requests.length === 0 ? [] : await submitting(requests, () => spawn(requests))),
+    spawn: async (name, requests) => (requests.length === 0 ? { value: [] } : await submitting(requests, () => spawn(name, requests))),
     async join(name, children, options) {
       const outcomes: ChildOutcome[] = [];
+      let endedMs: number | undefined;
       while (outcomes.length < children.length) {
-        const page = await request<{ outcomes: ChildOutcome[] }>('children.join', { ...options, name, children, offset: outcomes.length });
-        if (page.asleep) return 'asleep';
-        outcomes.push(...page.outcomes);
+        const page = await look<ChildOutcome[]>(
+          request,
+          'children.join',
+          { ...options, name, children, offset: outcomes.length },
+          'outcomes',
+        );
+        if (typeof page === 'string') return page;
+        outcomes.push(...page.value);
+        endedMs ??= page.endedMs;
       }
-      return await Promise.all(outcomes.map(load));
+      return { value: await Promise.all(outcomes.map(load)), endedMs };
     },
-    async waitForSignal(name, signalName, options) {
-      const answer = await request<{ signal?: WithJson<JobSignal> }>('signals.wait', { ...options, name, signalName });
-      return answer.asleep ? 'asleep' : answer.signal;
-    },
+    waitForSignal: (name, signalName, options) => look(request, 'signals.wait', { ...options, name, signalName }, 'signal'),
   };
 }
 
-export function questionStoreOf(request: Request, getJob: () => Promise<{ steps?: string[] }>): QuestionStore {
-  return {
-    async askedNames() {
-      const { steps = [] } = await getJob().catch(() => ({ steps: [] })); // only the order of the turns depends on it
-      return steps.flatMap((step) => /^(.*) ↻[0-9a-f]{32}$/s.exec(step)?.[1] ?? []);
-    },
-    async ask(name, question) {
-      const reply = await request<{ answer?: JobAnswer }>('questions.ask', { ...question, name });
-      return reply.asleep ? 'asleep' : reply.answer;
-    },
-  };
+export function questionStoreOf(request: Request): QuestionStore {
+  return { ask: (name, question, inTurn) => look(request, 'questions.ask', { ...question, name, inTurn }, 'answer') };
 }

@@ -35,7 +35,7 @@ export interface Receiver {
 /**
  * The budget that a request waits for. Parts have their own, so that open requests cannot hold up the answers that they wait for.
  * Endless streams wait for none: it could be for ever, and the gateway's refusal says more. Nor does a handler's answer, which
- * the gateway always takes. Calls that wait for a worker have their own, so that they keep nothing else out.
+ * the gateway always takes, or the watch of a run. Calls that wait for a worker have their own, so that they keep nothing else out.
  * Waits for results are limited by {@link ResultWaits}. Output and staged files share their lane, since they count apart too.
  */
 export type Lane = 'request' | 'part' | 'stream' | 'endless' | 'answer' | 'waiting' | 'result';
@@ -314,13 +314,13 @@ export class Gateway {
   }
 
   ack(stream: StreamId, seq: number): void {
-    if (this.#exchanges.has(stream)) this.#notify('ack', { stream, seq });
+    if (this.#exchanges.has(stream)) this.notify('ack', { stream, seq });
   }
 
   /** Cancels a request. One that was written stays open until the gateway has answered. */
   cancel(stream: StreamId): void {
     const exchange = this.#exchanges.get(stream);
-    if (exchange?.isWritten) this.#notify('cancel', { stream });
+    if (exchange?.isWritten) this.notify('cancel', { stream });
     else if (exchange?.offer) this.forget(stream)?.end({});
     else this.forget(stream);
     if (exchange) exchange.offer = undefined;
@@ -340,7 +340,8 @@ export class Gateway {
     await this.#transport.stop(timeoutMs);
   }
 
-  #notify(method: string, params: Fields): void {
+  /** Writes a notification at once. */
+  notify(method: string, params: Fields): void {
     this.#lines.add(JSON.stringify({ jsonrpc: '2.0', method, params }), true);
   }
 

@@ -6,14 +6,17 @@ import { CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, Uni
 import { isWrongArgument } from './failures.js';
 import { absolute, withCopies } from './files.js';
 import { flowsOf, type JobFlows, type JobQuestions } from './flows.js';
-import { flowStoreOf, questionStoreOf } from './flowstore.js';
+import { flowStoreOf, questionStoreOf, stepStoreOf } from './flowstore.js';
 import type { Gateway, Lane } from './gateway.js';
 import type { Around, Operation } from './hook.js';
 import { Inbox } from './inbox.js';
 import type { JobRoom } from './jobs.js';
 import type { WithJson } from './json.js';
-import { type PartSource, StepRun } from './run.js';
-import { type JobSteps, type StepStore, stepsOf } from './steps.js';
+import { GatewayHost } from './run/gatewayhost.js';
+import { type PartSource, StepRun } from './run/run.js';
+import { SerialHost } from './run/serialhost.js';
+import { RunWarnings } from './run/warnings.js';
+import { type JobSteps, type StepStore, stepsOf, type TimedSteps } from './steps.js';
 import type { Body, Content, Instance, JobBody, LargeContent } from './types.js';
 import { replyOf, resultOf } from './values.js';
 import { ignore } from './waiting.js';
@@ -89,6 +92,16 @@ export interface FlowJob extends QueueJob, JobFlows {}
 /** A {@link FlowJob} that can also ask a person. */
 export interface AskingJob extends FlowJob, JobQuestions {}
 
+/** An {@link AskingJob} that can also give up a question or the work of a step. */
+export interface BranchingJob extends AskingJob {
+  step: TimedSteps['step'] & JobSteps['step'];
+  /**
+   * Withdraws the open question of this name, whose `ask` rejects with a {@link PermanentError} of the code `question-withdrawn`.
+   * Resolves once that is stored, or with false if none is open. A question that has only lost a race stays open.
+   */
+  withdraw(name: string): Promise<boolean>;
+}
+
 // biome-ignore lint/suspicious/noConfusingVoidType: a handler that returns nothing has the type void
 type Answer = Body | undefined | void;
 
@@ -108,14 +121,16 @@ export type QueueJobHandler = (job: QueueJob) => Answer | JobBody | Promise<Answ
 export class IncomingStream {
   readonly #gateway: Gateway;
   readonly #fields: Fields;
+  readonly #storedSteps: number | undefined;
   readonly #inbox: Inbox<WithJson<Content>>;
   readonly #abort = new AbortController();
   #sending = 0;
   #hasErrorDetails = false;
 
-  constructor(gateway: Gateway, { stream, ...fields }: Fields) {
+  constructor(gateway: Gateway, { stream, stored_steps: storedSteps, ...fields }: Fields) {
     this.#gateway = gateway;
     this.#fields = fields;
+    this.#storedSteps = storedSteps as number | undefined;
     const inbox = new Inbox<WithJson<Content>>(gateway);
     this.#inbox = inbox;
     inbox.id = stream as string;
@@ -146,12 +161,17 @@ export class IncomingStream {
   }
 
   /** Runs the handler of a job. Returns its result, unless that has been uploaded as a file. */
-  async work(handler: (job: AskingJob) => unknown, room: JobRoom, errorDetails: boolean): Promise<Answer> {
+  async work(handler: (job: BranchingJob) => unknown, room: JobRoom, errorDetails: boolean): Promise<Answer> {
     const { contents } = room;
     this.#hasErrorDetails = errorDetails;
-    const store = (name: string, text: string) => this.#request('steps.store', { name, text });
-    const steps = new StepRun(this.#abort, String(this.#fields.service), store, this.#gateway.log);
-    const job = this.#asJob(steps, room);
+    const host =
+      this.#storedSteps === undefined
+        ? new SerialHost()
+        : new GatewayHost(this.#gateway, this.#inbox.id, this.#abort.signal, this.#storedSteps);
+    const queue = stepStoreOf((method, params) => this.#request(method, params));
+    const warnings = new RunWarnings(String(this.#fields.service), this.#gateway.log);
+    const steps = new StepRun(this.#abort, host, await host.past(), queue, warnings);
+    const job = this.#asJob(steps, queue, room);
     const loaded = job.file ? await contents.load(job, { signal: job.signal }) : withChunks(job);
     await ownTurn();
     job.signal.throwIfAborted(); // a handler that begins later would miss the event
@@ -161,35 +181,24 @@ export class IncomingStream {
     await withCopies(async (copies) => this.#request('reply', await contents.encode(result, copies)));
   }
 
-  #asJob(steps: StepRun, room: JobRoom): AskingJob {
-    let alsoAbsent: string | undefined;
-    const queue: StepStore = {
-      progress: (text) => this.#request('progress', { text }),
-      find: async (name) => {
-        const isKnown = alsoAbsent !== undefined && name === alsoAbsent;
-        const found: { value?: Content; alsoAbsent?: string } = isKnown ? {} : await this.#request('steps.find', { name });
-        alsoAbsent = found.alsoAbsent;
-        return found.value;
-      },
-      store: (name, value) => this.#request('steps.store', { name, ...encodeBody(value) }),
-      beginSleep: async (name, durationMs) => (await this.#request<{ asleep: boolean }>('sleep', { name, durationMs })).asleep,
-    };
+  #asJob(steps: StepRun, queue: StepStore, room: JobRoom): BranchingJob {
     const replyFile: QueueJob['replyFile'] = async (path, options) => {
       this.#gateway.checkFiles();
       await this.#request('reply', { path: absolute(path), type: options?.type });
     };
     const emit = async (body: Body, source: PartSource) => await this.#sayInOrder('emit', { ...source, ...encodeBody(body) });
     const flows = flowStoreOf((method, params) => this.#request(method, params), emit, room, this.#abort.signal);
-    const questions = questionStoreOf(
-      (method, params) => this.#request(method, params),
-      () => this.#gateway.request('jobs.get', { room: room.id, id: this.#fields.id, signal: this.#abort.signal }, 'part'),
+    const questions = questionStoreOf((method, params) => this.#request(method, params));
+    return Object.assign(
+      decode<QueueJob>({ headers: {}, ...this.#fields }),
+      stepsOf(queue, () => steps),
+      {
+        ...flowsOf(flows, questions, () => steps),
+        signal: this.#abort.signal,
+        replyFile,
+        giveUp: () => this.cancel('The job was given up'),
+      },
     );
-    return Object.assign(decode<QueueJob>({ headers: {}, ...this.#fields }), stepsOf(queue, steps), {
-      ...flowsOf(flows, questions, () => steps),
-      signal: this.#abort.signal,
-      replyFile,
-      giveUp: () => this.cancel('The job was given up'),
-    });
   }
 
   /** Runs a handler, and ends the stream with its outcome. Errors that the other side does not learn in full go to `report`. */

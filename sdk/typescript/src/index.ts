@@ -7,6 +7,7 @@ export type { AskOptions, ChildOutcome, ChildResult, JobFlows, JobQuestions, Sig
 export type { Hook, Operation } from './hook.js';
 export type {
   AskingJob,
+  BranchingJob,
   CallHandler,
   FlowJob,
   IncomingCall,

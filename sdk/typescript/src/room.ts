@@ -2,7 +2,7 @@ import { Contents } from './contents.js';
 import { type Files, filesOf, withCopies } from './files.js';
 import type { Gateway } from './gateway.js';
 import { type Around, around, type Hook, type Operation } from './hook.js';
-import type { AskingJob, JsonCall } from './incoming.js';
+import type { BranchingJob, JsonCall } from './incoming.js';
 import { type AskingJobHandle, type Change, type JobFields, type JobRoom, jobOf, jobParams, type RoomRequest, submitAll } from './jobs.js';
 import type { WithJson } from './json.js';
 import { type InputOption, withInput } from './schema.js';
@@ -248,7 +248,7 @@ export class Room {
   /** Takes the jobs of a service. A cancelled job holds its slot and its group until its handler has ended. */
   async work<T = undefined>(
     service: string,
-    handler: (job: AskingJob, input: T) => unknown,
+    handler: (job: BranchingJob, input: T) => unknown,
     options?: WorkOptions & InputOption<T>,
   ): Promise<Service> {
     const { rateLimit, input, errorDetails = false, ...offer } = options ?? {};

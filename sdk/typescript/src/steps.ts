@@ -2,14 +2,17 @@
 
 import { Buffer } from 'node:buffer';
 import { RECORD_BYTES } from './contents.js';
-import { CallError, JobSleep, PermanentError, RetryAfterError } from './errors.js';
+import { CallError, PermanentError, RetryAfterError } from './errors.js';
 import { failureText, isRefusal, keptError, wrongArgument } from './failures.js';
 import { JSON_TYPE } from './json.js';
-import { type StepRun, storedName } from './run.js';
+import type { Look } from './run/host.js';
+import { storedName } from './run/names.js';
+import type { StepRun, ValueStore } from './run/run.js';
+import type { Use } from './run/use.js';
 import { check, type Schema } from './schema.js';
 import type { Body, Content } from './types.js';
 import { storable } from './values.js';
-import { ignore } from './waiting.js';
+import { deferred, handled, LONGEST_TIMER_MS, onAbort } from './waiting.js';
 import { decode, encodeBody } from './wire.js';
 
 export interface StepOptions {
@@ -18,11 +21,13 @@ export interface StepOptions {
    * Each run then gets a {@link PermanentError} with the same code and message, which all members can read.
    */
   keepFailure?: boolean | undefined;
+  /** Gives up the work after this time, and keeps a {@link PermanentError} with the code `step-timeout`. The work may contain no wait. */
+  timeoutMs?: number | undefined;
   /** A step with a schema gives what that schema reads. */
   type?: undefined;
 }
 
-type AnyStepOptions<T> = { type?: Schema<T> | undefined; keepFailure?: boolean | undefined };
+type AnyStepOptions<T> = { type?: Schema<T> | undefined; keepFailure?: boolean | undefined; timeoutMs?: number | undefined };
 
 /** What a handler can store in a queue. In a room with history, these methods reject as `room-not-a-queue`. */
 export interface JobSteps {
@@ -34,98 +39,138 @@ export interface JobSteps {
    */
   step<T>(name: string, work: () => T | PromiseLike<T>, options?: StepOptions): Promise<T extends Uint8Array ? Uint8Array : T>;
   /** Runs a step, and gives its stored value as a schema reads it. */
-  step<T>(name: string, work: () => unknown, options?: { type: Schema<T>; keepFailure?: boolean | undefined }): Promise<T>;
+  step<T>(
+    name: string,
+    work: () => unknown,
+    options?: { type: Schema<T>; keepFailure?: boolean | undefined; timeoutMs?: number | undefined },
+  ): Promise<T>;
   /**
-   * Frees the worker for a time, at no cost of an attempt: it aborts the job's signal, and rejects with a {@link JobSleep}.
-   * After that time the handler runs again from its beginning, and this method resolves. So put the work before it into steps.
+   * Waits for a time, and frees the worker's slot at no cost of an attempt. After 5 s in which the handler only waits, the job's signal
+   * aborts and its waits reject with a `JobSleep`. Later the handler runs again from its beginning, so put its work into steps.
    */
   sleep(name: string, durationMs: number): Promise<void>;
 }
 
-/** The queue, or a fake of it. */
-export interface StepStore {
-  progress(text: string): Promise<unknown>;
-  find(name: string): Promise<Content | undefined>;
-  store(name: string, value: Body): Promise<Content>;
-  /** Gives false if that sleep is over. */
-  beginSleep(name: string, durationMs: number): Promise<boolean>;
+/** A step with a time-out. Its work gets a signal, which aborts at that time and with the job's signal. */
+export interface TimedSteps {
+  step<T>(
+    name: string,
+    work: (signal: AbortSignal) => T | PromiseLike<T>,
+    options: StepOptions & { timeoutMs: number },
+  ): Promise<T extends Uint8Array ? Uint8Array : T>;
+  step<T>(
+    name: string,
+    work: (signal: AbortSignal) => unknown,
+    options: { type: Schema<T>; keepFailure?: boolean | undefined; timeoutMs: number },
+  ): Promise<T>;
 }
 
-export function stepsOf(queue: StepStore, steps: StepRun): JobSteps {
-  const run = steps.abort;
-  const whileRunning = async <T>(action: () => Promise<T>): Promise<T> => {
-    run.signal.throwIfAborted();
-    return await action();
+/** The queue, or a fake of it. */
+export interface StepStore extends ValueStore {
+  progress(text: string): Promise<unknown>;
+  sleep(name: string, durationMs: number): Promise<Look<void>>;
+}
+
+type Work = (...signal: AbortSignal[]) => unknown;
+
+export function stepsOf(queue: StepStore, currentRun: () => StepRun): JobSteps & TimedSteps {
+  const progress = async (text: string) => {
+    currentRun().abort.signal.throwIfAborted();
+    await queue.progress(text);
   };
-  const { failures } = steps;
-  const replay = async (key: string) => {
-    const stored = await whileRunning(() => queue.find(key));
-    const note = stored && (await whileRunning(() => queue.find(storedName(key, 0))));
-    if (note) steps.skipInner(note.text);
-    return stored;
-  };
-  const keep = (name: string, key: string, error: unknown) => {
-    const [failed, text, counts] = [storedName(key, 'failed'), failureText(error), steps.innerCounts(name)];
-    if (counts) failures.unstored.set(storedName(failed, 0), counts);
-    failures.unstored.set(failed, text);
-    return keptError(text);
-  };
-  const store = async (name: string, key: string, value: unknown, type: Schema<unknown> | undefined) => {
-    const body = encodeStep(name, value, type !== undefined);
-    // A stored value that does not fit would also fail each retry.
-    if (type) await readStep(name, decode({ type: typeof body === 'string' ? 'text/plain' : '', ...encodeBody(body) }), type);
-    const counts = steps.innerCounts(name);
-    if (counts) await whileRunning(() => queue.store(storedName(key, 0), counts));
-    return await whileRunning(() => queue.store(key, body));
-  };
-  /** Gives the stored value or the kept failure. Both count as a use of the name. */
-  const outcomeOf = async (name: string, key: string, work: () => unknown, { type, keepFailure }: AnyStepOptions<unknown>) => {
-    await failures.store();
-    const stored = await replay(key);
-    if (stored) return stored;
-    const failure = await replay(storedName(key, 'failed'));
-    if (failure) return keptError(failure.text);
-    let value: unknown;
-    try {
-      value = await work();
-    } catch (error) {
-      if (!keepFailure || run.signal.aborted || failures.fatal || error instanceof RetryAfterError) throw error;
-      const kept = keep(name, key, error);
-      await failures.store();
-      return kept;
-    }
-    return await store(name, key, value, type).catch((error) => {
-      if (!isRefusal(error) || failures.fatal || !failures.hasHandler) throw error;
-      failures.warn(key, error);
-      return keep(name, key, error);
-    });
+  const sleep = async (name: string, durationMs: number) => {
+    if (!isDuration(durationMs)) throw wrongArgument(new RangeError(`The sleep '${name}' cannot last ${durationMs} ms`));
+    await currentRun().wait(name, 'sleep', (stored) => queue.sleep(stored, Math.ceil(durationMs)));
   };
   return {
-    progress(text) {
-      const reported = whileRunning(() => queue.progress(text)).then(ignore);
-      reported.catch(ignore);
-      return reported;
-    },
-    async step<T>(name: string, work: () => unknown, options: AnyStepOptions<T> = {}) {
+    progress: (text) => handled(progress(text)),
+    sleep: (name, durationMs) => handled(sleep(name, durationMs)),
+    async step<T>(name: string, work: Work, options: AnyStepOptions<T> = {}) {
       if (typeof work !== 'function')
         throw wrongArgument(new TypeError(`The step '${name}' needs a function, not its result: write () => ...`));
-      const result = await steps.step(name, async (key) => {
-        const outcome = await outcomeOf(name, key, work, options);
+      if (options.timeoutMs !== undefined && !isDuration(options.timeoutMs))
+        throw wrongArgument(new RangeError(`The option timeoutMs cannot be ${options.timeoutMs}`));
+      const run = currentRun();
+      return await run.step<T>(name, async (step) => {
+        const outcome = (await storedOutcome(run, step)) ?? (await newOutcome(run, step, work, options));
         return outcome instanceof PermanentError ? outcome : await readStep(name, outcome, options.type);
-      });
-      if (result instanceof PermanentError) throw result;
-      return result;
-    },
-    async sleep(name, durationMs) {
-      if (!Number.isFinite(durationMs) || durationMs < 0)
-        throw wrongArgument(new RangeError(`The sleep '${name}' cannot last ${durationMs} ms`));
-      await steps.pause(name, 'sleep', async (key) => {
-        const isAsleep = await whileRunning(() => queue.beginSleep(key, Math.ceil(durationMs)));
-        if (isAsleep) run.abort(new JobSleep('The job sleeps: let this error end the handler'));
-        run.signal.throwIfAborted();
       });
     },
   };
+}
+
+function isDuration(ms: number): boolean {
+  return Number.isFinite(ms) && ms >= 0;
+}
+
+/** Gives the stored value or the kept failure. */
+async function storedOutcome(run: StepRun, step: Use): Promise<Content | PermanentError | undefined> {
+  for (const name of [step.stored, storedName(step.stored, 'failed')]) {
+    const stored = await run.find(name);
+    if (!stored) continue;
+    const note = await run.find(storedName(name, 0));
+    if (note) run.counts.skipInside(step, note.text);
+    return name === step.stored ? stored : keptError(stored.text);
+  }
+  return undefined;
+}
+
+async function newOutcome(run: StepRun, step: Use, work: Work, options: AnyStepOptions<unknown>): Promise<Content | PermanentError> {
+  const { type, keepFailure = false, timeoutMs } = options;
+  const { failures, abort } = run;
+  step.keepsFailure = keepFailure;
+  let value: unknown;
+  try {
+    value = await (timeoutMs === undefined ? work() : workInTime(step, work, timeoutMs, abort.signal));
+  } catch (error) {
+    const isKept = step.timeout?.aborted || (keepFailure && !(error instanceof RetryAfterError));
+    const isFinal = isKept && !abort.signal.aborted && !failures.fatal;
+    run.endWork(step, { isFinal });
+    if (!isFinal) throw error;
+    const kept = keep(run, step, error);
+    await failures.store();
+    return kept;
+  }
+  run.endWork(step, { isFinal: true });
+  return await store(run, step, value, type).catch((error) => {
+    if (!isRefusal(error) || failures.fatal || !failures.hasHandler) throw error;
+    failures.warn(step.stored, error);
+    return keep(run, step, error);
+  });
+}
+
+async function workInTime(step: Use, work: Work, timeoutMs: number, ofJob: AbortSignal): Promise<unknown> {
+  const [abort, expired] = [new AbortController(), deferred<never>()];
+  step.timeout = abort.signal;
+  const expire = () => {
+    const error = new PermanentError('step-timeout', `The step '${step.name}' has not ended within ${timeoutMs} ms`);
+    expired.reject(error);
+    abort.abort(error);
+  };
+  const timer = setTimeout(expire, Math.min(timeoutMs, LONGEST_TIMER_MS));
+  const stopListening = onAbort(ofJob, (reason) => abort.abort(reason));
+  try {
+    return await Promise.race([expired.promise, work(abort.signal)]);
+  } finally {
+    clearTimeout(timer);
+    stopListening();
+  }
+}
+
+function keep({ counts, failures }: StepRun, step: Use, error: unknown): PermanentError {
+  const [failed, text, note] = [storedName(step.stored, 'failed'), failureText(error), counts.inside(step)];
+  if (note) failures.unstored.set(storedName(failed, 0), note);
+  failures.unstored.set(failed, text);
+  return keptError(text);
+}
+
+async function store(run: StepRun, step: Use, value: unknown, type: Schema<unknown> | undefined): Promise<Content> {
+  const body = encodeStep(step.name, value, type !== undefined);
+  // A stored value that does not fit would also fail each retry.
+  if (type) await readStep(step.name, decode({ type: typeof body === 'string' ? 'text/plain' : '', ...encodeBody(body) }), type);
+  const note = run.counts.inside(step);
+  if (note) await run.store(storedName(step.stored, 0), note);
+  return await run.store(step.stored, body);
 }
 
 async function readStep<T>(name: string, stored: Content, type: Schema<T> | undefined): Promise<T> {

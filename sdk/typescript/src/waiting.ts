@@ -1,4 +1,4 @@
-const LONGEST_TIMER_MS = 2 ** 31 - 1;
+export const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 export interface Deferred<T> {
   promise: Promise<T>;
@@ -76,6 +76,12 @@ export async function within<T>(
     clearTimeout(timer);
     stopListening();
   }
+}
+
+/** Returns a promise whose rejection does not end the process, however late it is awaited. */
+export function handled<T>(promise: Promise<T>): Promise<T> {
+  promise.catch(ignore);
+  return promise;
 }
 
 export function ignore(): void {}

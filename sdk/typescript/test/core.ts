@@ -7,6 +7,8 @@ import './step-errors.js';
 import './steps.js';
 import './flows.js';
 import './questions.js';
+import './branches.js';
+import './order.js';
 import './files.js';
 import './json.js';
 import './hook.js';

@@ -32,9 +32,15 @@ const cases: [string, (job: FlowJob) => Promise<unknown>][] = [
   ['invalid-child', ({ spawn }) => spawn('a', 'double', '', Object({ key: 'k' }))],
   ['undefined', async ({ waitForSignal }) => String(await waitForSignal('go', { allow: [bob.endpoint], timeoutMs: 20 }))],
   ['signal-name-reused', ({ waitForSignal }) => waitForSignal('go').then(() => waitForSignal('go'))],
-  ['step-overlap', ({ waitForSignal }) => Promise.all([waitForSignal('go'), waitForSignal('stop')])],
-  ['step-overlap', ({ waitForSignal }) => Promise.race([waitForSignal('a'), waitForSignal('b')])],
-  ['step-overlap', ({ waitForSignal, sleep }) => Promise.any([sleep('a', 600_000), waitForSignal('b')])],
+  ['step-overlap', ({ waitForSignal }) => Promise.all([waitForSignal('go'), waitForSignal('go')])],
+  ['yes', ({ waitForSignal }) => Promise.race([waitForSignal('stop'), waitForSignal('go')])],
+  ['yes', ({ waitForSignal, sleep }) => Promise.any([sleep('a', 600_000), waitForSignal('go')])],
+  ['short', ({ sleep }) => Promise.race([sleep('long', 600_000), sleep('short', 20).then(() => 'short')])],
+  [
+    '["2","4"]',
+    ({ step, spawn, join }) =>
+      Promise.all(['1', '2'].map((n) => step(`tool ${n}`, async () => (await join([await spawn(n, 'double', n)]))[0].text))),
+  ],
 ];
 
 function outcomeOf(result: Promise<{ text: string }>): Promise<string> {

@@ -17,7 +17,9 @@ function print(name: string, fact: string): void {
     .replace(/^(returns .*)\bJobHandle/, '$1Job')
     .replace(/(^extends |\(job: )FlowJob/, '$1QueueJob')
     .replace(/^(returns .*)AskingJobHandle/, '$1JobHandle')
-    .replace(/(^extends |\((?:job|child): )AskingJob/, '$1FlowJob');
+    .replace(/(^extends |\((?:job|child): )AskingJob/, '$1FlowJob')
+    .replace(/(^extends |\((?:job|child): )BranchingJob/, '$1AskingJob')
+    .replace("BranchingJob['step']", "QueueJob['step']");
   if (older !== fact) print(name, older);
 }
 

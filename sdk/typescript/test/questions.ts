@@ -22,7 +22,7 @@ test('questions: each answer of a fake serves once', async () => {
   assert.equal(fake.asked.map(({ text }) => text).join(' '), 'Pay? Why? More?');
 });
 
-test('questions: tools take turns quietly in any order', async (t) => {
+test('questions: tools ask together quietly in any order', async (t) => {
   const warn = t.mock.method(console, 'warn', () => {});
   const [fake, names] = [new FakeJob(''), ['a', 'b', 'c']];
   for (const name of names) fake.answer(name, 'x');
@@ -30,7 +30,7 @@ test('questions: tools take turns quietly in any order', async (t) => {
 
   const result = await fake.run(({ step }) => Promise.all(names.reverse().map((name) => step(name, () => tool(name)))));
 
-  assert.deepEqual([result.json<number[]>().sort(), warn.mock.callCount()], [[1, 2, 3], 0]);
+  assert.deepEqual([result.json<number[]>().sort(), warn.mock.callCount()], [[3, 3, 3], 0]);
 });
 
 test('questions: one that is not awaited yet is no unhandled rejection', async () => {
@@ -47,7 +47,6 @@ test('questions: mistakes fail the job although they are caught', async () => {
   const mistakes: Record<string, (job: AskingJob) => Promise<unknown>> = {
     'question-changed': ({ ask }) => ask('a', `Pay ${amount++}?`),
     'invalid-question': ({ ask }) => ask('a', 'Pay?', { choices: ['Yes', 'yes'] }),
-    'step-overlap': ({ ask, waitForSignal }) => Promise.all([ask('a', 'Pay?'), waitForSignal('b')]),
   };
   for (const [code, mistake] of Object.entries(mistakes)) {
     await assert.rejects(
@@ -58,7 +57,7 @@ test('questions: mistakes fail the job although they are caught', async () => {
   await assert.rejects(new FakeJob('').ask('a', 'Pay?', Object(['Yes'])), TypeError);
 });
 
-test('questions: people see and answer them in turn', async () => {
+test('questions: people see them together, and answer them', async () => {
   const [queue, bobs] = await sharedRoom('questions.turns', { flows: true, history: { maxBytes: 16 << 20 } });
   const names = ['a', 'b'];
   const options = { choices: ['Yes', 'No'], allow: ['bob'], timeoutMs: 3_600_000 };
@@ -68,7 +67,7 @@ test('questions: people see and answer them in turn', async () => {
   });
   const job = await bobs.submit('pay');
 
-  await until(async () => (await job.question())?.mayAnswer === true);
+  await until(async () => (await queue.questions()).length === 2 && (await job.question())?.mayAnswer === true);
   const [first] = await queue.questions();
   assert(first);
   const { id, askedAt, dueAt, ...terms } = first;
@@ -79,7 +78,7 @@ test('questions: people see and answer them in turn', async () => {
   await assert.rejects(job.answer('maybe'), { code: 'invalid-answer' });
   names.reverse();
   assert(await job.answer('yes', { comment: 'gladly', question: id }));
-  await until(async () => (await job.question())?.name === 'b');
+  await until(async () => (await job.question())?.name === 'b' && (await job.stepValue('pay a')) !== undefined);
   assert.equal(await job.answer('yes', { question: id }), false);
   assert.deepEqual(await job.stepValue('pay a'), { text: 'Yes', comment: 'gladly', sender: bob.endpoint, senderName: 'bob' });
   assert.equal(await job.stepValue('pay b'), undefined);

@@ -1,21 +1,29 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { Buffer } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { inPieces, LOADED_BYTES, RECORD_BYTES, withoutData } from '../contents.js';
 import { CallError, JobSleep, PermanentError, UnibusError } from '../errors.js';
 import { type AskedQuestion, flowsOf } from '../flows.js';
-import { type AskingJob, type FlowJob, isAsyncIterable, type JsonCall, type QueueJob, readWhole } from '../incoming.js';
+import { type AskingJob, type BranchingJob, type FlowJob, isAsyncIterable, type JsonCall, type QueueJob, readWhole } from '../incoming.js';
 import type { WithJson } from '../json.js';
-import { StepRun } from '../run.js';
-import { type InputOption, parseJson, type Schema, withInput } from '../schema.js';
+import type { Look } from '../run/host.js';
+import { isExcused, unexcuse } from '../run/rejections.js';
+import { nextTurn, StepRun } from '../run/run.js';
+import { RunWarnings } from '../run/warnings.js';
+import { type InputOption, parseJson, withInput } from '../schema.js';
 import { decodeStep, encodeStep, type StepStore, stepsOf } from '../steps.js';
 import type { Body, Content, FileReference, Instance, JobBody } from '../types.js';
 import { replyOf, resultOf } from '../values.js';
 import { BYTES, contentOf, ENDPOINT, smallContentOf } from './content.js';
 import { FakeFlows, type SpawnedChild } from './flows.js';
+import { FakeHost } from './host.js';
 import { FakeQuestions } from './questions.js';
 
 const MAX_STEPS = 1000;
+
+/** All runs of a fake get the same job, but a branch that outlives its run must not act in the next. */
+const callers = new AsyncLocalStorage<{ job: FakeJob; run: StepRun }>();
 
 /** A call of the service `test`, without a deadline, that runs one handler without a node. */
 export class FakeCall implements JsonCall {
@@ -73,6 +81,7 @@ class FakeStore implements StepStore {
   readonly steps = new Map<string, WithJson<Content>>();
   readonly sleeps = new Map<string, number>();
   readonly reports: string[] = [];
+  readonly host = new FakeHost(() => [...this.steps.keys()]);
   readonly #waits = new Set<string>();
 
   async progress(text: string): Promise<void> {
@@ -92,12 +101,13 @@ class FakeStore implements StepStore {
     return stored;
   }
 
-  async beginSleep(name: string, durationMs: number): Promise<boolean> {
-    if (this.sleeps.has(name)) return false;
-    if (await this.find(name)) throw new UnibusError('invalid-params', 'A step of this job has the name of this sleep');
-    await this.store(name, '');
-    this.sleeps.set(name, durationMs);
-    return true;
+  async sleep(name: string, durationMs: number): Promise<Look<void>> {
+    if (!this.sleeps.has(name)) {
+      if (await this.find(name)) throw new UnibusError('invalid-params', 'A step of this job has the name of this sleep');
+      await this.store(name, '');
+      this.sleeps.set(name, durationMs);
+    }
+    return this.host.look(name, { timeoutMs: this.sleeps.get(name) }, () => undefined);
   }
 
   countAsStep(wait: string): void {
@@ -111,14 +121,15 @@ class FakeStore implements StepStore {
 }
 
 /** A job of the service `test` that runs a handler without a node. It keeps its steps from one `run` to the next. */
-export class FakeJob implements AskingJob {
+export class FakeJob implements BranchingJob {
   readonly #store = new FakeStore();
-  readonly #questions = new FakeQuestions(this.#store);
+  readonly #questions = new FakeQuestions(this.#store.host, this.#store);
   readonly #flows: FakeFlows;
   #reply: Body = '';
   #abort = new AbortController();
   #hasFailed = false;
-  #steps = this.#newRun();
+  #run: StepRun | undefined;
+  readonly #steps = stepsOf(this.#store, () => this.#currentRun());
   readonly service: string = 'test';
   readonly id: string;
   readonly attempt: number;
@@ -136,10 +147,9 @@ export class FakeJob implements AskingJob {
   readonly replyFile: QueueJob['replyFile'] = async (path, options) => {
     this.#reply = { type: options?.type ?? BYTES, data: readFileSync(path) };
   };
-  readonly progress: QueueJob['progress'] = (text) => stepsOf(this.#store, this.#steps).progress(text);
-  readonly step: QueueJob['step'] = <T>(name: string, work: () => unknown, options?: object) =>
-    stepsOf(this.#store, this.#steps).step(name, work, options as { type: Schema<T> });
-  readonly sleep: QueueJob['sleep'] = (name, durationMs) => stepsOf(this.#store, this.#steps).sleep(name, durationMs);
+  readonly progress: QueueJob['progress'] = this.#steps.progress;
+  readonly step: BranchingJob['step'] = this.#steps.step;
+  readonly sleep: QueueJob['sleep'] = this.#steps.sleep;
   readonly emit: FlowJob['emit'];
   readonly spawn: FlowJob['spawn'];
   readonly spawnAll: FlowJob['spawnAll'];
@@ -147,6 +157,7 @@ export class FakeJob implements AskingJob {
   readonly joinSettled: FlowJob['joinSettled'];
   readonly waitForSignal: FlowJob['waitForSignal'];
   readonly ask: AskingJob['ask'];
+  readonly withdraw: BranchingJob['withdraw'];
   readonly giveUp: () => void = () => this.#abort.abort(new CallError('abandoned', 'The job was given up', { ran: 'unknown' }));
 
   /**
@@ -163,7 +174,7 @@ export class FakeJob implements AskingJob {
       endpoint?: string;
       headers?: Record<string, string>;
       steps?: Record<string, unknown>;
-      children?: Record<string, (child: AskingJob) => unknown>;
+      children?: Record<string, (child: BranchingJob) => unknown>;
     } = {},
   ) {
     ({ type: this.type, text: this.text, data: this.data } = contentOf(body));
@@ -178,7 +189,7 @@ export class FakeJob implements AskingJob {
     this.headers = inLowerCase(options.headers ?? {});
     for (const [name, value] of Object.entries(options.steps ?? {})) this.#store.steps.set(name, contentOf(encodeStep(name, value)));
     const { children = {} } = options;
-    this.#flows = new FakeFlows(this.submitter, this.#store, (child) => {
+    this.#flows = new FakeFlows(this.submitter, this.#store.host, this.#store, (child) => {
       const { id, service, headers } = child;
       const handler = children[service];
       return (
@@ -186,7 +197,7 @@ export class FakeJob implements AskingJob {
         Object.assign(new FakeJob(child, { id, children, endpoint: this.submitter, headers: { ...headers } }), { service }).run(handler)
       );
     });
-    const flows = flowsOf(this.#flows, this.#questions, () => this.#steps);
+    const flows = flowsOf(this.#flows, this.#questions, () => this.#currentRun());
     this.emit = flows.emit;
     this.spawn = flows.spawn;
     this.spawnAll = flows.spawnAll;
@@ -194,6 +205,7 @@ export class FakeJob implements AskingJob {
     this.joinSettled = flows.joinSettled;
     this.waitForSignal = flows.waitForSignal;
     this.ask = flows.ask;
+    this.withdraw = flows.withdraw;
   }
 
   get signal(): AbortSignal {
@@ -256,33 +268,47 @@ export class FakeJob implements AskingJob {
 
   /**
    * Runs a handler, and returns its result. Rejects with what the handler throws, or as `abandoned` if it gives up.
-   * After a sleep or a wait, it runs the handler again at once.
+   * After a sleep or a wait, it runs the handler again at once. Of several waits, those end first for which the test has provided
+   * something, and then the earliest sleep or time-out.
    * After a {@link PermanentError}, the next run keeps only the children that are done, as a retry does.
    */
-  async run<T = undefined>(handler: (job: AskingJob, input: T) => unknown, options?: InputOption<T>): Promise<WithJson<Content>> {
+  async run<T = undefined>(handler: (job: BranchingJob, input: T) => unknown, options?: InputOption<T>): Promise<WithJson<Content>> {
     const { signal } = this;
     try {
       signal.throwIfAborted();
       if (this.#hasFailed) this.#flows.keepOnlyDone();
       this.#hasFailed = false;
       this.#reply = '';
-      this.#steps = this.#newRun();
-      const result = await this.#steps.around(() => withInput(handler, options?.input)(this));
+      const run = this.#newRun({ replays: true });
+      this.#run = run;
+      const result = await callers.run({ job: this, run }, () => run.around(() => withInput(handler, options?.input)(this)));
       signal.throwIfAborted();
       return contentOf(resultOf(result) ?? this.#reply);
     } catch (error) {
       this.#hasFailed ||= !signal.aborted && error instanceof PermanentError;
-      if (!signal.aborted) throw error;
-      this.#abort = new AbortController();
+      if (signal.aborted) this.#abort = new AbortController();
       if (signal.reason instanceof JobSleep) return await this.run(handler, options);
-      throw signal.reason;
+      const failure = signal.aborted ? signal.reason : error;
+      if (isExcused(failure)) await nextTurn(); // the other branches reject in this turn
+      unexcuse(failure);
+      throw failure;
     } finally {
-      this.#steps = this.#newRun();
+      this.#run = undefined;
     }
   }
 
-  #newRun(): StepRun {
-    return new StepRun(this.#abort, 'test', (name, text) => this.#store.store(name, text), console.warn, { advises: false });
+  #currentRun(): StepRun {
+    const caller = callers.getStore();
+    if (caller?.job === this) return caller.run;
+    this.#run ??= this.#newRun({ replays: false });
+    return this.#run;
+  }
+
+  /** Makes a run. Calls of a test outside a handler need not repeat the order of earlier runs. */
+  #newRun({ replays }: { replays: boolean }): StepRun {
+    const { host } = this.#store;
+    const history = replays ? host.past() : { events: [] };
+    return new StepRun(this.#abort, host, history, this.#store, new RunWarnings('test', console.warn, { advises: false }));
   }
 }
 

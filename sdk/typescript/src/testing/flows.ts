@@ -3,8 +3,10 @@ import { withChunks } from '../contents.js';
 import { CallError, PermanentError, UnibusError } from '../errors.js';
 import type { ChildOutcome, FlowStore, NamedRequest, SignalOptions, WaitOptions } from '../flows.js';
 import type { WithJson } from '../json.js';
+import type { Look } from '../run/host.js';
 import type { Body, ChildJob, ChildRequest, Content, JobSignal } from '../types.js';
 import { contentOf, ENDPOINT, smallContentOf } from './content.js';
+import type { FakeHost } from './host.js';
 
 const MAX_CHILDREN = 1000;
 
@@ -20,20 +22,24 @@ export type StepBudget = { countAsStep(wait: string): void };
 /** Ends a run whose handler waits for something that the test has not provided. */
 export class EndlessWait extends Error {}
 
-/** Keeps the children, signals and output of a fake job. Each wait ends the handler once, so that a test sees what a replay repeats. */
+/** Keeps the children, signals and output of a fake job. */
 export class FakeFlows implements FlowStore {
   readonly children = new Map<string, SpawnedChild>();
   readonly emitted: WithJson<Content>[] = [];
-  readonly #signals: WithJson<JobSignal>[] = [];
+  /** The signals, each with its tick. */
+  readonly #signals = new Map<WithJson<JobSignal>, number>();
+  readonly #heard = new Set<WithJson<JobSignal>>();
   readonly #outcomes = new Map<string, ChildOutcome>();
-  readonly #open = new Set<string>();
+  /** The tick at which each child has ended, or nothing if it stays open. */
+  readonly #ends = new Map<string, Promise<number | undefined>>();
   readonly #joins = new Set<string>();
-  readonly #answers = new Map<string, WithJson<JobSignal> | undefined>();
+  readonly #host: FakeHost;
   readonly #submitter: string;
   readonly #budget: StepBudget;
   readonly #run: ChildRunner;
 
-  constructor(submitter: string, budget: StepBudget, run: ChildRunner) {
+  constructor(submitter: string, host: FakeHost, budget: StepBudget, run: ChildRunner) {
+    this.#host = host;
     this.#budget = budget;
     this.#submitter = submitter;
     this.#run = run;
@@ -43,8 +49,8 @@ export class FakeFlows implements FlowStore {
     this.emitted.push(smallContentOf('A part of output', body));
   }
 
-  async spawn(requests: NamedRequest[]): Promise<ChildJob[]> {
-    return requests.map((request) => ({ name: request.name, id: (this.children.get(request.name) ?? this.#add(request)).id }));
+  async spawn(_name: string, requests: NamedRequest[]): Promise<Look<ChildJob[]>> {
+    return { value: requests.map((request) => ({ name: request.name, id: (this.children.get(request.name) ?? this.#add(request)).id })) };
   }
 
   #add({ body = new Uint8Array(), ...request }: NamedRequest & { key?: string }): SpawnedChild {
@@ -55,21 +61,35 @@ export class FakeFlows implements FlowStore {
     return child;
   }
 
-  async join(name: string, children: string[], options: WaitOptions): Promise<ChildOutcome[] | 'asleep'> {
-    const outcomes: ChildOutcome[] = [];
-    for (const child of children) outcomes.push(this.#outcomes.get(child) ?? (await this.#settle(child, options)));
-    if (this.#joins.has(name)) return outcomes;
-    if (options.timeoutMs !== undefined) this.#budget.countAsStep(name);
+  async join(name: string, names: string[], { timeoutMs }: WaitOptions): Promise<Look<ChildOutcome[]>> {
+    const children = names.map((each) => this.#childNamed(each));
+    if (timeoutMs !== undefined) this.#budget.countAsStep(name);
     this.#joins.add(name);
-    return 'asleep';
+    const look = this.#host.look(name, { timeoutMs, providedAt: () => this.#endOf(children) }, () => this.#outcomesOf(children, timeoutMs));
+    if (typeof look === 'string') return look;
+    await this.#endOf(children); // a changed handler may join further children under this name
+    return { ...look, value: this.#outcomesOf(children, timeoutMs) };
   }
 
-  async #settle(name: string, { timeoutMs }: WaitOptions): Promise<ChildOutcome> {
+  #childNamed(name: string): SpawnedChild {
     const child = this.children.get(name);
     if (!child) throw new PermanentError('child-unknown', `This job has not spawned a child named '${name}'`);
-    const { id, service } = child;
-    const running = this.#open.has(name) ? undefined : this.#run(child);
-    const outcome = await running?.then(
+    return child;
+  }
+
+  /** Runs each child once, and gives the tick at which the last has ended. */
+  async #endOf(children: SpawnedChild[]): Promise<number | undefined> {
+    let last = 0;
+    for (const child of children) {
+      if (!this.#ends.has(child.name)) this.#ends.set(child.name, this.#settle(child));
+      last = Math.max(last, (await this.#ends.get(child.name)) ?? Number.POSITIVE_INFINITY);
+    }
+    return Number.isFinite(last) ? last : undefined;
+  }
+
+  async #settle(child: SpawnedChild): Promise<number | undefined> {
+    const { name, id } = child;
+    const outcome = await this.#run(child)?.then(
       (content) => ({ name, id, result: withChunks(Object.assign(content, { worker: ENDPOINT, attempt: 1 })) }),
       (cause) => {
         if (cause instanceof EndlessWait) return undefined;
@@ -77,15 +97,18 @@ export class FakeFlows implements FlowStore {
         return { name, id, error: new CallError(code, `The child '${name}' has failed as ${code}`, { cause }) };
       },
     );
-    if (outcome) {
-      this.#outcomes.set(name, outcome);
-      return outcome;
-    }
-    this.#open.add(name);
-    if (timeoutMs === undefined) {
-      throw new EndlessWait(`The job would wait for ever: give the option children a handler for '${service}' that ends`);
-    }
-    return { name, id, error: new CallError('deadline', `The child '${name}' was open at the time-out`, { ran: 'unknown' }) };
+    if (outcome) this.#outcomes.set(name, outcome);
+    return outcome && this.#host.tick();
+  }
+
+  #outcomesOf(children: SpawnedChild[], timeoutMs: number | undefined): ChildOutcome[] {
+    return children.map(({ name, id, service }) => {
+      const outcome = this.#outcomes.get(name);
+      if (!outcome && timeoutMs === undefined) {
+        throw new EndlessWait(`The job would wait for ever: give the option children a handler for '${service}' that ends`);
+      }
+      return outcome ?? { name, id, error: new CallError('deadline', `The child '${name}' was open at the time-out`, { ran: 'unknown' }) };
+    });
   }
 
   /** Forgets the children that are not done, as the retry of their parent does. */
@@ -94,31 +117,34 @@ export class FakeFlows implements FlowStore {
       if (this.#outcomes.get(name)?.result) continue;
       this.children.delete(name);
       this.#outcomes.delete(name);
+      this.#ends.delete(name);
     }
-    this.#open.clear();
+    for (const name of this.#joins) this.#host.forget(name);
     this.#joins.clear();
   }
 
   addSignal(signal: WithJson<JobSignal>): boolean {
-    const isFirst = !this.#signals.some(({ name, sender }) => name === signal.name && sender === signal.sender);
-    if (isFirst) this.#signals.push(signal);
+    const isFirst = ![...this.#signals.keys()].some(({ name, sender }) => name === signal.name && sender === signal.sender);
+    if (isFirst) this.#signals.set(signal, this.#host.tick());
     return isFirst;
   }
 
-  async waitForSignal(name: string, signalName: string, options: SignalOptions): Promise<WithJson<JobSignal> | undefined | 'asleep'> {
+  async waitForSignal(name: string, signalName: string, options: SignalOptions): Promise<Look<WithJson<JobSignal> | undefined>> {
     const { allow = [this.#submitter], timeoutMs } = options;
     if (allow.length === 0) throw new UnibusError('invalid-params', 'Nobody could send the signal: allow at least one member');
-    if (this.#answers.has(name)) return this.#answers.get(name);
-    const heard = this.#signals.find((signal) => signal.name === signalName && allow.includes(signal.sender));
-    if (!heard && timeoutMs === undefined) {
-      throw new EndlessWait(`The job would wait for ever: call sendSignal('${signalName}') before run, for a sender that it hears`);
-    }
-    if (heard && [...this.#answers.values()].includes(heard)) {
-      throw new PermanentError('signal-name-reused', `An earlier wait has got the signal '${signalName}': give each turn its own name`);
-    }
-    if (!heard) this.#budget.countAsStep(`deadline of ${name}`);
-    this.#budget.countAsStep(name);
-    this.#answers.set(name, heard);
-    return 'asleep';
+    const find = () => [...this.#signals].find(([signal]) => signal.name === signalName && allow.includes(signal.sender)) ?? [];
+    return this.#host.look(name, { timeoutMs, providedAt: () => find()[1] }, () => {
+      const [heard] = find();
+      if (!heard && timeoutMs === undefined) {
+        throw new EndlessWait(`The job would wait for ever: call sendSignal('${signalName}') before run, for a sender that it hears`);
+      }
+      if (heard && this.#heard.has(heard)) {
+        throw new PermanentError('signal-name-reused', `An earlier wait has got the signal '${signalName}': give each turn its own name`);
+      }
+      if (!heard) this.#budget.countAsStep(`deadline of ${name}`);
+      this.#budget.countAsStep(name);
+      if (heard) this.#heard.add(heard);
+      return heard;
+    });
   }
 }

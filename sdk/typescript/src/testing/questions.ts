@@ -1,9 +1,11 @@
 import { Buffer } from 'node:buffer';
 import { PermanentError, UnibusError } from '../errors.js';
 import type { AskedQuestion, QuestionStore } from '../flows.js';
+import type { Look } from '../run/host.js';
 import type { JobAnswer } from '../types.js';
 import { ENDPOINT } from './content.js';
 import { EndlessWait, type StepBudget } from './flows.js';
+import type { FakeHost } from './host.js';
 
 const MAX_CHANGES = 3;
 
@@ -12,38 +14,38 @@ type Stored = { question: AskedQuestion; changes: number; outcome?: JobAnswer | 
 /** Ends the handler at each new or changed question, and then gives it the next answer that the test has prepared for its name. */
 export class FakeQuestions implements QuestionStore {
   readonly asked: AskedQuestion[] = [];
-  readonly #prepared = new Map<string, JobAnswer[]>();
+  readonly #prepared = new Map<string, { answer: JobAnswer; tick: number }[]>();
   readonly #current = new Map<string, Stored>();
   readonly #budget: StepBudget;
+  readonly #host: FakeHost;
 
-  constructor(budget: StepBudget) {
+  constructor(host: FakeHost, budget: StepBudget) {
+    this.#host = host;
     this.#budget = budget;
   }
 
   prepare(name: string, answer: JobAnswer): void {
-    this.#prepared.set(name, [...(this.#prepared.get(name) ?? []), answer]);
+    this.#prepared.set(name, [...(this.#prepared.get(name) ?? []), { answer, tick: this.#host.tick() }]);
   }
 
-  async askedNames(): Promise<string[]> {
-    return [...this.#current.keys()];
-  }
-
-  async ask(use: string, question: AskedQuestion): Promise<JobAnswer | undefined | 'asleep'> {
+  async ask(use: string, question: AskedQuestion, inTurn: boolean): Promise<Look<JobAnswer | undefined>> {
     check(question);
     const last = this.#current.get(use);
-    if (!last || (last.outcome !== 'timed-out' && termsOf(last.question) !== termsOf(question))) {
-      this.#store(use, question, last);
-      return 'asleep';
-    }
-    last.outcome ??= this.#decide(question);
-    last.changes = 0;
-    return last.outcome === 'timed-out' ? undefined : last.outcome;
+    const isSame = last && (last.outcome === 'timed-out' || termsOf(last.question) === termsOf(question));
+    const stored = isSame ? last : this.#store(use, question, last);
+    if (isSame) stored.changes = 0;
+    const providedAt = () => this.#prepared.get(question.name)?.[0]?.tick;
+    return this.#host.look(use, { timeoutMs: question.timeoutMs, inTurn, providedAt }, () => {
+      stored.outcome = this.#decide(question);
+      return stored.outcome === 'timed-out' ? undefined : stored.outcome;
+    });
   }
 
-  #store(use: string, question: AskedQuestion, last: Stored | undefined): void {
+  #store(use: string, question: AskedQuestion, last: Stored | undefined): Stored {
     if (last && !last.outcome) this.#prepared.get(question.name)?.shift(); // it has answered the old question
     const changes = last ? last.changes + 1 : 0;
     this.#current.delete(use);
+    this.#host.forget(use);
     if (changes === MAX_CHANGES) {
       throw new PermanentError(
         'question-changed',
@@ -52,13 +54,15 @@ export class FakeQuestions implements QuestionStore {
     }
     this.#budget.countAsStep(use);
     this.#budget.countAsStep(`${use} ↻question ${this.asked.length}`);
-    this.#current.set(use, { question, changes });
+    const stored = { question, changes };
+    this.#current.set(use, stored);
     this.asked.push(question);
+    return stored;
   }
 
   #decide(question: AskedQuestion): JobAnswer | 'timed-out' {
     const given = this.#prepared.get(question.name)?.shift();
-    if (given) return heard(given, question);
+    if (given) return heard(given.answer, question);
     if (question.timeoutMs === undefined)
       throw new EndlessWait(`The job would wait for ever: call answer('${question.name}', text) before run`);
     return 'timed-out';

@@ -1,0 +1,53 @@
+import type { Gateway, StreamId } from '../gateway.js';
+import { encode, type Fields } from '../wire.js';
+import type { History, RunEvent, RunHost, WatchAnswer, WatchState } from './host.js';
+import type { Use } from './use.js';
+
+const EVENTS_PER_LINE = 200;
+
+/** A queue behind a gateway that has pending waits. */
+export class GatewayHost implements RunHost {
+  readonly #gateway: Gateway;
+  readonly #job: { stream: StreamId; signal: AbortSignal };
+  readonly #storedSteps: number;
+  #watch: StreamId | undefined;
+
+  constructor(gateway: Gateway, stream: StreamId, signal: AbortSignal, storedSteps: number) {
+    this.#gateway = gateway;
+    this.#job = { stream, signal };
+    this.#storedSteps = storedSteps;
+  }
+
+  past(): History | Promise<History> {
+    return this.#storedSteps > 0 ? this.#request('runs.past', {}) : { steps: [], events: [] };
+  }
+
+  note(events: RunEvent[]): void {
+    const { stream, signal } = this.#job;
+    signal.throwIfAborted();
+    for (let from = 0; from < events.length; from += EVENTS_PER_LINE) {
+      this.#gateway.notify('runs.note', { stream, events: events.slice(from, from + EVENTS_PER_LINE).map(encode) });
+    }
+  }
+
+  save(withdraw: string[]): Promise<unknown> {
+    return this.#request('runs.save', { withdraw });
+  }
+
+  watch(waits: readonly Use[], state: WatchState): Promise<WatchAnswer> {
+    if (this.#watch !== undefined) this.#gateway.forget(this.#watch);
+    return new Promise((end, fail) => {
+      const params = { ...this.#job, waits: waits.map(({ stored }) => stored), state };
+      this.#watch = this.#gateway.start('runs.watch', params, 'answer', { end, fail });
+      if (state === 'busy' && waits.length === 0) this.#gateway.forget(this.#watch);
+    });
+  }
+
+  park(waits: string[]): Promise<unknown> {
+    return this.#request('runs.park', { waits });
+  }
+
+  #request<T>(method: string, params: Fields): Promise<T> {
+    return this.#gateway.request(method, { ...this.#job, ...params }, 'part');
+  }
+}

@@ -1,0 +1,68 @@
+import type { RunEvent, RunHost } from './host.js';
+import type { RunPast } from './past.js';
+
+/** Notes the events of this run that the past lacks, and sends them to the host. */
+export class RunNotes {
+  readonly #host: RunHost;
+  readonly #past: RunPast;
+  readonly #startMs = performance.now();
+  readonly #unsent: RunEvent[] = [];
+  readonly #decisions = new Set<RunEvent>();
+  #last: RunEvent | undefined;
+  #isClosed = false;
+
+  constructor(host: RunHost, past: RunPast) {
+    this.#host = host;
+    this.#past = past;
+  }
+
+  /** The last event that has happened, whether it was new or not. */
+  get last(): RunEvent | undefined {
+    return this.#last;
+  }
+
+  /** The time since the last event. */
+  get quietMs(): number {
+    return this.#ageMs() - (this.#last?.ageMs ?? 0);
+  }
+
+  /** Says whether new work must wait for a save. */
+  get hasDecision(): boolean {
+    return this.#decisions.size > 0;
+  }
+
+  add(fields: Omit<RunEvent, 'ageMs'>, { decides = false } = {}): void {
+    const event = { ...fields, ageMs: this.#ageMs() };
+    this.#last = event;
+    this.#past.repeat(event.kind, event.use);
+    if (this.#isClosed || this.#past.has(event.kind, event.use)) return;
+    this.#unsent.push(event);
+    if (decides) this.#decisions.add(event);
+  }
+
+  skip(id: string): void {
+    this.#past.forget(id);
+    this.#unsent.push({ kind: 'skip', use: id, ageMs: this.#ageMs() });
+  }
+
+  send(): void {
+    if (this.#unsent.length > 0) this.#host.note(this.#unsent.splice(0));
+  }
+
+  async save(withdraw: string[] = []): Promise<void> {
+    this.send();
+    this.#decisions.clear();
+    await this.#host.save(withdraw);
+  }
+
+  /** Adds no further events, and drops the failures that have ended the handler, since the next attempt need not repeat them. */
+  close(): void {
+    this.#isClosed = true;
+    const kept = this.#unsent.findLastIndex(({ kind }) => kind !== 'fail' && kind !== 'cancel') + 1;
+    for (const event of this.#unsent.splice(kept)) this.#decisions.delete(event);
+  }
+
+  #ageMs(): number {
+    return Math.max(0, Math.round(performance.now() - this.#startMs));
+  }
+}

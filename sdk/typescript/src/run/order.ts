@@ -1,0 +1,293 @@
+// The numbers of the rules are those of docs/internals/job-runs.md.
+import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
+import { type Deferred, deferred } from '../waiting.js';
+import type { RunEvent, RunHost } from './host.js';
+import type { RunNotes } from './notes.js';
+import type { RunPast } from './past.js';
+import { lowest, type Outcome, type Use } from './use.js';
+import { RunWatch } from './watch.js';
+
+const PATIENCE_MS = 5000;
+/** A use that begins this long after a lone step may follow a native time-out. */
+const TIMER_MS = 50;
+
+/** A test's fake timers must not hold up a run. */
+export const realTimers = { setImmediate, setTimeout, clearTimeout };
+
+type Cancels = { waits: Use[]; saved: Deferred<void> };
+
+/** What the order needs from its run. */
+export interface OrderListener {
+  /** Is called just before the handler gets an outcome. */
+  closing(use: Use, outcome: Outcome): void;
+  skipping(ids: string[]): void;
+  /** A native time-out seems to have given up on a step. */
+  timedOut(step: Use): void;
+  park(waits: Use[]): Promise<void>;
+  /** The host has failed, so the run cannot go on. */
+  fail(error: unknown): void;
+}
+
+/** Decides when a use starts, and when the handler gets its outcome. */
+export class RunOrder {
+  readonly #host: RunHost;
+  readonly #past: RunPast;
+  readonly #notes: RunNotes;
+  readonly #listener: OrderListener;
+  readonly #watch: RunWatch;
+  /** The open uses, in the order of their beginnings. */
+  #open: Use[] = [];
+  #cancelled: Cancels | undefined;
+  #patience: NodeJS.Timeout | undefined;
+  #isScheduled = false;
+  #needsPause = false;
+  /** Is true during a save or a park. */
+  #isWriting = false;
+  #isStopped = false;
+  /** Is set when the handler has ended. */
+  #finished: Deferred<void> | undefined;
+
+  constructor(host: RunHost, past: RunPast, notes: RunNotes, listener: OrderListener) {
+    this.#host = host;
+    this.#past = past;
+    this.#notes = notes;
+    this.#listener = listener;
+    this.#watch = new RunWatch(host, () => this.#schedule(this.#watch.mustPark), listener.fail);
+  }
+
+  get open(): readonly Use[] {
+    return this.#open;
+  }
+
+  begin(use: Use): void {
+    const [rival, further] = this.#open.filter((other) => !use.outer.includes(other));
+    const { last, quietMs } = this.#notes;
+    const followsTimer = rival?.kind === 'step' && !further && last?.kind === 'begin' && last.use === rival.id && quietMs >= TIMER_MS;
+    if (followsTimer) this.#listener.timedOut(rival);
+    this.#open.push(use);
+    this.#noteBeginning(use, followsTimer);
+    this.#change(rival !== undefined);
+  }
+
+  /** Closes a wait without an outcome, and resolves once that is saved. */
+  cancel(wait: Use): Promise<void> {
+    this.drop(wait);
+    this.#notes.add({ kind: 'cancel', use: wait.id }, { decides: true });
+    this.#cancelled ??= { waits: [], saved: deferred() };
+    this.#cancelled.waits.push(wait);
+    return this.#cancelled.saved.promise;
+  }
+
+  /** Closes a wait as a part of a failure, which leaves no event and withdraws nothing. */
+  drop(wait: Use): void {
+    this.#remove(wait);
+    this.#past.release(wait.id);
+    this.#change(true);
+  }
+
+  /** Gives the open uses an error. Started steps keep their own outcomes, so that the handler lasts as long as its work. */
+  stop(error: unknown): void {
+    this.#isStopped = true;
+    this.#notes.close();
+    this.#watch.end();
+    this.#cancelled?.saved.reject(error);
+    for (const use of this.#open) {
+      if (use.kind === 'step' ? use.state === 'started' : this.#finished && use.isWait) continue;
+      this.#remove(use);
+      use.result.reject(error);
+    }
+    this.#schedule(false);
+  }
+
+  /** Lets the steps of a handler that has ended run to their end. Returns nothing if there is nothing to wait for. */
+  finish(): Promise<void> | undefined {
+    this.#finished = deferred();
+    this.#notes.close();
+    this.#cancelled?.saved.resolve();
+    this.#change(false);
+    if (this.#isWriting || this.#open.some(({ kind }) => kind === 'step')) return this.#finished.promise;
+    this.#watch.end();
+    return undefined;
+  }
+
+  #change(needsPause: boolean): void {
+    this.#watch.change();
+    this.#schedule(needsPause);
+  }
+
+  #schedule(needsPause: boolean): void {
+    realTimers.clearTimeout(this.#patience);
+    this.#needsPause ||= needsPause;
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    const advance = () => {
+      this.#isScheduled = this.#needsPause = false;
+      this.#advance();
+    };
+    void Promise.resolve().then(() => (this.#needsPause ? realTimers.setImmediate(advance) : advance()));
+  }
+
+  #advance(): void {
+    if (this.#isWriting || this.#watch.isResuming) return;
+    if (this.#watch.needsSlot) this.#watch.set(this.#finished ? [] : this.#inState('pending'), 'resuming');
+    else if (this.#finished || this.#isStopped) this.#windDown();
+    else if (this.#watch.mustPark) this.#write(this.#listener.park(this.#inState('pending')));
+    else if (this.#cancelled) this.#withdraw(this.#cancelled);
+    else {
+      for (const use of this.#open) if (use.state === 'ready' || (use.state === 'new' && this.#repeats(use))) this.#start(use);
+      const head = this.#head();
+      if (head) this.#follow(head);
+      else this.#goOn();
+    }
+  }
+
+  /** Applies rule 2. */
+  #withdraw({ waits, saved }: Cancels): void {
+    if (waits.some(({ state }) => state === 'started')) return; // a look that is under way could ask the question afterwards
+    this.#cancelled = undefined;
+    const saving = this.#notes.save(waits.map(({ stored }) => stored));
+    saving.then(saved.resolve, saved.reject);
+    this.#write(saving);
+  }
+
+  /** Returns whether rule 3 starts a use. */
+  #repeats({ kind, id, stored }: Use): boolean {
+    if (this.#past.closingOf(id)) return !this.#past.isCancelled(id);
+    return kind === 'step' && (this.#past.isStored(stored) || this.#past.hasUsesInside(id));
+  }
+
+  #head(): Use | undefined {
+    const closedFirst = lowest(this.#open, ({ id }) => this.#past.closingOf(id)?.place);
+    return closedFirst ?? this.#open.find(({ id }) => this.#past.missedBy(id).length > 0);
+  }
+
+  /** Applies rule 4. */
+  #follow(head: Use): void {
+    const missed = this.#past.missedBy(head.id);
+    if (missed.length > 0) {
+      this.#afterPatience(missed[0], () => {
+        const ids = [...new Set(missed.map(({ use }) => use))];
+        this.#listener.skipping(ids);
+        this.#skip(ids);
+      });
+    } else if (head.outcome) {
+      this.#handOver(head);
+    } else if (head.state === 'pending') {
+      this.#rest();
+    } else if (head.kind === 'step' && !this.#past.isStored(head.stored) && !this.#past.keepOf(head.id)) {
+      if (this.#open.some(({ outer }) => outer.includes(head))) this.#skip([head.id]);
+      else this.#afterPatience(this.#past.closingOf(head.id)?.event, () => this.#skip([head.id]));
+    }
+  }
+
+  #afterPatience(event: RunEvent | undefined, giveUp: () => void): void {
+    this.#watch.end();
+    this.#patience = realTimers.setTimeout(giveUp, Math.max(1, (event?.ageMs ?? 0) + PATIENCE_MS - this.#notes.quietMs));
+  }
+
+  #skip(ids: string[]): void {
+    for (const id of ids) this.#notes.skip(id);
+    for (const use of this.#open) if (ids.includes(use.id)) this.#noteBeginning(use, false);
+    this.#change(false);
+  }
+
+  /** Applies the rules 5 to 9. */
+  #goOn(): void {
+    const stored = lowest(this.#open, (use) => (use.kind === 'step' ? this.#past.placeOf(use.stored) : undefined));
+    if (!stored && (!this.#startNew(this.#firstLooks()) || this.#isLooking())) return;
+    const next = stored ?? lowest(this.#open, ({ outcome }) => outcome && (outcome.endedMs ?? 0));
+    if (next) this.#handOver(next);
+    else if (this.#startNew(this.#inState('new'))) this.#rest();
+  }
+
+  /** Returns the new waits and spawns, but a question only after the looks of those before it. */
+  #firstLooks(): Use[] {
+    const question = this.#open.find(({ kind, state }) => kind === 'question' && (state === 'new' || state === 'started'));
+    return this.#inState('new').filter((use) => (use.kind === 'question' ? use === question : use.kind !== 'step'));
+  }
+
+  /** Starts uses, or returns false if a decision has to be saved first. */
+  #startNew(uses: Use[]): boolean {
+    if (this.#notes.hasDecision && uses.some(({ isWait }) => !isWait)) {
+      this.#write(this.#notes.save());
+      return false;
+    }
+    for (const use of uses) this.#start(use);
+    return true;
+  }
+
+  #start(use: Use): void {
+    const isDeferred = this.#host.defersLooks && use.kind !== 'step' && use.state === 'new' && !this.#finished;
+    use.state = 'started';
+    void (isDeferred ? Promise.resolve('pending' as const) : use.perform()).then((outcome) => {
+      use.state = outcome === 'pending' ? 'pending' : 'done';
+      if (outcome !== 'pending') use.outcome = outcome;
+      if (this.#isStopped && use.kind === 'step') this.#handOver(use);
+      else this.#change(outcome === 'pending' || this.#hasRival(use));
+    });
+  }
+
+  /** Gives the handler the outcome of a use, if it has one yet. */
+  #handOver(use: Use): void {
+    const { outcome } = use;
+    if (!outcome) return;
+    const hasRival = this.#hasRival(use);
+    this.#remove(use);
+    this.#notes.add({ kind: outcome.kind, use: use.id }, { decides: hasRival && (use.isWait || outcome.kind === 'fail') });
+    this.#listener.closing(use, outcome);
+    use.settle(outcome);
+    this.#change(hasRival || outcome.kind === 'fail'); // a handler that tries again and again must not hold the loop
+  }
+
+  /** Applies rule 9. */
+  #rest(): void {
+    const pending = this.#inState('pending');
+    if (pending.length === 0) this.#watch.end();
+    else this.#watch.set(pending, this.#isLooking() || this.#isWorking() ? 'busy' : 'idle');
+  }
+
+  /** Runs the steps that are left, with the spawns inside them. Waits stay as they are. */
+  #windDown(): void {
+    this.#watch.end();
+    const left = this.#open.filter((use) => use.kind === 'step' || (use.kind === 'spawn' && use.enclosing.length > 0));
+    for (const use of left) this.#handOver(use);
+    if (!this.#startNew(left.filter(({ id, state }) => state === 'new' && !this.#past.isCancelled(id)))) return;
+    const isSpawning = left.some(({ kind, state }) => kind === 'spawn' && state === 'started');
+    if (!this.#isScheduled && !isSpawning && !this.#isWorking()) this.#finished?.resolve();
+  }
+
+  /** Holds everything until the host has answered. */
+  #write(writing: Promise<void>): void {
+    this.#isWriting = true;
+    void writing.catch(this.#listener.fail).then(() => {
+      this.#isWriting = false;
+      this.#schedule(true);
+    });
+  }
+
+  #noteBeginning({ id, outer }: Use, decides: boolean): void {
+    this.#notes.add({ kind: 'begin', use: id, outer: outer.at(-1)?.id }, { decides });
+  }
+
+  #remove(use: Use): void {
+    this.#open = this.#open.filter((other) => other !== use);
+  }
+
+  #hasRival(use: Use): boolean {
+    return this.#open.some((other) => other !== use && !use.outer.includes(other));
+  }
+
+  #inState(state: Use['state']): Use[] {
+    return this.#open.filter((use) => use.state === state);
+  }
+
+  #isLooking(): boolean {
+    return this.#open.some(({ kind, state }) => kind !== 'step' && state === 'started');
+  }
+
+  #isWorking(): boolean {
+    const waiting = new Set<Use>();
+    for (const { kind, outer } of this.#open) if (kind !== 'step') for (const step of outer) waiting.add(step);
+    return this.#open.some((use) => use.kind === 'step' && use.state === 'started' && (use.isOver || !waiting.has(use)));
+  }
+}

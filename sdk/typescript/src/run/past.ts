@@ -1,0 +1,160 @@
+import type { History, RunEvent } from './host.js';
+import { storedName } from './names.js';
+
+type Entry = { event: RunEvent; place: number; isAwaited: boolean };
+type Noted = { begin?: Entry; closing?: Entry; keep?: Entry };
+
+function roleOf(kind: RunEvent['kind']): keyof Noted {
+  return kind === 'begin' || kind === 'keep' ? kind : 'closing';
+}
+
+function nameIn(id: string): string {
+  return id.slice(id.indexOf(' ') + 1);
+}
+
+function nextTry(id: string): string {
+  return `${Number.parseInt(id, 10) + 1} ${nameIn(id)}`;
+}
+
+/** Holds the stored names and the events of earlier runs, and knows which events have happened again. */
+export class RunPast {
+  readonly #knowsSteps: boolean;
+  /** The place of each stored name in the ledger. */
+  readonly #steps = new Map<string, number>();
+  readonly #entries: Entry[];
+  readonly #noted = new Map<string, Noted>();
+  /** The ids of the uses directly inside each step. */
+  readonly #inside = new Map<string, Set<string>>();
+  readonly #void = new Set<string>();
+  readonly #lastIds = new Map<string, string>();
+  /** No entry from this place on is awaited. */
+  #awaitedEnd: number;
+  /** Spares deriving a name for each open step after each change. */
+  #mayHaveFailures = false;
+
+  constructor({ steps, events }: History) {
+    this.#knowsSteps = steps !== undefined;
+    this.addSteps(steps ?? []);
+    this.#entries = events.map((event, place) => ({ event, place, isAwaited: false }));
+    this.#awaitedEnd = events.length;
+    for (const entry of this.#entries) {
+      const { kind, use } = entry.event;
+      if (kind === 'skip') this.#noted.delete(use);
+      else this.#noted.set(use, { [roleOf(kind)]: entry, ...this.#noted.get(use) });
+    }
+    for (const [id, { begin }] of this.#noted) {
+      const outer = begin?.event.outer;
+      if (outer) this.#inside.set(outer, (this.#inside.get(outer) ?? new Set()).add(id));
+    }
+    this.#findVoid();
+    for (const [id, { begin }] of this.#noted) this.#setAwaited(id, !this.#void.has(id) && !begin?.event.loose);
+  }
+
+  #findVoid(): void {
+    for (const [id, { closing, keep }] of this.#noted) {
+      const isRetried = closing?.event.kind === 'fail' && !keep && this.has('begin', nextTry(id));
+      if (isRetried && this.isStored(nameIn(id))) this.#void.add(id);
+    }
+    for (const id of this.#inside.keys()) {
+      if (!this.isStored(nameIn(id)) && !this.isCancelled(id) && !this.keepOf(id)) continue;
+      for (const inner of this.#allInside(id)) this.#void.add(inner);
+    }
+  }
+
+  addSteps(names: readonly string[]): void {
+    for (const name of names) if (!this.#steps.has(name)) this.#steps.set(name, this.#steps.size);
+    this.#mayHaveFailures ||= names.some((name) => name.endsWith('failed'));
+  }
+
+  /** Returns whether it is certain that the ledger does not have a name. */
+  lacks(stored: string): boolean {
+    return this.#knowsSteps && !this.#steps.has(stored);
+  }
+
+  /** Returns the place in the ledger of a step's value or kept failure. */
+  placeOf(stored: string): number | undefined {
+    return this.#steps.get(stored) ?? (this.#mayHaveFailures ? this.#steps.get(storedName(stored, 'failed')) : undefined);
+  }
+
+  isStored(stored: string): boolean {
+    return this.placeOf(stored) !== undefined;
+  }
+
+  /** Returns the id of a use that begins. */
+  nextId(stored: string): string {
+    let id = nextTry(this.#lastIds.get(stored) ?? `0 ${stored}`);
+    while (this.#void.has(id)) id = nextTry(id);
+    this.#lastIds.set(stored, id);
+    return id;
+  }
+
+  /** Returns whether an id has such an event. Each kind of closing stands for the others. */
+  has(kind: RunEvent['kind'], id: string): boolean {
+    return this.#noted.get(id)?.[roleOf(kind)] !== undefined;
+  }
+
+  closingOf(id: string): Readonly<Entry> | undefined {
+    return this.#noted.get(id)?.closing;
+  }
+
+  keepOf(id: string): RunEvent | undefined {
+    return this.#noted.get(id)?.keep?.event;
+  }
+
+  isCancelled(id: string): boolean {
+    return this.closingOf(id)?.event.kind === 'cancel';
+  }
+
+  /** Returns whether a cancel would contradict the past. */
+  mustEnd(id: string): boolean {
+    return this.closingOf(id)?.event.kind === 'end' && !this.#noted.get(id)?.begin?.event.loose;
+  }
+
+  hasUsesInside(id: string): boolean {
+    return this.#inside.has(id);
+  }
+
+  /** Takes note that an event has happened in this run. */
+  repeat(kind: RunEvent['kind'], id: string): void {
+    const entry = this.#noted.get(id)?.[roleOf(kind)];
+    if (entry) entry.isAwaited = false;
+    if (roleOf(kind) !== 'closing') return;
+    this.release(id);
+    if (kind !== 'end' || entry?.event.kind !== 'fail') return;
+    for (let later = nextTry(id); this.#noted.has(later); later = nextTry(later)) this.release(later);
+  }
+
+  /** Stops awaiting a use and the uses inside it. */
+  release(id: string): void {
+    for (const each of [id, ...this.#allInside(id)]) this.#setAwaited(each, false);
+  }
+
+  forget(id: string): void {
+    this.#setAwaited(id, false);
+    this.#noted.delete(id);
+  }
+
+  /** Returns the events in the span of an open use that have yet to happen. */
+  missedBy(id: string): RunEvent[] {
+    const { begin, closing } = this.#noted.get(id) ?? {};
+    if (!begin) return [];
+    while (this.#entries[this.#awaitedEnd - 1]?.isAwaited === false) this.#awaitedEnd--;
+    const awaited = this.#entries.slice(begin.place, closing?.place ?? this.#awaitedEnd).filter(({ isAwaited }) => isAwaited);
+    if (closing?.event.kind === 'cancel') awaited.push(closing);
+    if (awaited.length === 0) return [];
+    const inside = this.#allInside(id);
+    return awaited.map(({ event }) => event).filter(({ use }) => !inside.has(use));
+  }
+
+  #allInside(id: string): Set<string> {
+    const all = new Set(this.#inside.get(id));
+    for (const each of all) for (const inner of this.#inside.get(each) ?? []) all.add(inner);
+    return all;
+  }
+
+  #setAwaited(id: string, isAwaited: boolean): void {
+    const { begin, closing } = this.#noted.get(id) ?? {};
+    if (begin) begin.isAwaited = isAwaited;
+    if (closing) closing.isAwaited = isAwaited;
+  }
+}

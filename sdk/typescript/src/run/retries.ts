@@ -1,0 +1,73 @@
+import { RetryAfterError } from '../errors.js';
+import { shortened } from '../failures.js';
+import type { RunNotes } from './notes.js';
+import type { Use } from './use.js';
+
+/**
+ * Keeps the {@link RetryAfterError} of a step that keeps failures, once the handler has gone on to other work.
+ * If such an error or a native time-out ends the attempt after all, the next attempt need not repeat it.
+ */
+export class KeptRetries {
+  readonly #notes: RunNotes;
+  readonly #undecided: { step: Use; error: RetryAfterError; counts: string }[] = [];
+  /** The errors by the ids of their steps. */
+  readonly #kept = new Map<string, RetryAfterError>();
+  readonly #ofUses = new WeakSet<object>();
+  #timedOut: Use | undefined;
+
+  constructor(notes: RunNotes) {
+    this.#notes = notes;
+  }
+
+  /** Takes note that a use gives the handler this error. */
+  add(use: Use, error: unknown, counts: string): void {
+    this.#ofUses.add(Object(error));
+    if (error instanceof RetryAfterError && use.keepsFailure) this.#undecided.push({ step: use, error, counts });
+  }
+
+  timeOut(step: Use): void {
+    this.#timedOut = step;
+  }
+
+  /** Keeps the errors of other names, since a step or a spawn of this name begins. */
+  goOnWith(name: string): void {
+    for (const { step, error, counts } of this.#undecided.splice(0)) {
+      if (step.name === name) continue;
+      this.#kept.set(step.id, error);
+      const text = shortened(`${error.delayMs}\n${error.code}\n${error.message}`);
+      this.#notes.add({ kind: 'keep', use: step.id, counts: counts || undefined, error: text }, { decides: true });
+    }
+  }
+
+  /** Returns the error that an earlier run has kept. */
+  replay(step: Use, text: string): RetryAfterError {
+    const [delayMs, code = '', ...lines] = text.split('\n');
+    const error = new RetryAfterError(code, lines.join('\n'), Number(delayMs));
+    this.#kept.set(step.id, error);
+    return error;
+  }
+
+  /** Forgets the errors behind the one with which the handler has ended, so that the next attempt does their work. */
+  async forgetCausesOf(error: unknown): Promise<void> {
+    const causes = causesOf(error);
+    const ids = [...this.#kept].filter(([, each]) => causes.has(each)).map(([id]) => id);
+    if (ids.length === 0 && error instanceof RetryAfterError && !this.#ofUses.has(error)) ids.push(...[...this.#kept.keys()].slice(-1));
+    if (this.#timedOut && [...causes].some((each) => isTimeout(each) && !this.#ofUses.has(Object(each)))) ids.push(this.#timedOut.id);
+    for (const id of ids) this.#notes.skip(id);
+    if (ids.length > 0) await this.#notes.save();
+  }
+}
+
+function isTimeout(error: unknown): boolean {
+  const { name, message = error } = Object(error);
+  return [name, message].some((text) => typeof text === 'string' && /time.?out|timed out/i.test(text));
+}
+
+function causesOf(error: unknown): Set<unknown> {
+  const all = new Set([error]);
+  for (const each of all) {
+    if (each instanceof Error) all.add(each.cause);
+    if (each instanceof AggregateError) for (const part of each.errors) all.add(part);
+  }
+  return all;
+}

@@ -1,0 +1,294 @@
+import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
+import { CallError, GatewayError, JobSleep, PermanentError, RetryAfterError } from '../errors.js';
+import { StepFailures } from '../failures.js';
+import type { Body, Content } from '../types.js';
+import { deferred, onAbort } from '../waiting.js';
+import type { History, Look, RunHost } from './host.js';
+import { MAX_NAME, NameCounts, storedName } from './names.js';
+import { RunNotes } from './notes.js';
+import { RunOrder, realTimers } from './order.js';
+import { RunPast } from './past.js';
+import { excuse } from './rejections.js';
+import { KeptRetries } from './retries.js';
+import { type Outcome, Use, type UseKind } from './use.js';
+import type { RunWarnings } from './warnings.js';
+
+const FINISH_MS = 60_000;
+/** A replay may not repeat these errors, so the work would follow its fallback. */
+const FATAL = ['child-changed', 'question-changed', 'invalid-question'];
+
+/** The step that emits a part, as the gateway takes it. */
+export type PartSource = { step?: string | undefined; stepTry?: number | undefined };
+
+/** The values of steps in the queue, or in a fake of it. */
+export interface ValueStore {
+  find(name: string): Promise<Content | undefined>;
+  /** Gives the value that counts, and may give the names that the job has gained, in their order. */
+  store(name: string, value: Body): Promise<Content & { steps?: string[] }>;
+}
+
+const enclosing = new AsyncLocalStorage<{ run: StepRun; steps: readonly Use[] }>();
+
+export function nextTurn(): Promise<void> {
+  return new Promise((resolve) => realTimers.setImmediate(resolve));
+}
+
+/** One call of a handler. It names the uses, and finds or stores their values. */
+export class StepRun {
+  readonly abort: AbortController;
+  readonly failures: StepFailures;
+  readonly counts = new NameCounts();
+  readonly #host: RunHost;
+  readonly #values: ValueStore;
+  readonly #warnings: RunWarnings;
+  readonly #past: RunPast;
+  readonly #notes: RunNotes;
+  readonly #order: RunOrder;
+  readonly #retries: KeptRetries;
+  #begun = 0;
+  #asksInTurn = true;
+  #isEnded = false;
+  /** Is true once the run parks, except in the turn of its {@link JobSleep}. What begins then is a reaction, such as an undo. */
+  #isLate = false;
+
+  constructor(abort: AbortController, host: RunHost, history: History, values: ValueStore, warnings: RunWarnings) {
+    this.abort = abort;
+    this.failures = new StepFailures(
+      (name, text) => this.store(name, text),
+      (clause) => warnings.tell(clause),
+    );
+    this.#host = host;
+    this.#values = values;
+    this.#warnings = warnings;
+    this.#past = new RunPast(history);
+    this.#notes = new RunNotes(host, this.#past);
+    this.#retries = new KeptRetries(this.#notes);
+    this.#order = new RunOrder(host, this.#past, this.#notes, {
+      closing: (use, outcome) => this.#close(use, outcome),
+      skipping: (ids) => warnings.changedCode(ids),
+      timedOut: (step) => this.#retries.timeOut(step),
+      park: (waits) => this.#park(waits),
+      fail: (error) => this.#fail(error),
+    });
+  }
+
+  /** Is true until a question and a wait of another kind have been open together. */
+  get asksInTurn(): boolean {
+    return this.#asksInTurn;
+  }
+
+  /** Runs a handler, and then lets its steps finish. */
+  async around<T>(handler: () => T): Promise<Awaited<T>> {
+    this.failures.hasHandler = true;
+    try {
+      const result = await this.#callAndFinish(handler);
+      if (this.failures.fatal) throw this.failures.fatal;
+      return result;
+    } catch (error) {
+      if (error instanceof RetryAfterError) await this.failures.store();
+      if (!this.abort.signal.aborted) await this.#retries.forgetCausesOf(error);
+      throw this.failures.verdictOn(error);
+    }
+  }
+
+  /** Begins a step, whose body gives its value or its kept failure. */
+  step<T>(name: string, body: (step: Use) => Promise<T | PermanentError>): Promise<T> {
+    return this.#begin(name, 'step', async (step) => {
+      const keep = this.#past.keepOf(step.id);
+      if (keep?.counts) this.counts.skipInside(step, keep.counts);
+      if (keep) throw this.#retries.replay(step, keep.error ?? '');
+      const value = await enclosing.run({ run: this, steps: [...step.outer, step] }, body, step);
+      return value instanceof PermanentError ? { kind: 'end', error: value } : { kind: 'end', value };
+    });
+  }
+
+  /** Begins a wait or a spawn. */
+  wait<T>(name: string, kind: Exclude<UseKind, 'step'>, look: (stored: string) => Promise<Look<T>>): Promise<T> {
+    return this.#begin(name, kind, async (use) => {
+      if (use.isWait) this.#warnings.waiting();
+      this.#notes.send();
+      const answer = await look(use.stored).catch((error) => {
+        if (error instanceof CallError && FATAL.includes(error.code)) this.#fail(new PermanentError(error.code, error.message));
+        throw error;
+      });
+      if (answer === 'asleep') this.#fallAsleep();
+      return typeof answer === 'string' ? 'pending' : { kind: 'end', ...answer };
+    });
+  }
+
+  /** Cancels the open question of a name with an error. Gives false if there is none. */
+  async withdraw(name: string, error: PermanentError): Promise<boolean> {
+    this.#checkRunning(this.#outer());
+    const question = this.#order.open.find((use) => use.kind === 'question' && use.name === name);
+    if (!question || this.#isEnded) return false;
+    if (this.#past.mustEnd(question.id)) {
+      this.#fail(
+        new CallError('replay-diverged', `'${name}' is withdrawn, but has ended in an earlier run: let no native timer decide that`),
+      );
+      throw this.failures.fatal;
+    }
+    question.result.reject(this.#excused(error));
+    await this.#cancel(question);
+    return true;
+  }
+
+  /** Ends the work of a step, and closes the waits inside it. If the step is to be stored, a replay would never begin them. */
+  endWork(step: Use, { isFinal }: { isFinal: boolean }): void {
+    for (const wait of this.#order.open.filter((use) => use.isWait && use.outer.includes(step))) {
+      if (isFinal) void this.#cancel(wait);
+      else this.#order.drop(wait);
+    }
+    step.isOver = true;
+    if (isFinal && this.#isLate) this.#warnings.lateResult(`the value of '${step.stored}'`);
+  }
+
+  /** Asks the queue only for a name that may be stored, or that it will refuse. */
+  async find(name: string): Promise<Content | undefined> {
+    this.abort.signal.throwIfAborted();
+    const isValid = typeof name === 'string' && name.length > 0 && name.length <= MAX_NAME && !/\p{Surrogate}/u.test(name);
+    return isValid && this.#past.lacks(name) ? undefined : await this.#values.find(name);
+  }
+
+  async store(name: string, value: Body): Promise<Content> {
+    this.abort.signal.throwIfAborted();
+    this.#notes.send();
+    const stored = await this.#values.store(name, value);
+    this.#past.addSteps([...(stored.steps ?? []), name]);
+    return stored;
+  }
+
+  emittingStep(): PartSource {
+    const step = this.#outer().findLast(({ isOver }) => !isOver);
+    return { step: step?.stored, stepTry: step?.number };
+  }
+
+  async #begin<T>(name: string, kind: UseKind, body: (use: Use) => Promise<Outcome | 'pending'>): Promise<T> {
+    const outer = this.#outer();
+    if (this.#isLate) this.#warnings.lateUse(name);
+    try {
+      this.#checkRunning(outer);
+    } catch (error) {
+      if (!this.abort.signal.aborted) await nextTurn(); // a branch that tries again and again must not hold the loop
+      throw error;
+    }
+    this.#checkOverlap(name, kind, outer);
+    if (this.#begun++ === 0) onAbort(this.abort.signal, (reason) => this.#order.stop(this.#excused(reason)));
+    const count = this.counts.next(name);
+    if (count > 1) this.#warnings.repeatedName(name);
+    const stored = storedName(name, count);
+    const caller = new AsyncResource('unibus.use'); // keeps the trace of the branch, though another may cause the start
+    const perform = () => caller.runInAsyncScope(() => this.#perform(use, body));
+    const use: Use = new Use({ kind, name, count, stored, id: this.#past.nextId(stored), number: this.#begun, outer, perform });
+    if (!use.isWait) this.#retries.goOnWith(name);
+    else this.#asksInTurn &&= !this.#order.open.some((other) => other.isWait && (other.kind === 'question') !== (kind === 'question'));
+    this.#order.begin(use);
+    return (await use.result.promise) as T;
+  }
+
+  async #perform(use: Use, body: (use: Use) => Promise<Outcome | 'pending'>): Promise<Outcome | 'pending'> {
+    try {
+      await this.failures.store();
+      return await body(use);
+    } catch (error) {
+      return { kind: 'fail', error: error === this.abort.signal.reason ? this.#excused(error) : error };
+    }
+  }
+
+  #close(use: Use, outcome: Outcome): void {
+    if ('error' in outcome) this.#retries.add(use, outcome.error, this.counts.inside(use));
+    if (outcome.kind === 'end') {
+      this.counts.count(use);
+      this.#warnings.stepEnded(use);
+    } else if (use.kind === 'step') {
+      this.counts.fail(use);
+      if (!use.keepsFailure && !this.#past.keepOf(use.id)) this.#warnings.stepFailed(use);
+    }
+  }
+
+  #cancel(wait: Use): Promise<void> {
+    this.counts.count(wait);
+    return this.#order.cancel(wait);
+  }
+
+  async #park(waits: Use[]): Promise<void> {
+    this.#isLate = true;
+    this.#warnings.waiting();
+    await this.failures.store();
+    this.#notes.send();
+    await this.#host.park(waits.map(({ stored }) => stored));
+    this.#fallAsleep();
+  }
+
+  #fallAsleep(): void {
+    this.#isLate = false;
+    this.abort.abort(new JobSleep('The job waits: let this error end the handler'));
+    realTimers.setImmediate(() => {
+      this.#isLate = true;
+    });
+  }
+
+  /** Fails the attempt, whoever catches the error. */
+  #fail(error: unknown): void {
+    if (this.abort.signal.aborted || this.failures.fatal) return;
+    this.failures.fatal = this.#excused(error);
+    this.#order.stop(this.failures.fatal);
+  }
+
+  async #callAndFinish<T>(handler: () => T): Promise<Awaited<T>> {
+    try {
+      const result = await handler();
+      if (this.#isLate) this.#warnings.lateResult('its result');
+      return result;
+    } finally {
+      this.#isEnded = true;
+      const finishing = this.#begun > 0 && this.#order.finish();
+      if (finishing) await this.#awaitSteps(finishing);
+    }
+  }
+
+  async #awaitSteps(finishing: Promise<void>): Promise<void> {
+    const givenUp = deferred();
+    const timer = setTimeout(() => {
+      this.#warnings.lostSteps(FINISH_MS);
+      givenUp.resolve();
+    }, FINISH_MS);
+    onAbort(this.abort.signal, () => givenUp.resolve());
+    await Promise.race([finishing, givenUp.promise]);
+    clearTimeout(timer);
+  }
+
+  #checkRunning(outer: readonly Use[]): void {
+    if (this.abort.signal.aborted) throw this.#excused(this.abort.signal.reason);
+    if (this.failures.fatal) throw this.failures.fatal;
+    const expired = outer.find(({ timeout }) => timeout?.aborted);
+    if (expired) throw this.#excused(expired.timeout?.reason);
+    if (this.#isEnded && outer.every(({ isOver }) => isOver)) throw excuse(new CallError('ended', 'The handler of the job has returned'));
+  }
+
+  #checkOverlap(name: string, kind: UseKind, outer: readonly Use[]): void {
+    const isWait = kind !== 'step' && kind !== 'spawn';
+    const timed = isWait && outer.find(({ timeout, isOver }) => timeout && !isOver);
+    if (timed) {
+      throw new PermanentError(
+        'step-overlap',
+        `'${name}' cannot wait inside '${timed.name}', which has a time-out: race it against a sleep`,
+      );
+    }
+    if (this.#order.open.some((other) => other.name === name || (other.inner.has(name) && !outer.includes(other)))) {
+      const advice = isWait ? 'give each its own name, or await the first one again' : 'give each its own name';
+      throw new PermanentError('step-overlap', `Two steps named '${name}' overlap, so a replay could swap them: ${advice}`);
+    }
+  }
+
+  /** Returns the steps of this run within which the caller runs. */
+  #outer(): readonly Use[] {
+    const store = enclosing.getStore();
+    return store?.run === this ? store.steps : [];
+  }
+
+  /** Returns an error for branches that nobody may await. That of a lost gateway is copied, since it also reaches code outside the run. */
+  #excused(error: unknown): unknown {
+    if (!this.failures.hasHandler) return error;
+    return excuse(error instanceof GatewayError ? new GatewayError(error.code, error.message) : error);
+  }
+}

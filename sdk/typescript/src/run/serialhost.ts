@@ -1,0 +1,46 @@
+import { PermanentError } from '../errors.js';
+import type { History, RunHost, WatchAnswer, WatchState } from './host.js';
+import type { Use } from './use.js';
+
+/** The times that a spawn and a wait give the steps beside them, whose work a replay would repeat. */
+const SPAWN_MS = 60_000;
+const WAIT_MS = 3_600_000;
+
+/** A room whose gateway has no pending waits. It keeps no events, and a look parks the job, so waits are ready in turn when the run is idle. */
+export class SerialHost implements RunHost {
+  readonly defersLooks = true;
+  #timer: NodeJS.Timeout | undefined;
+
+  past(): History {
+    return { events: [] };
+  }
+
+  note(): void {}
+
+  async save(): Promise<void> {}
+
+  async watch(uses: readonly Use[], state: WatchState): Promise<WatchAnswer> {
+    clearTimeout(this.#timer);
+    const first = uses.find(({ kind }) => kind === 'spawn') ?? uses[0];
+    if (!first || state === 'resuming') return {};
+    refuseOverlap(uses.filter(({ isWait }) => isWait));
+    if (state === 'busy') {
+      await new Promise((resolve) => {
+        this.#timer = setTimeout(resolve, first.isWait ? WAIT_MS : SPAWN_MS);
+      });
+    }
+    const ready = first.kind === 'question' ? [first] : uses.filter(({ kind }) => kind === first.kind);
+    return { ready: ready.map(({ stored }) => stored) };
+  }
+
+  async park(): Promise<void> {}
+}
+
+/** Only sleeps or only questions can be side by side. Any other race would silently get the wrong winner. */
+function refuseOverlap(waits: Use[]): void {
+  if (waits.length < 2 || waits.every(({ kind }) => kind === 'sleep') || waits.every(({ kind }) => kind === 'question')) return;
+  throw new PermanentError(
+    'step-overlap',
+    `'${waits.at(-1)?.name}' overlaps another wait, which needs a queue and the command unibus of version 0.6 or newer`,
+  );
+}

@@ -1,0 +1,71 @@
+import type { Use } from './use.js';
+
+const MAX_LOGGED = 1000;
+const logged = new Set<string>();
+
+/** What a run logs about its handler. */
+export class RunWarnings {
+  readonly #service: string;
+  readonly #log: (line: string) => void;
+  readonly #advises: boolean;
+  /** The steps that threw and that a replay may run again, by their stored names. */
+  readonly #failed = new Map<string, Use>();
+
+  constructor(service: string, log: (line: string) => void, { advises = true } = {}) {
+    this.#service = service;
+    this.#log = log;
+    this.#advises = advises;
+  }
+
+  tell(clause: string): void {
+    this.#log(`The handler of '${this.#service}' ${clause}`);
+  }
+
+  stepFailed(step: Use): void {
+    this.#failed.set(step.stored, step);
+  }
+
+  stepEnded(step: Use): void {
+    for (const [stored, { outer }] of this.#failed) if (stored === step.stored || outer.includes(step)) this.#failed.delete(stored);
+  }
+
+  waiting(): void {
+    const [name] = this.#failed.keys();
+    if (name === undefined || !this.#advises) return;
+    this.#tellOnce(
+      this.#service,
+      `waits after its step '${name}' has failed, so a replay runs that step again: to get the same error instead, give it { keepFailure: true }`,
+    );
+  }
+
+  repeatedName(name: string): void {
+    this.#tellOnce(
+      `${this.#service}\n${name}`,
+      `uses the name '${name}' again: each use is a new step, so keep their order in all attempts`,
+    );
+  }
+
+  changedCode(ids: string[]): void {
+    const others = ids.length > 1 ? ` and ${ids.length - 1} more` : '';
+    this.tell(`has not repeated '${ids[0]?.replace(/^\d+ /, '')}'${others} as in an earlier run, so a race may get another winner`);
+  }
+
+  lateUse(name: string): void {
+    this.#log(`A job of '${this.#service}' already waits, so '${name}' cannot begin: if the wait depends on it, await it before the wait`);
+  }
+
+  lateResult(what: string): void {
+    if (this.#advises)
+      this.tell(`has returned ${what} while its job already waits, so that is lost: beside a wait, give slow work its own step`);
+  }
+
+  lostSteps(limitMs: number): void {
+    this.#log(`Steps of '${this.#service}' have not finished within ${limitMs / 1000} s, so their values are lost`);
+  }
+
+  #tellOnce(key: string, clause: string): void {
+    if (logged.has(key) || logged.size >= MAX_LOGGED) return;
+    logged.add(key);
+    this.tell(clause);
+  }
+}

@@ -1,0 +1,98 @@
+// Runs that wait in a real queue: their slots, their parking and their drain.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { setTimeout as pause } from 'node:timers/promises';
+import { type BranchingJob, RetryAfterError, type Room } from 'unibus';
+import { alice, open, sharedGateway, socketPath, test, testBus, until } from './fixture.js';
+
+const QUEUE = { flows: true, history: { maxBytes: 16 << 20 } };
+
+test('idle runs: one parks after its late step, and says what comes too late', async () => {
+  const lines: string[] = [];
+  await using bus = await open({ log: (line) => lines.push(line) });
+  const queue = await bus.createRoom('idle.park', QUEUE);
+  let mails = 0;
+  await queue.work('order', async ({ waitForSignal, step }) => {
+    const mail = pause(100).then(() => step('mail', () => ++mails));
+    return `${(await waitForSignal('go')).text} ${await mail}`;
+  });
+  await queue.work('slow', async ({ waitForSignal, signal }) => {
+    void waitForSignal('stop');
+    await once(signal, 'abort');
+    return await pause(20, 'lost');
+  });
+  const [job] = await Promise.all([queue.submit('order'), queue.submit('slow')]);
+
+  await until(async () => (await queue.job(job.id)).phase === 'delayed');
+  assert.equal(mails, 1);
+  await job.signal('go', 'yes');
+  assert.equal((await job.result()).text, 'yes 1');
+  await until(() => lines.some((line) => /'slow' has returned its result/.test(line)));
+});
+
+test('idle runs: a drain costs no attempt, withdraws nothing, and keeps each decision', async () => {
+  const queue = await alice.createRoom('idle.drain', QUEUE);
+  const effects: string[] = [];
+  const pay = () => Promise.reject(new RetryAfterError('busy', `${effects.push('card')}`, 7));
+  const handler = async ({ step, ask, sleep, withdraw, attempt }: BranchingJob) => {
+    await assert.rejects(
+      step('pay', () => step('inner', String).then(pay), { keepFailure: true }),
+      { delayMs: 7, message: '1' },
+    );
+    const action = await Promise.race([step('stock', () => pause(300, 'ship')), pause(100, 'refund')]);
+    await step(action, () => effects.push(action));
+    await Promise.race([ask('first', 'Pay?'), sleep('patience', 50)]);
+    assert(await withdraw('first'));
+    await step('race', () => Promise.race([ask('inside', 'Pay?'), sleep('short', 50)]));
+    try {
+      return `${(await ask('second', 'Pay?')).text} ${attempt}`;
+    } finally {
+      await withdraw('second');
+    }
+  };
+  const isAsking = async () => (await queue.questions()).map(({ name }) => name).join() === 'second';
+  const service = await queue.work('order', handler);
+  const job = await queue.submit('order', '', { attempts: 1 });
+  await until(isAsking);
+
+  await service.close({ graceMs: 600_000 });
+  await until(isAsking);
+  await job.answer('yes');
+  await using _next = await queue.work('order', handler);
+  assert.deepEqual([(await job.result()).text, effects], ['yes 1', ['card', 'refund']]);
+});
+
+test('idle runs: those that go on stay within the concurrency of each program', async () => {
+  const env = { UNIBUS_PROFILE: await testBus.profile('sharer'), UNIBUS_GATEWAY: socketPath('idle') };
+  await using _gateway = await sharedGateway(env.UNIBUS_PROFILE, env.UNIBUS_GATEWAY);
+  await using first = await open({ env });
+  await using second = await open({ env });
+  const queue = await first.createRoom('idle.slots', QUEUE);
+  const begun = new Set<string>();
+  const offer = (room: Room) => {
+    let working = 0;
+    const work = async () => {
+      const seen = ++working;
+      await pause(20);
+      working--;
+      return seen;
+    };
+    const handler = ({ id, waitForSignal, step }: BranchingJob) => {
+      begun.add(id);
+      return Promise.all([pause(50).then(() => step('beside', work)), waitForSignal('go')]).then(
+        async ([seen]) => seen * (await step('after', work)),
+      );
+    };
+    return room.work('order', handler, { concurrency: 1 });
+  };
+  await offer(queue);
+  const submit = () => queue.submitAll(Array.from({ length: 8 }, () => ({ service: 'order' })));
+  const jobs = await submit();
+  await until(() => begun.size === jobs.length);
+  await offer(await second.room(queue.roomId));
+  jobs.push(...(await submit()));
+  await until(() => begun.size === jobs.length);
+
+  await Promise.all(jobs.map((job) => job.signal('go')));
+  for (const job of jobs) assert.equal((await job.result()).text, '1');
+});

@@ -1,0 +1,96 @@
+// What a run says to a scripted gateway, also to an older one and after a worker in another language.
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { createServer } from 'node:net';
+import { createInterface } from 'node:readline';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { BranchingJob } from 'unibus';
+import { open, socketPath, test, until } from './fixture.js';
+
+type Event = { kind: string; use: string; age_ms: number; loose?: boolean };
+type Params = { name?: string; text?: string; events?: Event[]; error?: { code: string } };
+type Past = { steps: string[]; events: Event[] };
+
+const HELLO = { protocol: 1, flows: true, limits: { line_bytes: 4096, requests: 4096, request_bytes: 4096, streams: 16 } };
+const NEW: Past = { steps: [], events: [] };
+
+/** Makes an event whose age leaves a patience of 50 ms. */
+function event(kind: string, name: string, fields?: Partial<Event>): Event {
+  return { kind, use: `1 ${name}`, age_ms: -4950, ...fields };
+}
+
+function resultOf(method: string, { name = '', text }: Params, past: Past | undefined): object | undefined {
+  return {
+    hello: HELLO,
+    'rooms.join': { room_id: 'r' },
+    'runs.past': past,
+    'steps.find': past?.steps.includes(name) ? { value: { type: 'text/plain', text: name } } : {},
+    'steps.store': { type: 'text/plain', text },
+    sleep: { asleep: true },
+  }[method];
+}
+
+/** Runs one job, and gives what the library says and logs about it. Without a past, the gateway has no pending waits. */
+async function linesOf(past: Past | undefined, handler: (job: BranchingJob) => unknown): Promise<string[]> {
+  const [path, lines] = [socketPath(randomUUID()), [] as string[]];
+  await using _server = createServer((socket) => {
+    const say = (message: object) => socket.write(`${JSON.stringify(message)}\n`);
+    createInterface(socket).on('line', (line) => {
+      const { id, method, params = {} } = JSON.parse(line);
+      const { name, text, events, error }: Params = params;
+      const detail = name ?? text ?? error?.code ?? events?.map(({ kind, use }) => `${kind} ${use}`).join(', ') ?? '';
+      if (params.stream === 'job' && method !== 'started') lines.push(`${method} ${detail}`.trim());
+      if (method === 'work') {
+        const value = { stream: 'job', service: 's', type: 'text/plain', text: '', stored_steps: past?.steps.length };
+        say({ method: 'open', params: { stream: id } });
+        say({ method: 'item', params: { stream: id, seq: 1, value } });
+      } else if (id || method === 'cancel') {
+        say({ id: id ?? params.stream, result: resultOf(method, params, past) });
+      }
+    });
+  }).listen(path);
+  await using bus = await open({ env: { UNIBUS_GATEWAY: path }, log: (line) => lines.push(line) });
+  await (await bus.room('r')).work('s', handler);
+  await until(() => /^(finish|cancel)/.test(lines.at(-1) ?? ''));
+  return lines;
+}
+
+test('order: a new job asks for nothing, except about a bad name', async () => {
+  assert.deepEqual(await linesOf(NEW, () => 'x'), ['finish x']);
+  assert.deepEqual(await linesOf(NEW, ({ step }) => step('a', () => 'x')), ['runs.note begin 1 a', 'steps.store a', 'finish x']);
+  assert.equal((await linesOf(NEW, ({ step }) => step('', String)))[0], 'steps.find');
+});
+
+test('order: what follows a native time-out is saved before it starts', async () => {
+  const lines = await linesOf(NEW, async ({ step }) => {
+    await Promise.race([step('a', () => pause(200, '')), pause(70)]);
+    await step('b', String);
+  });
+  assert.deepEqual(lines.slice(0, 2), ['runs.note begin 1 a, begin 1 b', 'runs.save']);
+});
+
+test('order: stored steps without events follow the ledger', async () => {
+  const lines = await linesOf({ steps: ['b', 'a'], events: [] }, ({ step }) => Promise.race([step('a', String), step('b', String)]));
+  assert.equal(lines.at(-1), 'finish b');
+});
+
+test('order: a use that stays away is skipped with a warning, unless it was loose', async () => {
+  for (const loose of [false, true]) {
+    const events = [event('begin', 'a'), event('begin', 'gone', { loose }), event('end', 'gone'), event('end', 'a')];
+    const lines = await linesOf({ steps: ['gone', 'a'], events }, ({ step }) => step('a', String).then(() => step('b', String)));
+    assert.equal(/has not repeated 'gone'.*skip 1 gone/.test(lines.join()), !loose);
+  }
+});
+
+test('order: a step that was cancelled does not start again', async () => {
+  const events = [event('begin', 'card'), event('cancel', 'card', { age_ms: 600_000 })];
+  const lines = await linesOf({ steps: ['other'], events }, ({ step }) => Promise.race([step('card', String), pause(20, 'late')]));
+  assert.deepEqual(lines, ['runs.past', 'finish late']);
+});
+
+test('order: an older gateway gets a wait after the steps beside it, and no race', async () => {
+  const lines = await linesOf(undefined, ({ step, sleep }) => Promise.all([sleep('nap', 1), step('a', () => pause(20, ''))]));
+  assert.deepEqual(lines, ['steps.find a', 'steps.find a ↻failed', 'steps.store a', 'sleep nap', 'cancel']);
+  const race = ({ sleep, waitForSignal }: BranchingJob) => Promise.race([sleep('nap', 1), waitForSignal('go')]).catch(String);
+  assert.deepEqual(await linesOf(undefined, race), ['finish step-overlap']);
+});
