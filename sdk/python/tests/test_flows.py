@@ -107,11 +107,6 @@ class FakeFlowsTest(ValuesContract):
         job.signal("go")
         self.assertTrue((await job.run(handler)).json())
 
-    @asynchronous
-    async def test_waits_cannot_race(self) -> None:
-        with self.fails("step-overlap"):
-            await FakeJob("").run(lambda job: asyncio.gather(job.wait_for_signal("a", timeout=1), job.sleep("b", 1)))
-
     def test_waits_count_as_steps(self) -> None:
         def remind(job: sync.IncomingJob) -> None:
             for turn in range(20):
@@ -165,18 +160,6 @@ class FlowsTest(BusTest, ValuesContract):
             await job.signal("go", "early")
             await job.retry()
             self.assertEqual(((await job.result()).text, queue.info.flows), ("early", True))
-
-    @asynchronous
-    async def test_raced_waits_fail_the_job(self) -> None:
-        async def race(job: unibus.IncomingJob) -> None:
-            waits = [asyncio.create_task(job.wait_for_signal(name)) for name in "ab"]
-            both = asyncio.gather(*waits, return_exceptions=job.text != "gather")
-            await (asyncio.wait(waits, return_when=asyncio.FIRST_COMPLETED) if job.text == "first" else both)
-
-        async with self.queue.work("race", race):
-            for how in "gather", "settle", "first":
-                with self.fails("step-overlap"):
-                    await (await self.queue.submit("race", how)).result()
 
     @asynchronous
     async def test_cancel_reaches_a_child(self) -> None:

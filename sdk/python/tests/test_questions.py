@@ -37,7 +37,7 @@ class FakeQuestionsTest(Test):
         self.assertEqual([each.text for each in job.asked], ["Pay?", "Why?", "More?"])
 
     @asynchronous
-    async def test_tools_take_turns_quietly_in_any_order(self) -> None:
+    async def test_tools_ask_together_and_quietly_in_any_order(self) -> None:
         fake, names = answered(a="x", b="x", c="x"), ["a", "b", "c"]
 
         async def tool(name: str) -> int:
@@ -49,9 +49,9 @@ class FakeQuestionsTest(Test):
             return sorted(await asyncio.gather(*(job.step(name, functools.partial(tool, name)) for name in names)))
 
         with self.assertNoLogs("unibus"):
-            self.assertEqual((await fake.run(handler)).json(), [1, 2, 3])
+            self.assertEqual((await fake.run(handler)).json(), [3, 3, 3])
 
-    def test_threads_take_turns(self) -> None:
+    def test_threads_ask_together(self) -> None:
         def handler(job: sync.IncomingJob) -> list[str]:
             def tool(name: str) -> str:
                 both.wait(TIMEOUT)
@@ -72,7 +72,6 @@ class FakeQuestionsTest(Test):
         mistakes: dict[str, Any] = {
             "question-changed": lambda job: [job.ask("a", f"Pay {next(amounts)}?")],
             "invalid-question": lambda job: [job.ask("a", "Pay?", choices=["Yes", "yes"])],
-            "step-overlap": lambda job: [job.ask("a", "Pay?"), job.wait_for_signal("b")],
         }
         for code in mistakes:
             with self.fails(code):

@@ -50,14 +50,15 @@ class FakeStepErrorsTest(Test):
         async def handler(job: unibus.IncomingJob) -> None:
             async def ask() -> None:
                 await asyncio.sleep(0.05)
-                await job.step("ask", lambda: len(fake.sleeps))
+                await job.step("ask", lambda: len(fake.reports))
 
+            await job.progress("run")
             await asyncio.wait_for(asyncio.gather(job.sleep("nap", 1), ask()), 600)
 
-        fake = FakeJob("")
-        with patch("unibus._steps._TASK_SECONDS", 600), self.assertNoLogs("unibus"):
+        with patch("unibus.testing._fakes._BRANCH_SECONDS", 600), self.assertNoLogs("unibus"):
+            fake = FakeJob("")
             await fake.run(handler)
-        self.assertEqual(fake.steps, {"ask": 0})
+        self.assertEqual(fake.steps, {"ask": 1})
 
     @asynchronous
     async def test_late_step_is_logged_and_an_undo_is_not(self) -> None:

@@ -140,7 +140,7 @@ class StepsTest(Test):
                 job.sleep("nap", 1)
 
         sent: list[str] = []
-        sync._handlers._warn_of_other_thread.cache_clear()
+        sync._steps._warn_of_other_thread.cache_clear()
         with concurrent.futures.ThreadPoolExecutor() as pool, patch("unibus._steps._log_once"):
             FakeJob("true").run_sync(handler, input=bool)
             self.assertEqual(len(sent), 2)

@@ -7,31 +7,37 @@ import builtins
 import contextlib
 import inspect
 import os
-import sys
 from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any, Literal, Protocol, TypeVar, overload
 
 from . import _typed, _wire
-from ._errors import CallError, JobSleep, PermanentError, RetryAfterError
+from ._errors import CallError, JobSleep, PermanentError
 from ._exchange import Exchange
-from ._failures import checking_arguments, chosen_error, is_cancelling
+from ._failures import checking_arguments, is_cancelling
 from ._files import absolute
 from ._flows import AskedQuestion, Flows, GatewayFlows, attempt_request
 from ._gateway import Gateway
+from ._gateway_host import GatewayHost
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
-from ._siblings import current_run
-from ._step_values import StepAttempt, StepWork
-from ._steps import StepRun, StepUse, log_late
-from ._values import ABSENT, ChildJob, Content, JobAnswer, JobPayload, JobRequest, JobResult, JobSignal, Payload, _JobData
+from ._one_wait_host import OneWaitHost
+from ._run_host import RunHost
+from ._side_tasks import expect
+from ._step_values import StepOptions, Steps, StepWork
+from ._steps import StepRun
+from ._uses import Ended, StepUse
+from ._values import ABSENT, ChildJob, JobAnswer, JobPayload, JobRequest, JobResult, JobSignal, Payload, _JobData
 from ._wire import Json
 
 _T = TypeVar("_T")
 
 
-class Attempt(StepAttempt, Protocol):
+class Attempt(Protocol):
     """The queue, or a fake of it, as one run of a handler uses it."""
+
+    @property
+    def run(self) -> Steps: ...
 
     @property
     def flows(self) -> Flows: ...
@@ -93,41 +99,57 @@ class IncomingJob(_JobFields):
             await attempt.emit(_wire.either(content, json), attempt.run.emitting_step())
 
     @overload
-    async def step(self, name: str, work: Callable[[], Awaitable[_T]], *, keep_failure: bool = False) -> _T: ...
+    async def step(
+        self, name: str, work: Callable[[], Awaitable[_T]], *, keep_failure: bool = False, timeout: float | None = None
+    ) -> _T: ...
 
     @overload
-    async def step(self, name: str, work: Callable[[], _T], *, keep_failure: bool = False) -> _T: ...
+    async def step(self, name: str, work: Callable[[], _T], *, keep_failure: bool = False, timeout: float | None = None) -> _T: ...
 
     @overload
-    async def step(self, name: str, work: Callable[[], object], *, type: builtins.type[_T], keep_failure: bool = False) -> _T: ...
+    async def step(
+        self, name: str, work: Callable[[], object], *, type: builtins.type[_T], keep_failure: bool = False, timeout: float | None = None
+    ) -> _T: ...
 
     @overload
-    async def step(self, name: str, work: Callable[[], object], *, type: object, keep_failure: bool = False) -> Any: ...
+    async def step(
+        self, name: str, work: Callable[[], object], *, type: object, keep_failure: bool = False, timeout: float | None = None
+    ) -> Any: ...
 
-    async def step(self, name: str, work: Callable[[], object], *, type: object = None, keep_failure: bool = False) -> object:
+    async def step(
+        self, name: str, work: Callable[[], object], *, type: object = None, keep_failure: bool = False, timeout: float | None = None
+    ) -> object:
         """Returns the stored value of a step, or calls `work` and stores its value. Each further use of a name is a new step.
 
         The value is stored as bytes or JSON. The first run also gets it as it was stored, so without `type` a dataclass is a dict.
         `work` is called on the event loop. For a function that blocks, give ``lambda: asyncio.to_thread(function)``.
 
-        With `keep_failure`, an error of `work` is stored too, unless it is a `RetryAfterError`. Each run then gets a `PermanentError`
-        with the same code and message, which all members can read.
+        With `keep_failure`, an error of `work` is stored too. Each run then gets a `PermanentError` with the same code and message,
+        which all members can read. A `RetryAfterError` stays one, and is kept only if the handler goes on to another step.
+
+        After `timeout` seconds, `work` is cancelled, and each run gets the `PermanentError` ``step-timeout``. Such a step cannot wait.
         """
         with checking_arguments():
             if not callable(work):
                 raise TypeError(f"the step {name!r} needs a function, not its result: write `lambda: ...`")
-        outcome = await self._beginning(name).run.step(name, StepWork(self._running, name, work, type, keep_failure).outcome)
+            _wire.millis(timeout)  # refuses what is no duration
+        options = StepOptions(keep_failure, timeout)
+        body = StepWork(lambda: self._running().run, name, work, type, options).outcome
+        outcome = await self._beginning(name).run.step(name, body, options)
         if isinstance(outcome, PermanentError):
             raise outcome
         return outcome
 
     async def sleep(self, name: str, duration: float) -> None:
-        """Frees the worker for some seconds, at no cost of an attempt, by raising `JobSleep`. Running steps finish first.
+        """Waits for some seconds, and frees the worker's slot unless a step works. Other steps and waits can go on beside it.
 
-        After that time the handler runs again from its beginning, and this method returns. So put the work before it into steps.
+        A handler that only waits is soon ended by `JobSleep`, at no cost of an attempt. When the time has passed, it runs again from its
+        beginning, and this method returns. So put the work before it into steps.
         """
         with checking_arguments():
-            await self._running().run.sleep(name, duration)
+            attempt = self._beginning(name)
+            _wire.millis(duration)  # refuses what is no duration
+        await attempt.run.wait(name, "sleep", lambda stored: attempt.flows.sleep(stored, duration))
 
     async def spawn(
         self,
@@ -181,11 +203,11 @@ class IncomingJob(_JobFields):
         with checking_arguments():
             options = [_wire.job_options(request) for request in by_suffix.values()]
 
-        def store(stored: str) -> Awaitable[list[ChildJob]]:
-            return attempt.flows.spawn({stored + suffix: request for suffix, request in by_suffix.items()}, options)
+        def store(stored: str) -> Awaitable[Ended[list[ChildJob]] | None]:
+            return attempt.flows.spawn(stored, {stored + suffix: request for suffix, request in by_suffix.items()}, options)
 
         with attempt.flows.submitting(options), checking_arguments(), contextlib.suppress(JobSleep):  # to the hook, a wait is no failure
-            return await attempt.run.pause(name, "spawn", store)
+            return await attempt.run.wait(name, "spawn", store)
         raise JobSleep
 
     @overload
@@ -211,7 +233,7 @@ class IncomingJob(_JobFields):
             attempt, names, timeout_ms = self._beginning("join"), [_child_name(child) for child in listed], _wire.millis(timeout)
         if not names:
             return []
-        outcomes = await attempt.run.pause(f"join {names[0]}", "wait", lambda stored: attempt.flows.join(stored, names, timeout_ms))
+        outcomes = await attempt.run.wait(f"join {names[0]}", "join", lambda stored: attempt.flows.join(stored, names, timeout_ms))
         if not return_exceptions and (failure := next((each for each in outcomes if isinstance(each, CallError)), None)):
             raise failure
         return outcomes
@@ -230,7 +252,7 @@ class IncomingJob(_JobFields):
         """
         with checking_arguments():
             attempt, senders, timeout_ms = self._beginning(name), _wire.strings(allow), _wire.millis(timeout)
-        return await attempt.run.pause(f"signal {name}", "wait", lambda stored: attempt.flows.signal(stored, name, senders, timeout_ms))
+        return await attempt.run.wait(f"signal {name}", "signal", lambda stored: attempt.flows.signal(stored, name, senders, timeout_ms))
 
     @overload
     async def ask(
@@ -248,33 +270,38 @@ class IncomingJob(_JobFields):
         """Asks a person, and returns the answer, or `None` after `timeout` seconds. Until then, it frees the worker as `sleep` does.
 
         The answer is one of the `choices`, or free text without them. It hears the room's owners, or the names and endpoints of `allow`.
-        A changed question is asked again, so make its text from the job's content and from steps. Several questions at once take turns.
+        A changed question is asked again, so make its text from the job's content and from steps. Cancelling its task withdraws it.
         """
         with checking_arguments():
             question = AskedQuestion(name=name, text=text, choices=tuple(choices), allow=tuple(_wire.strings(allow) or ()), timeout=timeout)
             if isinstance(choices, str) or not all(isinstance(each, str) for each in (name, text, *question.choices, *question.allow)):
                 raise TypeError(f"the question {name!r} needs strings as its name and text, and lists of strings as choices and allow")
             _wire.millis(timeout)  # refuses what is no duration
-        attempt = self._running()
-        return await attempt.run.pause(f"ask {name}", "question", lambda stored: attempt.flows.ask(stored, question))
+        attempt = self._beginning(name)
+        return await attempt.run.wait(
+            f"ask {name}", "question", lambda stored: attempt.flows.ask(stored, question, attempt.run.asks_in_turn)
+        )
+
+    async def withdraw(self, name: str) -> bool:
+        """Takes back the open question of a name, whose `ask` then raises the `PermanentError` ``question-withdrawn``.
+
+        It returns once that is stored. The result is false if no such question is open.
+        """
+        return await self._beginning(name).run.withdraw(name)
 
     def _beginning(self, name: str) -> Attempt:
         with checking_arguments():
             if not isinstance(name, str):
                 raise TypeError(f"a name must be a string, unlike {name!r}")
-        is_undo = not isinstance(sys.exc_info()[1], Exception | None)  # as in a `finally` that the wait has caused
-        try:
-            return self._running()
-        except JobSleep:
-            if not is_undo:
-                log_late(self.service, name)
-            raise
+        if hasattr(self, "_attempt") and self._attempt.run.asleep:
+            self._attempt.run.log_late(name)
+        return self._running()
 
     def _running(self) -> Attempt:
         if not hasattr(self, "_attempt"):
             raise RuntimeError("no worker runs this job: use the object that the handler got, or unibus.testing.FakeJob")
         if self._attempt.run.asleep:
-            raise JobSleep
+            raise expect(JobSleep())
         if self._attempt.cancellation():
             raise asyncio.CancelledError
         return self._attempt
@@ -301,13 +328,11 @@ async def run_handler(handler: Callable[..., object], job: IncomingJob, scope: S
     """Runs a handler in a `handler_task` until it ends or its job sleeps, and then lets its steps finish."""
     run = job._attempt.run
     assert isinstance(run, StepRun)
-    run.failures.has_handler = True
-    current_run.set(run)
+    run.enter()
     try:
         result = await _call_and_finish(run, job, _call_handler(handler, job, scope, input))
     except Exception as error:
-        if isinstance(chosen_error(error), RetryAfterError):
-            await run.failures.store(job._attempt.store_step)
+        await run.prepare_retry(error)
         if (verdict := run.failures.verdict_on(error)) is error:
             raise
         raise verdict from error
@@ -349,7 +374,16 @@ def until_asleep(job: _JobFields) -> Iterator[None]:
             raise
 
 
-def incoming_job(gateway: Gateway, exchange: Exchange, flows: GatewayFlows, wire: Json) -> IncomingJob:
+async def open_host(gateway: Gateway, exchange: Exchange, item: Json) -> RunHost:
+    if "stored_steps" not in item:
+        return OneWaitHost(gateway, exchange)
+    host = GatewayHost(gateway, exchange)
+    if item["stored_steps"]:
+        await host.load_past()
+    return host
+
+
+def incoming_job(gateway: Gateway, exchange: Exchange, host: RunHost, flows: GatewayFlows, wire: Json) -> IncomingJob:
     content = _wire.content(wire)
     job = IncomingJob(
         content.data,
@@ -361,18 +395,16 @@ def incoming_job(gateway: Gateway, exchange: Exchange, flows: GatewayFlows, wire
         submitter_name=wire.get("submitter_name"),
         headers=wire.get("headers", {}),
     )
-    attach(job, _GatewayAttempt(gateway, exchange, flows, job))
+    attach(job, _GatewayAttempt(gateway, exchange, flows, StepRun(job.service, host)))
     return job
 
 
 class _GatewayAttempt:
-    def __init__(self, gateway: Gateway, exchange: Exchange, flows: GatewayFlows, job: IncomingJob) -> None:
+    def __init__(self, gateway: Gateway, exchange: Exchange, flows: GatewayFlows, run: StepRun) -> None:
         self.flows = flows
-        self.run = StepRun(job.service, self)
-        self._id = job.id
+        self.run = run
         self._gateway = gateway
         self._exchange = exchange
-        self._also_absent: str | None = None
 
     def cancellation(self) -> str | None:
         return self._exchange.error.code if self._exchange.error else None
@@ -386,23 +418,6 @@ class _GatewayAttempt:
     async def emit(self, content: Payload | None, step: StepUse | None) -> None:
         source = {"step": step.stored, "step_try": step.number} if step else {}
         await self._request("emit", {**source, **_wire.payload(content)})
-
-    async def find_step(self, name: str) -> Content | None:
-        absent, self._also_absent = self._also_absent, None
-        if absent and name == absent:
-            return None
-        found = await self._request("steps.find", {"name": name})
-        self._also_absent = found.get("also_absent")
-        return _wire.content(found["value"]) if "value" in found else None
-
-    async def store_step(self, name: str, value: Content) -> Content:
-        return _wire.content(await self._request("steps.store", {"name": name, **_wire.payload(value)}))
-
-    async def begin_sleep(self, name: str, duration: float) -> bool:
-        return bool((await self._request("sleep", {"name": name, "duration_ms": _wire.millis(duration)}))["asleep"])
-
-    async def asked_names(self) -> set[str]:
-        return await self.flows.asked_names(self._id)
 
     async def _request(self, method: str, params: Json) -> Json:
         return await attempt_request(self._gateway, self._exchange.id, method, params)

@@ -13,6 +13,13 @@ from ._platform import at_fork
 from ._wire import Json
 
 
+def running_loop() -> asyncio.AbstractEventLoop | None:
+    try:
+        return asyncio.get_running_loop()
+    except RuntimeError:
+        return None
+
+
 class Home:
     """The process and the event loop that read a gateway. A wait anywhere else would never end."""
 
@@ -24,7 +31,7 @@ class Home:
     def check(self) -> None:
         if self.forked:
             raise RuntimeError("this bus was connected before a fork: connect again in this process, or use unibus.sync.connect()")
-        running = asyncio._get_running_loop()
+        running = running_loop()
         # A program may make streams and services between two runs of its loop.
         if running is not self.loop and (running or self.loop.is_running() or self.loop.is_closed()):
             raise RuntimeError("this bus belongs to another event loop: connect on this loop, or use unibus.sync.connect()")
@@ -58,6 +65,8 @@ class Exchange:
         self.cancelled = False
         self.ended = False
         self.half_closed = False
+        self.is_stopping = False
+        """The worker has cancelled the handler of this call or job."""
         self.items: deque[Json] = deque()
         self.result: Json | None = None
         self.error: UnibusError | None = None

@@ -50,6 +50,26 @@ def chosen_error(error: BaseException) -> CallError | None:
     return None
 
 
+def members_of(error: BaseException) -> list[BaseException]:
+    """Returns the errors in a group, or else the error itself."""
+    if sys.version_info >= (3, 11) and isinstance(error, BaseExceptionGroup):  # noqa: F821
+        return [member for each in error.exceptions for member in members_of(each)]
+    return [error]
+
+
+def causes_of(error: BaseException) -> list[BaseException]:
+    """Returns an error with all that have led to it. A step that fails during an `except` has not failed because of that."""
+    found = {id(error): error}
+    left = [error]
+    while left:
+        last = left.pop()
+        for each in (*members_of(last), last.__cause__):
+            if each is not None and id(each) not in found:
+                found[id(each)] = each
+                left.append(each)
+    return list(found.values())
+
+
 @contextlib.contextmanager
 def checking_arguments() -> Iterator[None]:
     """Marks the errors with which a method of a job refuses its arguments. They keep their classes, which programs may catch."""

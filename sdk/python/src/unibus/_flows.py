@@ -3,23 +3,23 @@
 from __future__ import annotations
 
 import asyncio
-import re
-from collections.abc import Callable
+import contextlib
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Protocol
 
 from . import _wire
 from ._contents import Downloads, job_body
-from ._errors import CallError, JobSleep, PermanentError, UnibusError, error_of
+from ._errors import CallError, JobSleep, PermanentError, error_of
 from ._files import Copies
 from ._gateway import Gateway
 from ._hooks import Scope
 from ._jobs import batches
+from ._uses import Ended
 from ._values import ChildJob, JobAnswer, JobRequest, JobResult, JobSignal
 from ._wire import Json
 
 _DOWNLOADS_AT_ONCE = 4
-_QUESTION_STEP = re.compile(r"(?s)(.*) ↻[0-9a-f]{32}")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -34,24 +34,32 @@ class AskedQuestion:
 
 
 class Flows(Protocol):
-    """The queue, or a fake of it. Its coroutines run on the event loop, take names as they are stored, and may raise `JobSleep`."""
+    """The queue, or a fake of it. Its coroutines are looks: they take names as they are stored, and return nothing while pending."""
 
     def submitting(self, options: list[Json], /) -> Scope:
         """Enters the hook, which may add headers to the options of the children."""
 
-    async def spawn(self, children: dict[str, JobRequest], options: list[Json]) -> list[ChildJob]: ...
+    async def sleep(self, name: str, duration: float) -> Ended[None] | None: ...
 
-    async def join(self, name: str, children: list[str], timeout_ms: int | None) -> list[JobResult | CallError]: ...
+    async def spawn(self, name: str, children: dict[str, JobRequest], options: list[Json]) -> Ended[list[ChildJob]] | None: ...
 
-    async def signal(self, name: str, signal: str, allow: list[str] | None, timeout_ms: int | None) -> JobSignal | None: ...
+    async def join(self, name: str, children: list[str], timeout_ms: int | None) -> Ended[list[JobResult | CallError]] | None: ...
 
-    async def ask(self, name: str, question: AskedQuestion) -> JobAnswer | None: ...
+    async def signal(self, name: str, signal: str, allow: list[str] | None, timeout_ms: int | None) -> Ended[JobSignal | None] | None: ...
+
+    async def ask(self, name: str, question: AskedQuestion, in_turn: bool) -> Ended[JobAnswer | None] | None: ...
 
 
 async def attempt_request(gateway: Gateway, stream: int | str, method: str, params: Json) -> Json:
     """Sends a request of a running job."""
-    try:
+    with own_errors():
         return await gateway.request(method, {"stream": stream, **params})
+
+
+@contextlib.contextmanager
+def own_errors() -> Iterator[None]:
+    try:
+        yield
     except CallError as error:
         error._received = False  # it concerns this job, so the submitter may learn its code
         raise
@@ -63,47 +71,52 @@ class GatewayFlows:
     stream: int | str
     downloads: Downloads
     submitting: Callable[[list[Json]], Scope]
+    has_pending_waits: bool
 
-    async def spawn(self, children: dict[str, JobRequest], options: list[Json]) -> list[ChildJob]:
+    async def sleep(self, name: str, duration: float) -> Ended[None] | None:
+        ended = await self._look("sleep", {"name": name, "duration_ms": _wire.millis(duration)})
+        return Ended(None, ended.time_ms) if ended else None
+
+    async def spawn(self, name: str, children: dict[str, JobRequest], options: list[Json]) -> Ended[list[ChildJob]] | None:
         link = self.downloads.link
         spawned: list[ChildJob] = []
         with Copies(link) as copies:
             encoded = [
-                {"name": name, **own, **await job_body(link, copies, _wire.either(child.content, child.json))}
-                for (name, child), own in zip(children.items(), options, strict=True)
+                {"name": child_name, **own, **await job_body(link, copies, _wire.either(child.content, child.json))}
+                for (child_name, child), own in zip(children.items(), options, strict=True)
             ]
             for batch in batches(encoded):
-                spawned += map(_wire.child, (await self._request("children.spawn", {"children": batch}))["children"])
-        return spawned
+                ended = await self._look("children.spawn", {"children": batch}, name=name)
+                if ended is None:
+                    return None
+                spawned += map(_wire.child, ended.value["children"])
+        return Ended(spawned)
 
-    async def join(self, name: str, children: list[str], timeout_ms: int | None) -> list[JobResult | CallError]:
+    async def join(self, name: str, children: list[str], timeout_ms: int | None) -> Ended[list[JobResult | CallError]] | None:
         outcomes: list[Json] = []
+        time_ms = 0
         while len(outcomes) < len(children):
             params = {"name": name, "children": children, "timeout_ms": timeout_ms, "offset": len(outcomes)}
-            outcomes += (await self._request("children.join", params))["outcomes"]
+            if (ended := await self._look("children.join", params)) is None:
+                return None
+            outcomes += ended.value["outcomes"]
+            time_ms = ended.time_ms
         turns = asyncio.Semaphore(_DOWNLOADS_AT_ONCE)
         loads = [asyncio.ensure_future(self._load(outcome, turns)) for outcome in outcomes]
         try:
-            return await asyncio.gather(*loads)
+            return Ended(await asyncio.gather(*loads), time_ms)
         finally:
             for load in loads:
                 load.cancel()
 
-    async def signal(self, name: str, signal: str, allow: list[str] | None, timeout_ms: int | None) -> JobSignal | None:
-        answer = await self._request("signals.wait", {"name": name, "signal": signal, "allow": allow, "timeout_ms": timeout_ms})
-        return _wire.signal(answer["signal"]) if "signal" in answer else None
+    async def signal(self, name: str, signal: str, allow: list[str] | None, timeout_ms: int | None) -> Ended[JobSignal | None] | None:
+        ended = await self._look("signals.wait", {"name": name, "signal": signal, "allow": allow, "timeout_ms": timeout_ms})
+        return Ended(_wire.signal(ended.value["signal"]) if "signal" in ended.value else None, ended.time_ms) if ended else None
 
-    async def ask(self, name: str, question: AskedQuestion) -> JobAnswer | None:
+    async def ask(self, name: str, question: AskedQuestion, in_turn: bool) -> Ended[JobAnswer | None] | None:
         params = {"name": name, "text": question.text, "choices": question.choices, "allow": question.allow or None}
-        reply = await self._request("questions.ask", {**params, "timeout_ms": _wire.millis(question.timeout)})
-        return _wire.answer(reply["answer"]) if "answer" in reply else None
-
-    async def asked_names(self, job: str) -> set[str]:
-        try:
-            steps = (await self.downloads.request("jobs.get", {"id": job})).get("steps", [])
-        except UnibusError:  # only the order of the turns depends on it
-            return set()
-        return {match[1] for step in steps if (match := _QUESTION_STEP.fullmatch(step))}
+        ended = await self._look("questions.ask", {**params, "timeout_ms": _wire.millis(question.timeout)}, in_turn=in_turn)
+        return Ended(_wire.answer(ended.value["answer"]) if "answer" in ended.value else None, ended.time_ms) if ended else None
 
     async def _load(self, outcome: Json, turns: asyncio.Semaphore) -> JobResult | CallError:
         if "error" in outcome:
@@ -112,8 +125,12 @@ class GatewayFlows:
         async with turns:
             return await self.downloads.load(outcome["result"], _wire.job_result)
 
-    async def _request(self, method: str, params: Json) -> Json:
+    async def _look(self, method: str, params: Json, **if_pending: object) -> Ended[Json] | None:
+        if self.has_pending_waits:
+            params = {**params, **if_pending, "pending": True}
         answer = await attempt_request(self.gateway, self.stream, method, params)
-        if answer["asleep"]:
+        if answer.get("pending"):
+            return None
+        if answer.get("asleep"):
             raise JobSleep
-        return answer
+        return Ended(answer, answer.get("ended_ms", 0))

@@ -31,7 +31,7 @@ _CANCEL_SECONDS = 5.0
 _LISTENERS = frozenset({"subscribe", "presence", "events", "serve", "work", "values.watch"})
 _STREAMS = (_LISTENERS - {"values.watch"}) | {"history", "call", "files.read"}  # the gateway counts watches and output apart
 _PARTS = frozenset({"send", "finish", "progress", "steps.find", "steps.store", "sleep", "reply", "files.get"})
-_PARTS |= {"files.read", "emit", "children.spawn", "children.join", "signals.wait", "questions.ask"}
+_PARTS |= {"files.read", "emit", "children.spawn", "children.join", "signals.wait", "questions.ask", "runs.past", "runs.save", "runs.park"}
 # Results and acknowledgements go out at once, since the next handler may hold the loop for long.
 _BATCHED = frozenset({"request", "publish", "jobs.submit", "jobs.wait"})
 
@@ -204,6 +204,10 @@ class Gateway:
         if self._takes_starts:
             self.transport.write(_wire.line({"method": "started", "params": {"stream": job.id}}))
 
+    def note_events(self, job: Exchange, events: list[Json]) -> None:
+        if self._incoming.get(job.id) is job and not job.error:
+            self.transport.write_soon(_wire.line({"method": "runs.note", "params": {"stream": job.id, "events": events}}))
+
     def cancel(self, exchange: Exchange) -> None:
         if exchange.cancelled:
             return
@@ -235,7 +239,7 @@ class Gateway:
 
     def _is_uncounted(self, exchange: Exchange) -> bool:
         """Returns whether a request waits for no other. `ResultWaits` and `Transfers` keep to limits of their own."""
-        return exchange.method in ("hello", "stage") or (exchange.method == "jobs.wait" and "waiting_results" in self._limits)
+        return exchange.method in ("hello", "stage", "runs.watch") or (exchange.method == "jobs.wait" and "waiting_results" in self._limits)
 
     def _queue_of(self, exchange: Exchange) -> deque[Exchange]:
         return self._parts if exchange.method in _PARTS else self._calls if exchange.method == "call" else self._requests

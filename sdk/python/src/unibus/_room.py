@@ -9,7 +9,7 @@ from datetime import datetime
 from typing import Literal, TypeVar
 
 from . import _wire
-from ._attempts import ValueJobHandler, incoming_job, run_handler
+from ._attempts import ValueJobHandler, incoming_job, open_host, run_handler
 from ._connection import Connection, Link, require
 from ._contents import Downloads, job_body
 from ._exchange import Exchange
@@ -388,8 +388,9 @@ class Room:
 
         async def handle(gateway: Gateway, exchange: Exchange, item: Json) -> Json:
             downloads = self._downloads_of(gateway)
-            flows = GatewayFlows(gateway, exchange.id, downloads, self._submitting)
-            job = await downloads.load(item, lambda wire: incoming_job(gateway, exchange, flows, wire))
+            flows = GatewayFlows(gateway, exchange.id, downloads, self._submitting, "stored_steps" in item)
+            host = await open_host(gateway, exchange, item)
+            job = await downloads.load(item, lambda wire: incoming_job(gateway, exchange, host, flows, wire))
             async with turn:  # the last handler may have held the loop for so long that this job was handed back
                 for _ in range(_TURNS_TO_READ):
                     await asyncio.sleep(0)

@@ -117,6 +117,11 @@ def _handler_error(error: CallError) -> Json:
     return {**fields, "retry_after_ms": _wire.millis(max(error.delay, 0))} if isinstance(error, RetryAfterError) else fields
 
 
+def _stop(handler: asyncio.Task[None], incoming: Exchange) -> None:
+    incoming.is_stopping = True
+    handler.cancel()
+
+
 class Service:
     """An offer that lasts until it or its bus is closed. ``await`` and ``async with`` wait until it is in effect.
 
@@ -170,7 +175,7 @@ class Service:
                 await asyncio.wait(running, timeout=grace)
         finally:
             for task in self._tasks.keys() - spared:
-                task.cancel()
+                _stop(task, self._tasks[task])
         if running := self._tasks.keys() - spared:
             await asyncio.wait(running, timeout=GRACE_SECONDS)
         for task in self._tasks.keys() - spared:  # such as a thread that is stuck in I/O
@@ -179,7 +184,7 @@ class Service:
     def _on_item(self, item: Json) -> None:
         incoming = self._gateway.adopt(item["stream"])
         task = self._context.run(handler_task, self._serve(incoming, item), name=f"unibus {self.name} {incoming.id}")
-        incoming.on_error = lambda _: task.cancel()
+        incoming.on_error = lambda _: _stop(task, incoming)
         self._tasks[task] = incoming
         task.add_done_callback(lambda _: self._on_done(task, incoming))
 

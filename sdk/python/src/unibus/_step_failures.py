@@ -35,7 +35,7 @@ class StepFailures:
     """
 
     def __init__(self, service: str) -> None:
-        self.fatal: PermanentError | None = None
+        self.fatal: Exception | None = None
         """Fails the whole run, whoever catches it."""
         self.has_handler = False
         """Is false while a test calls the steps of a fake directly, so that there is no run to fail."""

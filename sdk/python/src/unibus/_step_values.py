@@ -2,92 +2,155 @@
 
 from __future__ import annotations
 
+import asyncio
 import contextlib
 import inspect
 import json
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
-from typing import Protocol
+from typing import Protocol, TypeVar
 
 from . import _typed
 from ._contents import RECORD_BYTES
 from ._errors import CallError, PermanentError, RetryAfterError
 from ._failures import chosen_error
-from ._step_failures import REFUSALS, failure_text, kept_error
-from ._steps import Steps, stored_name
+from ._step_failures import REFUSALS, StepFailures, failure_text, kept_error
+from ._uses import Ended, StepUse, UseKind, stored_name
 from ._values import Content, json_content
 
 _JSON = "application/json"
 _TEXT = "text/plain"
 
+_T = TypeVar("_T")
 
-class StepAttempt(Protocol):
+StepBody = Callable[[StepUse], Awaitable[object]]
+"""Finds or makes the value of a step. It returns a kept failure, since that counts as a use."""
+
+
+@dataclass(frozen=True)
+class StepOptions:
+    keep_failure: bool
+    timeout: float | None
+
+
+class Steps(Protocol):
+    """A run, as the event loop or a thread uses it."""
+
+    failures: StepFailures
+
     @property
-    def run(self) -> Steps: ...
+    def asleep(self) -> bool: ...
+
+    @property
+    def asks_in_turn(self) -> bool:
+        """Is true until a question and a wait of another kind have been open together."""
+
+    def emitting_step(self) -> StepUse | None:
+        """Returns the innermost running step of the caller."""
+
+    def log_late(self, name: str) -> None:
+        """Reports a use that begins after the parking, unless that has caused it."""
+
+    async def step(self, name: str, body: StepBody, options: StepOptions) -> object: ...
+
+    async def wait(self, name: str, kind: UseKind, look: Callable[[str], Awaitable[Ended[_T] | None]]) -> _T:
+        """Returns the value of a wait or a spawn. Its looks run on the event loop, and get the stored name."""
+
+    async def withdraw(self, name: str) -> bool: ...
+
+    async def call_within(self, step: StepUse, work: Callable[[], object], seconds: float) -> Ended[object] | None:
+        """Calls the work of a step. If the time passes first, it seals the step and returns nothing."""
 
     async def find_step(self, name: str) -> Content | None: ...
 
     async def store_step(self, name: str, value: Content) -> Content: ...
 
+    async def end_work(self, step: StepUse) -> str:
+        """Cancels the waits that are still open inside a step, and returns the note of the names that it has used."""
+
+    async def skip_inner(self, step: StepUse, note: str) -> None: ...
+
+
+async def call_work(work: Callable[[], object]) -> object:
+    value = work()
+    return await value if inspect.isawaitable(value) else value
+
 
 @dataclass
 class StepWork:
-    running: Callable[[], StepAttempt]
+    running: Callable[[], Steps]
     """Raises once the attempt has ended."""
     name: str
     work: Callable[[], object]
     type: object
-    keep_failure: bool
+    options: StepOptions
 
-    async def outcome(self, key: str) -> object:
+    async def outcome(self, step: StepUse) -> object:
         """Returns the value or the kept failure."""
-        failures = self.running().run.failures
-        await failures.store(self.running().store_step)
-        if (stored := await self._replay(key)) is not None:
+        run = self.running()
+        await run.failures.store(run.store_step)
+        if (stored := await self._replay(step, step.stored)) is not None:
             return self._read(stored)
-        if (failure := await self._replay(stored_name(key, "failed"))) is not None:
+        if (failure := await self._replay(step, stored_name(step.stored, "failed"))) is not None:
             return kept_error(failure.text)
+        return await self._do(run, step)
+
+    async def _do(self, run: Steps, step: StepUse) -> object:
+        failures, timeout = run.failures, self.options.timeout
         try:
-            value = self.work()
-            if inspect.isawaitable(value):
-                value = await value
+            done = Ended(await call_work(self.work)) if timeout is None else await run.call_within(step, self.work, timeout)
         except Exception as error:
-            if not self.keep_failure or failures.fatal or isinstance(chosen_error(error), RetryAfterError):
+            if not self.options.keep_failure or failures.fatal or isinstance(chosen_error(error), RetryAfterError):
                 raise
-            kept = await self._keep(key, error)
-            await failures.store(self.running().store_step)
-            return kept
+            self._check_wanted(step)
+            return await self._store_failure(step, error)
+        if done is None:
+            return await self._store_failure(step, PermanentError("step-timeout", f"the step {self.name!r} took more than {timeout:g} s"))
+        self._check_wanted(step)
         try:
-            stored = await self._store(key, value)
+            stored = await self._store(step, done.value)
         except CallError as error:
             if error.code not in REFUSALS or failures.fatal or not failures.has_handler:
                 raise
-            failures.warn(key, error)
-            return await self._keep(key, error)
+            failures.warn(step.stored, error)
+            return await self._keep(step, error)
         return self._read(stored)
 
-    async def _replay(self, key: str) -> Content | None:
+    def _check_wanted(self, step: StepUse) -> None:
+        """Raises if the outcome of the work must not be stored."""
+        self.running()
+        if step.is_sealed or step.is_cut_off:
+            raise asyncio.CancelledError
+
+    async def _replay(self, step: StepUse, key: str) -> Content | None:
         stored = await self.running().find_step(key)
         if stored is not None and (note := await self.running().find_step(stored_name(key, 0))) is not None:
-            await self.running().run.skip_inner(self.name, note.text)
+            await self.running().skip_inner(step, note.text)
         return stored
 
     def _read(self, content: Content) -> object:
         value = decode_step(content)
         return value if self.type is None else _typed.convert(value, self.type, f"the value of the step {self.name!r}")
 
-    async def _store(self, key: str, value: object) -> Content:
-        run = self.running().run
+    async def _store(self, step: StepUse, value: object) -> Content:
+        run, key = self.running(), step.stored
+        step.is_storing = True
         encoded = encode_step(self.name, value)
         if self.type is not None:  # a stored value that does not fit would also fail each retry
             _typed.require_same(value, self._read(encoded), self.type, f"the value of the step {self.name!r}")
-        if counts := await run.inner_counts(self.name):
+        if counts := await run.end_work(step):
             await self.running().store_step(stored_name(key, 0), encode_step(self.name, counts))
         return await self.running().store_step(key, encoded)
 
-    async def _keep(self, key: str, error: Exception) -> PermanentError:
-        run, name, text = self.running().run, stored_name(key, "failed"), failure_text(error)
-        counts = await run.inner_counts(self.name)
+    async def _store_failure(self, step: StepUse, error: Exception) -> PermanentError:
+        step.is_storing = True
+        kept, run = await self._keep(step, error), self.running()
+        await run.failures.store(run.store_step)
+        return kept
+
+    async def _keep(self, step: StepUse, error: Exception) -> PermanentError:
+        run, name, text = self.running(), stored_name(step.stored, "failed"), failure_text(error)
+        counts = await run.end_work(step)
         run.failures.unstored.update({stored_name(name, 0): counts, name: text} if counts else {name: text})
         return kept_error(text)
 

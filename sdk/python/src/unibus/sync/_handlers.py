@@ -7,7 +7,6 @@ import builtins
 import concurrent.futures
 import contextlib
 import contextvars
-import functools
 import inspect
 import logging
 import threading
@@ -16,13 +15,14 @@ from typing import Any, Literal, TypeVar, overload
 
 from .. import _attempts, _services, _typed, _wire
 from .._chunks import Chunks
-from .._errors import CallError, PermanentError, UnibusError
+from .._errors import CallError, UnibusError
 from .._exchange import Home
 from .._hooks import NO_SCOPE, Scope, ScopedHandler
-from .._step_failures import StepFailures
-from .._steps import StepBody, StepRun, StepUse, UseKind, stored_name
+from .._steps import StepRun
+from .._uses import StepUse
 from .._values import ChildJob, Content, Instance, JobAnswer, JobPayload, JobResult, JobSignal, Payload
-from ._twins import _LoopBound, _Twinned, blocking, run_here
+from ._steps import BlockingSteps
+from ._twins import _HandlerBound, _Twinned, blocking, run_here
 from ._waits import Cancellation, CancelledError, this_thread
 
 _log = logging.getLogger("unibus")
@@ -41,17 +41,6 @@ class _Cancellable:
     def wait_cancelled(self, timeout: float | None = None) -> bool:
         """Waits at most `timeout` seconds for a cancellation, and returns `cancelled`. Use it in place of ``time.sleep``."""
         return self._cancellation.notice(timeout)
-
-
-class _HandlerBound(_LoopBound[_T]):
-    """Raises `CancelledError` at each use after its handler's cancellation, on any thread."""
-
-    def __init__(self, twin: _T, cancellation: Cancellation, home: Home | None = None) -> None:
-        super().__init__(twin, home or Home())
-        self._cancellation = cancellation
-
-    def _interruption(self) -> Cancellation:
-        return self._cancellation
 
 
 class IncomingCall(_HandlerBound[_services.IncomingCall], _Cancellable):
@@ -84,86 +73,11 @@ class IncomingCall(_HandlerBound[_services.IncomingCall], _Cancellable):
     finish = blocking(_services.IncomingCall.finish)
 
 
-@functools.lru_cache(1000)
-def _warn_of_other_thread(service: str) -> None:
-    _log.warning(
-        "the handler of %r runs a step on another thread during one of its own: if it is a part of that step, call it through "
-        "contextvars.copy_context().run or use its name only once in the job, or a replay will skip a later use",
-        service,
-    )
-
-
-class _BlockingSteps(_HandlerBound[StepRun]):
-    def __init__(self, twin: StepRun, cancellation: Cancellation, find: Callable[[str], Awaitable[Content | None]]) -> None:
-        super().__init__(twin, cancellation)
-        self._find = find
-        self._own: list[StepUse] = []
-        """The running steps of the handler's own thread, the innermost last."""
-
-    @property
-    def asleep(self) -> bool:
-        return self._twin.asleep
-
-    @property
-    def failures(self) -> StepFailures:
-        return self._twin.failures
-
-    def emitting_step(self) -> StepUse | None:
-        """A thread outside all steps, such as that of a callback for tokens, emits for the step of the handler's thread."""
-        return self._twin.emitting_step() or next(iter(self._own[-1:]), None)
-
-    def _run(self, work: Callable[[], Awaitable[_T]]) -> _T:
-        if this_thread.handler is not self._cancellation:
-            self._twin.uses_threads = True
-        return super()._run(work)
-
-    async def step(self, name: str, body: StepBody) -> object:
-        use = self._run(lambda: self._twin.begin(name))
-        succeeded, is_own = False, this_thread.handler is self._cancellation
-        try:
-            if is_own:
-                self._own.append(use)
-            elif not use.outer and (during := list(self._own)):
-                await self._check_other_thread(use, during)
-            with use.enclosing():
-                value = await body(use.stored)
-            succeeded = True
-            return value
-        finally:
-            if is_own:
-                self._own.remove(use)
-            with contextlib.suppress(RuntimeError):  # the loop is closed
-                self._home.loop.call_soon_threadsafe(self._twin.end, use, succeeded)
-
-    async def _check_other_thread(self, use: StepUse, during: list[StepUse]) -> None:
-        """Warns of a step that may be inside those of the handler. During a repeated one, its stored value may be of an earlier use."""
-        _warn_of_other_thread(self._twin.service)
-        repeated = next((step for step in reversed(during) if step.stored != stored_name(step.name, 1)), None)
-        if repeated and await self._find(repeated.stored) is None and await self._find(use.stored) is not None:
-            raise PermanentError(
-                "step-overlap",
-                f"the step {use.name!r} runs on another thread during the repeated step {repeated.name!r}, "
-                "so its stored value may be that of an earlier use: give each use of both its own name",
-            )
-
-    async def sleep(self, name: str, duration: float) -> None:
-        self._run(lambda: self._twin.sleep(name, duration))
-
-    async def pause(self, name: str, kind: UseKind, action: Callable[[str], Awaitable[_T]]) -> _T:
-        return self._run(lambda: self._twin.pause(name, kind, action))
-
-    async def inner_counts(self, name: str) -> str:
-        return self._run(lambda: self._twin.inner_counts(name))
-
-    async def skip_inner(self, name: str, note: str) -> None:
-        self._run(lambda: self._twin.skip_inner(name, note))
-
-
 class _BlockingAttempt(_HandlerBound[_attempts.Attempt]):
     def __init__(self, twin: _attempts.Attempt, cancellation: Cancellation) -> None:
         super().__init__(twin, cancellation)
         assert isinstance(twin.run, StepRun)
-        self.run = _BlockingSteps(twin.run, cancellation, self.find_step)
+        self.run = BlockingSteps(twin.run, cancellation)
         self.flows = twin.flows
 
     def cancellation(self) -> str | None:
@@ -179,12 +93,6 @@ class _BlockingAttempt(_HandlerBound[_attempts.Attempt]):
 
     async def emit(self, content: Payload | None, step: StepUse | None) -> None:
         self._run(lambda: self._twin.emit(content, step))
-
-    async def find_step(self, name: str) -> Content | None:
-        return self._run(lambda: self._twin.find_step(name))
-
-    async def store_step(self, name: str, value: Content) -> Content:
-        return self._run(lambda: self._twin.store_step(name, value))
 
 
 class _BlockingChunks(_HandlerBound[Chunks]):
@@ -217,6 +125,7 @@ class IncomingJob(_attempts._JobFields, _Twinned[_attempts.IncomingJob], _Cancel
     emit = blocking(_attempts.IncomingJob.emit)
     spawn = blocking(_attempts.IncomingJob.spawn)
     spawn_all = blocking(_attempts.IncomingJob.spawn_all)
+    withdraw = blocking(_attempts.IncomingJob.withdraw)
 
     @overload
     def join(
@@ -265,17 +174,26 @@ class IncomingJob(_attempts._JobFields, _Twinned[_attempts.IncomingJob], _Cancel
         return run_here(self._twin.ask(name, text, choices=choices, allow=allow, timeout=timeout))
 
     @overload
-    def step(self, name: str, work: Callable[[], _T], *, keep_failure: bool = False) -> _T: ...
+    def step(self, name: str, work: Callable[[], _T], *, keep_failure: bool = False, timeout: float | None = None) -> _T: ...
 
     @overload
-    def step(self, name: str, work: Callable[[], object], *, type: builtins.type[_T], keep_failure: bool = False) -> _T: ...
+    def step(
+        self, name: str, work: Callable[[], object], *, type: builtins.type[_T], keep_failure: bool = False, timeout: float | None = None
+    ) -> _T: ...
 
     @overload
-    def step(self, name: str, work: Callable[[], object], *, type: object, keep_failure: bool = False) -> Any: ...
+    def step(
+        self, name: str, work: Callable[[], object], *, type: object, keep_failure: bool = False, timeout: float | None = None
+    ) -> Any: ...
 
-    def step(self, name: str, work: Callable[[], _T], *, type: object = None, keep_failure: bool = False) -> _T:
-        """Runs a step like `unibus.IncomingJob.step`, and calls `work` on this thread."""
-        value: _T = run_here(self._twin.step(name, work, type=type, keep_failure=keep_failure))
+    def step(
+        self, name: str, work: Callable[[], _T], *, type: object = None, keep_failure: bool = False, timeout: float | None = None
+    ) -> _T:
+        """Runs a step like `unibus.IncomingJob.step`, and calls `work` on this thread.
+
+        With a `timeout`, `work` runs on a daemon thread. Nothing can stop that thread, but after that time it can begin no step.
+        """
+        value: _T = run_here(self._twin.step(name, work, type=type, keep_failure=keep_failure, timeout=timeout))
         return value
 
 

@@ -57,6 +57,17 @@ class _LoopBound(_Twinned[_A]):
             wait_on(self._home.loop, work)
 
 
+class _HandlerBound(_LoopBound[_A]):
+    """Raises `CancelledError` at each use after its handler's cancellation, on any thread."""
+
+    def __init__(self, twin: _A, cancellation: Cancellation, home: Home | None = None) -> None:
+        super().__init__(twin, home or Home())
+        self._cancellation = cancellation
+
+    def _interruption(self) -> Cancellation:
+        return self._cancellation
+
+
 def blocking(method: Callable[Concatenate[_A, _P], Coroutine[Any, Any, _R]]) -> Callable[Concatenate[_Twinned[Any], _P], _R]:
     @functools.wraps(method)
     def derived(self: _Twinned[Any], /, *args: _P.args, **kwargs: _P.kwargs) -> _R:

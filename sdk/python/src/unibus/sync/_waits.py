@@ -10,6 +10,8 @@ import threading
 from collections.abc import Awaitable, Callable, Iterator
 from typing import Any, TypeVar
 
+from .._exchange import running_loop
+
 _T = TypeVar("_T")
 
 _LOOK_SECONDS = 1.0  # a signal that has reached another thread does not end a wait
@@ -78,7 +80,7 @@ this_thread = _ThisThread()
 
 def wait_on(loop: asyncio.AbstractEventLoop, work: Callable[[], Awaitable[_T]], cancellation: Cancellation | None = None) -> _T:
     """Runs `work` in a task with a copy of this thread's context. Whatever interrupts the wait, such as Ctrl-C, cancels the task."""
-    if asyncio._get_running_loop() is loop:
+    if running_loop() is loop:
         raise RuntimeError("this would block the thread that serves the bus, as in a hook or a log handler: use another thread")
     # Unlike a future, this queue has no lock that a signal's handler could find taken.
     outcome: queue.SimpleQueue[asyncio.Task[_T] | None] = queue.SimpleQueue()
@@ -89,7 +91,7 @@ def wait_on(loop: asyncio.AbstractEventLoop, work: Callable[[], Awaitable[_T]], 
 
     def begin() -> None:
         nonlocal task
-        task = loop.create_task(run())
+        task = loop.create_task(run(), name="unibus blocking call")
         task.add_done_callback(outcome.put)
 
     try:

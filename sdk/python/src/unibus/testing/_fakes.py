@@ -12,17 +12,23 @@ from types import MappingProxyType
 from .. import _wire, in_thread
 from .._attempts import IncomingJob, ValueJobHandler, attach, run_handler
 from .._errors import CallError, PermanentError, UnibusError
+from .._exchange import running_loop
 from .._failures import chosen_error, handler_task
 from .._flows import AskedQuestion
+from .._run_past import RunEvent
 from .._services import IncomingCall, ValueCallHandler, answer
-from .._step_values import decode_step, encode_step
-from .._steps import StepRun, StepUse
+from .._side_tasks import BranchPause, current_run
+from .._step_values import decode_step
+from .._steps import StepRun
+from .._uses import StepUse
 from .._values import ABSENT, Content, Instance, JobAnswer, JobPayload, JobRequest, JobSignal, Payload
 from ..sync import _handlers
 from ._contents import ENDPOINT, content_of, make_file_if_large, small_content
 from ._flows import FakeFlows
+from ._host import FakeHost
+from ._steps import FakeSteps
 
-_MAX_STEPS = 1000
+_BRANCH_SECONDS = 1.0
 
 
 class FakeCall(IncomingCall):
@@ -66,23 +72,26 @@ class FakeCall(IncomingCall):
 
 
 class _FakeAttempt:
-    """Keeps in memory what a queue would store, within the same limits."""
-
     def __init__(self, steps: Mapping[str, object], submitter: str, children: Mapping[str, object]) -> None:
-        self.flows = FakeFlows(submitter, children, self._count_as_step)
+        self.flows = FakeFlows(submitter, children, FakeSteps(steps))
+        self.events: list[RunEvent] = []
         self.has_failed = False
-        self._waits: set[str] = set()
-        self.run = self.new_run()
         self.code: str | None = None
         self.task: asyncio.Task[JobPayload | None] | None = None
-        self.steps = {name: encode_step(name, value) for name, value in steps.items()}
-        self.sleeps: dict[str, float] = {}
         self.reports: list[str] = []
         self.emitted: list[Content] = []
         self.reply: Payload = ""
+        self._pause = BranchPause(_BRANCH_SECONDS)
+        self.begin_run([])
 
-    def new_run(self) -> StepRun:
-        return StepRun("test", self, advises=False)
+    @property
+    def run(self) -> StepRun:
+        """All runs share one job, so a task that has outlived its run must not get into the next."""
+        own = current_run.get(None)
+        return own if isinstance(own, StepRun) and isinstance(own.host, FakeHost) and own.host.flows is self.flows else self._latest
+
+    def begin_run(self, events: list[RunEvent]) -> None:
+        self._latest = StepRun("test", FakeHost(self.flows, events, self._pause, self.cancellation), advises=False)
 
     def cancellation(self) -> str | None:
         return self.code
@@ -99,37 +108,6 @@ class _FakeAttempt:
     async def emit(self, content: Payload | None, step: StepUse | None) -> None:
         self.emitted.append(small_content("a part of output", content))
 
-    async def find_step(self, name: str) -> Content | None:
-        if not 1 <= len(name) <= 256:
-            raise UnibusError("invalid-params", "the name of a step has 1 to 256 characters")
-        return self.steps.get(name)
-
-    async def store_step(self, name: str, value: Content) -> Content:
-        self._require_free_step()
-        return self.steps.setdefault(name, value)
-
-    async def begin_sleep(self, name: str, duration: float) -> bool:
-        _wire.millis(duration)  # refuses what is no duration
-        if name in self.sleeps:
-            return False
-        if await self.find_step(name):
-            raise UnibusError("invalid-params", "a step of this job has the name of this sleep: give each a name of its own")
-        await self.store_step(name, Content(b""))
-        self.sleeps[name] = duration
-        return True
-
-    async def asked_names(self) -> set[str]:
-        return set(self.flows.questions.current)
-
-    def _count_as_step(self, wait: str) -> None:
-        if wait not in self._waits:
-            self._require_free_step()
-        self._waits.add(wait)
-
-    def _require_free_step(self) -> None:
-        if len(self.steps) + len(self._waits) >= _MAX_STEPS:
-            raise CallError("too-many-steps", f"a job has at most {_MAX_STEPS} steps")
-
 
 class FakeJob(IncomingJob):
     """A job of the service ``test``, with a random `id` by default. `name` and `endpoint` are those of the submitter.
@@ -140,6 +118,9 @@ class FakeJob(IncomingJob):
     `children` says how each child ends, by its name or else by its service: with a result, with a `CallError`, or as a function of its
     `JobRequest` does. Any other child stays open. A wait for such a child, or for a signal or an answer that you have not given,
     times out at once. If it has no time-out, it raises `AssertionError`.
+
+    Several waits end in the order in which you have given their signals and answers. Joins follow, and then sleeps and time-outs by
+    their times. `AssertionError` comes only if none can end.
     """
 
     _attempt: _FakeAttempt
@@ -173,12 +154,13 @@ class FakeJob(IncomingJob):
     @property
     def steps(self) -> dict[str, object]:
         """The values of the stored steps, by name."""
-        return {name: decode_step(value) for name, value in self._attempt.steps.items() if name not in self._attempt.sleeps}
+        flows = self._attempt.flows
+        return {name: decode_step(value) for name, value in flows.steps.values.items() if name not in flows.sleeps}
 
     @property
     def sleeps(self) -> dict[str, float]:
         """The seconds of each sleep so far, by name."""
-        return dict(self._attempt.sleeps)
+        return dict(self._attempt.flows.sleeps)
 
     @property
     def reports(self) -> list[str]:
@@ -205,6 +187,7 @@ class FakeJob(IncomingJob):
         given = JobAnswer(
             text=text.strip(), comment=(comment or "").strip() or None, sender=self.submitter, sender_name=self.submitter_name
         )
+        self._attempt.flows.clock.give(given)
         self._attempt.flows.questions.prepared[name].append(given)
 
     def signal(
@@ -215,6 +198,7 @@ class FakeJob(IncomingJob):
         if sender is None:
             sender, sender_name = self.submitter, sender_name or self.submitter_name
         signal = JobSignal(body.data, body.type, name=name, sender=sender, sender_name=sender_name)
+        self._attempt.flows.clock.give(signal)
         return self._attempt.flows.signals.setdefault((name, sender), signal) is signal
 
     def cancel(self, code: str = "cancelled") -> None:
@@ -223,7 +207,7 @@ class FakeJob(IncomingJob):
         task = self._attempt.task
         if task is None or task.done():
             return
-        if task.get_loop() is asyncio._get_running_loop():
+        if task.get_loop() is running_loop():
             task.cancel()
         else:
             task.get_loop().call_soon_threadsafe(task.cancel)
@@ -235,8 +219,9 @@ class FakeJob(IncomingJob):
             attempt.flows.keep_only_done()
             attempt.has_failed = False
         while not attempt.code:
-            attempt.run, attempt.reply = attempt.new_run(), ""
-            attempt.task = handler_task(run_handler(handler, self, input=input))
+            attempt.begin_run(attempt.events)
+            attempt.reply = ""
+            attempt.task = handler_task(run_handler(handler, self, input=input), name="unibus test")
             try:
                 result = await attempt.task
                 if not (attempt.run.asleep or attempt.code):
@@ -248,7 +233,7 @@ class FakeJob(IncomingJob):
                 attempt.has_failed = isinstance(chosen_error(error), PermanentError)
                 raise
             finally:
-                attempt.run = attempt.new_run()
+                attempt.begin_run([])  # serves the calls of the test itself
         code, attempt.code = attempt.code, None
         raise CallError(code, "the attempt was cancelled")
 

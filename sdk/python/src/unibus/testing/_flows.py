@@ -1,33 +1,38 @@
-"""The children and signals of a fake job."""
+"""The sleeps, children and signals of a fake job."""
 
 from __future__ import annotations
 
 import inspect
 import uuid
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 
 from .. import _wire
-from .._errors import CallError, JobSleep, PermanentError
+from .._errors import CallError, PermanentError, UnibusError
 from .._flows import AskedQuestion
 from .._hooks import NO_SCOPE, Scope
+from .._uses import Ended
 from .._values import ChildJob, Content, JobAnswer, JobRequest, JobResult, JobSignal
 from .._wire import Json
+from ._clock import FakeClock
 from ._contents import ENDPOINT, content_of, make_file_if_large
 from ._questions import FakeQuestions
+from ._steps import FakeSteps
 
 _MAX_CHILDREN = 1000
 
 
 class FakeFlows:
-    """Ends the handler once at each wait, so that a test sees what a replay repeats. A time-out passes at once."""
+    """Each wait is pending until the host has ended it on the clock."""
 
-    def __init__(self, submitter: str, answers: Mapping[str, object], count_as_step: Callable[[str], None]) -> None:
+    def __init__(self, submitter: str, answers: Mapping[str, object], steps: FakeSteps) -> None:
+        self.steps = steps
+        self.clock = FakeClock()
+        self.sleeps: dict[str, float] = {}
         self.spawned: dict[str, JobRequest] = {}
         self.signals: dict[tuple[str, str], JobSignal] = {}
-        self.questions = FakeQuestions(count_as_step)
+        self.questions = FakeQuestions(self.clock, steps.count)
         self._submitter = submitter
         self._answers = answers
-        self._count_as_step = count_as_step
         self._ids: dict[str, str] = {}
         self._ended: dict[str, Content | CallError] = {}
         self._joins: set[str] = set()
@@ -36,53 +41,70 @@ class FakeFlows:
     def submitting(self, options: list[Json]) -> Scope:
         return NO_SCOPE
 
-    async def spawn(self, children: dict[str, JobRequest], options: list[Json]) -> list[ChildJob]:
+    async def sleep(self, name: str, duration: float) -> Ended[None] | None:
+        if name not in self.sleeps:
+            if self.steps.find(name):
+                raise UnibusError("invalid-params", "a step of this job has the name of this sleep: give each a name of its own")
+            self.steps.store(name, Content(b""))
+            self.sleeps[name] = duration
+        ended = self.clock.look(name, _wire.millis(duration) or 0)
+        return Ended(None, ended) if ended else None
+
+    async def spawn(self, name: str, children: dict[str, JobRequest], options: list[Json]) -> Ended[list[ChildJob]]:
         if len(self.spawned | children) > _MAX_CHILDREN:
             raise PermanentError("too-many-children", f"a job has at most {_MAX_CHILDREN} children")
-        for name, request in children.items():
+        for child, request in children.items():
             if request.key is not None:
-                raise PermanentError("invalid-child", f"the child {name!r} has a key: leave it out, since its name makes it once")
-            if name not in self.spawned:
+                raise PermanentError("invalid-child", f"the child {child!r} has a key: leave it out, since its name makes it once")
+            if child not in self.spawned:
                 content_of(_wire.either(request.content, request.json))  # refuses what cannot be sent
-                await self._run_child(name, request)
-                self.spawned[name], self._ids[name] = request, uuid.uuid4().hex
-        return [ChildJob(name=name, id=self._ids[name]) for name in children]
+                await self._run_child(child, request)
+                self.spawned[child], self._ids[child] = request, uuid.uuid4().hex
+        return Ended([ChildJob(name=child, id=self._ids[child]) for child in children])
 
-    async def join(self, name: str, children: list[str], timeout_ms: int | None) -> list[JobResult | CallError]:
+    async def join(self, name: str, children: list[str], timeout_ms: int | None) -> Ended[list[JobResult | CallError]] | None:
         for child in children:
             if child not in self.spawned:
                 raise PermanentError("child-unknown", f"this job has spawned no child named {child!r}")
-            if child not in self._ended and timeout_ms is None:
-                raise AssertionError(f"the job would wait for ever for its child {child!r}: give its result to FakeJob(children=...)")
-        if name not in self._joins:
-            if timeout_ms is not None:
-                self._count_as_step(name)
-            self._joins.add(name)
-            raise JobSleep
-        return [self._outcome(child) for child in children]
+        if timeout_ms is not None:
+            self.steps.count(name)
+        self._joins.add(name)
+        late = next((child for child in children if child not in self._ended), None)
+        advice = f"its child {late!r}: give its result to FakeJob(children=...)"
+        ended = self.clock.look(name, timeout_ms, lambda: children if late is None else None, advice)
+        return Ended([self._outcome(child) for child in children], ended) if ended else None
 
-    async def signal(self, name: str, signal: str, allow: list[str] | None, timeout_ms: int | None) -> JobSignal | None:
-        if name in self._heard:
-            return self._heard[name]
-        found = next((each for each in self.signals.values() if each.name == signal and each.sender in (allow or [self._submitter])), None)
-        if found is None and timeout_ms is None:
-            raise AssertionError(f"the job would wait for ever for the signal {signal!r}: call FakeJob.signal with a sender that it hears")
-        if found and found in self._heard.values():
-            raise PermanentError("signal-name-reused", f"an earlier wait has got the signal {signal!r}: give each wait its own name")
-        if found is None:
-            self._count_as_step(f"deadline of {name}")
-        self._count_as_step(name)
-        self._heard[name] = found
-        raise JobSleep
+    async def signal(self, name: str, signal: str, allow: list[str] | None, timeout_ms: int | None) -> Ended[JobSignal | None] | None:
+        def find() -> JobSignal | None:
+            senders = allow or [self._submitter]
+            return next((each for each in list(self.signals.values()) if each.name == signal and each.sender in senders), None)
 
-    async def ask(self, name: str, question: AskedQuestion) -> JobAnswer | None:
+        ended = self.clock.look(name, timeout_ms, find, f"the signal {signal!r}: call FakeJob.signal with a sender that it hears")
+        if name not in self._heard:
+            found = None if self.clock.waits[name].has_timed_out else find()
+            if found and found in self._heard.values():
+                raise PermanentError("signal-name-reused", f"an earlier wait has got the signal {signal!r}: give each wait its own name")
+            if not ended:
+                return None
+            if found is None:
+                self.steps.count(f"deadline of {name}")
+            self.steps.count(name)
+            self._heard[name] = found
+        return Ended(self._heard[name], ended)
+
+    async def ask(self, name: str, question: AskedQuestion, in_turn: bool) -> Ended[JobAnswer | None] | None:
         return self.questions.ask(name, question)
+
+    def withdraw(self, name: str) -> None:
+        """Leaves the signal that a cancelled wait has found to the next one."""
+        self._heard.pop(name, None)
 
     def keep_only_done(self) -> None:
         """Forgets the children that are not done, as the retry of their parent does."""
         self._ended = {name: end for name, end in self._ended.items() if not isinstance(end, CallError)}
         self.spawned = {name: request for name, request in self.spawned.items() if name in self._ended}
-        self._joins.clear()
+        while self._joins:
+            del self.clock.waits[self._joins.pop()]
 
     async def _run_child(self, name: str, request: JobRequest) -> None:
         key = name if name in self._answers else request.service

@@ -6,45 +6,55 @@ import unicodedata
 from collections import Counter, defaultdict, deque
 from collections.abc import Callable
 
-from .._errors import JobSleep, PermanentError, UnibusError
+from .. import _wire
+from .._errors import PermanentError, UnibusError
 from .._flows import AskedQuestion
+from .._uses import Ended
 from .._values import JobAnswer
+from ._clock import FakeClock
 from ._contents import ENDPOINT
 
 _MAX_CHANGES = 3
 
 
 class FakeQuestions:
-    """Ends the handler at each new or changed question, and then gives it the next answer that the test has prepared for its name."""
+    """Gives each new or changed question the next answer that the test has prepared for its name."""
 
-    def __init__(self, count_as_step: Callable[[str], None]) -> None:
+    def __init__(self, clock: FakeClock, count_as_step: Callable[[str], None]) -> None:
         self.asked: list[AskedQuestion] = []
         self.prepared: defaultdict[str, deque[JobAnswer]] = defaultdict(deque)
-        self.current: dict[str, AskedQuestion] = {}
+        self._current: dict[str, AskedQuestion] = {}
+        self._clock = clock
         self._count_as_step = count_as_step
         self._changes: Counter[str] = Counter()
         self._outcomes: dict[str, JobAnswer | None] = {}
 
-    def ask(self, use: str, question: AskedQuestion) -> JobAnswer | None:
+    def ask(self, use: str, question: AskedQuestion) -> Ended[JobAnswer | None] | None:
         _check(question)
-        last = self.current.get(use)
+        last = self._current.get(use)
         has_timed_out = use in self._outcomes and self._outcomes[use] is None
         if last is None or not (has_timed_out or _terms(last) == _terms(question)):
             self._store(use, question)
-            raise JobSleep
+            self._clock.waits.pop(use, None)
+        advice = f"the answer to {question.name!r}: call FakeJob.answer"
+        ended = self._clock.look(use, _wire.millis(question.timeout), lambda: next(iter(self.prepared[question.name]), None), advice)
+        if not ended:
+            return None
         if use not in self._outcomes:
+            wait = self._clock.waits[use]
+            wait.ended = 0  # it stays open unless the answer fits
             given = self._take(question.name)
             if given is None and question.timeout is None:
-                raise AssertionError(f"the job would wait for ever for the answer to {question.name!r}: call FakeJob.answer")
-            self._outcomes[use] = given and _heard(given, question)
+                return None
+            self._outcomes[use], wait.ended = given and _heard(given, question), ended
             del self._changes[use]
-        return self._outcomes[use]
+        return Ended(self._outcomes[use], ended)
 
     def _take(self, name: str) -> JobAnswer | None:
         return self.prepared[name].popleft() if self.prepared[name] else None
 
     def _store(self, use: str, question: AskedQuestion) -> None:
-        if self.current.pop(use, None):
+        if self._current.pop(use, None):
             if self._outcomes.pop(use, None) is None:
                 self._take(question.name)  # it has answered the old question
             self._changes[use] += 1
@@ -55,7 +65,7 @@ class FakeQuestions:
                 )
         self._count_as_step(use)
         self._count_as_step(f"{use} ↻question {len(self.asked)}")
-        self.current[use] = question
+        self._current[use] = question
         self.asked.append(question)
 
 

@@ -1,0 +1,72 @@
+"""The host of a run at a gateway that has pending waits."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Callable
+
+from . import _wire
+from ._exchange import Exchange
+from ._flows import own_errors
+from ._gateway import Gateway
+from ._run_host import Look, WatchAnswer, WatchState
+from ._run_past import RunEvent, RunPast
+from ._uses import Ended, StepUse, is_valid_name
+from ._values import Content
+from ._wire import Json
+
+_EVENTS_IN_A_LINE = 200
+_FIELDS = [field.name for field in dataclasses.fields(RunEvent)]
+
+
+class GatewayHost:
+    def __init__(self, gateway: Gateway, job: Exchange) -> None:
+        self.past = RunPast()
+        self._gateway = gateway
+        self._job = job
+
+    async def load_past(self) -> None:
+        past = await self._request("runs.past", {})
+        self.past = RunPast(past["steps"], [RunEvent(**{name: each[name] for name in _FIELDS if name in each}) for each in past["events"]])
+
+    def is_stopping(self) -> bool:
+        return self._job.is_stopping
+
+    async def find_step(self, name: str) -> Content | None:
+        if name not in self.past.steps and is_valid_name(name):  # the gateway words the refusal of another
+            return None
+        found = await self._request("steps.find", {"name": name})
+        return _wire.content(found["value"]) if "value" in found else None
+
+    async def store_step(self, name: str, value: Content) -> Content:
+        params = {"name": name, "ordered": True, **_wire.payload(value)}
+        return _wire.content(await self._request("steps.store", params, lambda answer: self.past.gain(answer.get("steps", ()))))
+
+    async def look(self, name: str, look: Look) -> Ended[object] | None:
+        self._job.check()
+        return await look(name)
+
+    def note(self, events: list[RunEvent]) -> None:
+        wire = [{"age_ms": 0} | {name: value for name in _FIELDS if (value := getattr(event, name))} for event in events]
+        for first in range(0, len(wire), _EVENTS_IN_A_LINE):
+            self._gateway.note_events(self._job, wire[first : first + _EVENTS_IN_A_LINE])
+
+    async def save(self, withdraw: list[str]) -> None:
+        await self._request("runs.save", {"withdraw": withdraw})
+
+    async def watch(self, waits: list[StepUse], state: WatchState) -> WatchAnswer:
+        answer = await self._request("runs.watch", {"waits": [use.stored for use in waits], "state": state})
+        return WatchAnswer(answer.get("ready", ()), answer.get("park", False))
+
+    async def park(self, waits: list[StepUse]) -> None:
+        await self._request("runs.park", {"waits": [use.stored for use in waits]})
+
+    async def _request(self, method: str, params: Json, on_result: Callable[[Json], None] | None = None) -> Json:
+        """Sends a request that goes on if its caller is cancelled."""
+        with own_errors():
+            self._job.check()
+            exchange = self._gateway.begin(method, {"stream": self._job.id, **params})
+            exchange.on_result = on_result
+            await exchange.until()
+            exchange.check()
+        return exchange.result or {}

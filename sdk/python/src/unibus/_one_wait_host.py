@@ -1,0 +1,87 @@
+"""The host of a run without pending waits, as at an older gateway or in a room with history."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+
+from . import _wire
+from ._errors import PermanentError, UnibusError
+from ._exchange import Exchange
+from ._flows import attempt_request
+from ._gateway import Gateway
+from ._run_host import Look, WatchAnswer, WatchState
+from ._run_past import RunEvent, RunPast
+from ._side_tasks import BranchPause, has_branches
+from ._uses import Ended, StepUse
+from ._values import Content
+
+_BRANCH_SECONDS = 2.0
+_WORK_SECONDS = 3600.0  # that a wait gives the steps beside it, whose work a replay would repeat
+_SHORT_WORK_SECONDS = 60.0  # the same for a spawn or another thread, for which those steps may be waiting
+
+
+class OneWaitHost:
+    """Keeps no events. Each request of a wait can end the run, so it holds them back until the run is idle."""
+
+    def __init__(self, gateway: Gateway, job: Exchange) -> None:
+        self.past = RunPast()
+        self._gateway = gateway
+        self._job = job
+        self._pause = BranchPause(_BRANCH_SECONDS)
+        self._ready: set[str] = set()
+        self._also_absent: str | None = None
+
+    def is_stopping(self) -> bool:
+        return self._job.is_stopping
+
+    async def find_step(self, name: str) -> Content | None:
+        absent, self._also_absent = self._also_absent, None
+        if absent and name == absent:
+            return None
+        found = await attempt_request(self._gateway, self._job.id, "steps.find", {"name": name})
+        self._also_absent = found.get("also_absent")
+        return _wire.content(found["value"]) if "value" in found else None
+
+    async def store_step(self, name: str, value: Content) -> Content:
+        self._also_absent = None
+        return _wire.content(await attempt_request(self._gateway, self._job.id, "steps.store", {"name": name, **_wire.payload(value)}))
+
+    async def look(self, name: str, look: Look) -> Ended[object] | None:
+        if name not in self._ready:
+            return None
+        self._ready.remove(name)
+        return await look(name)
+
+    def note(self, events: list[RunEvent]) -> None:
+        pass
+
+    async def save(self, withdraw: list[str]) -> None:
+        pass
+
+    async def watch(self, waits: list[StepUse], state: WatchState) -> WatchAnswer:
+        if state == "resuming" or not waits:
+            return WatchAnswer()
+        _refuse_overlap([use for use in waits if use.is_wait])
+        spawns = [use.stored for use in waits if use.kind == "spawn"]
+        if state == "busy":
+            await asyncio.sleep(_SHORT_WORK_SECONDS if spawns or waits[0].is_loose else _WORK_SECONDS)
+        elif not spawns and has_branches(waits) and await self._may_be_new(waits[0]):
+            await self._pause.wait(waits)
+        ready = spawns or [waits[0].stored]
+        self._ready = set(ready)
+        return WatchAnswer(ready)
+
+    async def park(self, waits: list[StepUse]) -> None:
+        pass
+
+    async def _may_be_new(self, wait: StepUse) -> bool:
+        with contextlib.suppress(UnibusError):  # the wait itself gets that error
+            return await self.find_step(wait.stored) is None
+        return False
+
+
+def _refuse_overlap(waits: list[StepUse]) -> None:
+    if len(waits) > 1 and {use.kind for use in waits} not in ({"sleep"}, {"question"}):
+        advice = "upgrade the gateway, or wait in turn"
+        raise PermanentError("step-overlap", f"{waits[-1].name!r} overlaps another wait, but this gateway has one at a time: {advice}")

@@ -1,0 +1,95 @@
+"""Notes the events of the present run, and knows when they must be saved."""
+
+from __future__ import annotations
+
+import time
+
+from ._run_host import RunHost
+from ._run_past import EventKind, RunEvent
+from ._uses import StepUse
+
+_TIMER_SECONDS = 0.05  # a use that begins this long after a lone step may follow a native time-out
+
+
+class RunEvents:
+    def __init__(self, host: RunHost) -> None:
+        self.has_decided = False
+        """The run must save before it starts a new step or spawn."""
+        self.start = self.last_time = time.monotonic()
+        self.last_kind: EventKind | None = None
+        self._last_use: StepUse | None = None
+        self._host = host
+        self._past = host.past
+        self._unsent: list[RunEvent] = []
+        self._timed_out: dict[str, StepUse] = {}
+        self._cancelled: dict[str, StepUse] = {}  # since the last event of another kind
+        self._has_stopped = False
+
+    def is_noting(self) -> bool:
+        if self._host.is_stopping():
+            self.stop()
+        return not self._has_stopped
+
+    def stop(self) -> None:
+        self._has_stopped = True
+        while self._unsent and self._unsent[-1].kind in ("fail", "cancel"):
+            self._timed_out.pop(self._unsent.pop().use, None)
+
+    def begin(self, use: StepUse, only_rival: StepUse | None = None) -> None:
+        overdue = only_rival if only_rival and self._is_overdue(only_rival) else None
+        if overdue:
+            self._timed_out = {overdue.id: overdue}
+        if self.is_noting() and not self._past.beginning(use.id):
+            is_loose = use.is_loose and not (overdue and overdue.is_loose)
+            self._unsent.append(RunEvent("begin", use.id, self._age(), use.outer[-1].id if use.outer else None, is_loose))
+            self.has_decided |= overdue is not None
+        self._past.begin(use.id)
+        self._happen("begin", use)
+
+    def close(self, kind: EventKind, use: StepUse, *, has_rival: bool = False, counts: str = "") -> None:
+        if self.is_noting() and not self._past.closing(use.id):
+            self._unsent.append(RunEvent(kind, use.id, self._age(), counts=counts))
+            self.has_decided |= kind == "cancel" or (has_rival and (kind == "fail" or use.is_wait))
+        self._past.close(use.id, has_ended=kind == "end")
+        self._happen(kind, use)
+
+    def keep(self, step: StepUse, counts: str, error: str) -> None:
+        if self.is_noting():
+            self._unsent.append(RunEvent("keep", step.id, self._age(), counts=counts, error=error))
+            self.has_decided = True
+
+    def skip(self, id: str) -> None:
+        self._unsent.append(RunEvent("skip", id, self._age()))
+        self._past.forget(id)
+
+    def timed_out_ids(self) -> list[str]:
+        """Returns the uses that the last native time-out has hit, if their events would hold them in a replay."""
+        return list(dict.fromkeys([*self._timed_out, *self._past.cancelled_inside(self._timed_out)]))
+
+    def send(self) -> None:
+        if self._host.is_stopping():
+            self.stop()
+        if self._unsent:
+            events, self._unsent = self._unsent, []
+            self._host.note(events)
+
+    async def save(self, withdraw: list[str]) -> None:
+        self.has_decided = False
+        self.send()
+        await self._host.save(withdraw)
+
+    def _is_overdue(self, use: StepUse) -> bool:
+        has_just_begun = use.kind == "step" and (self.last_kind, self._last_use) == ("begin", use)
+        return has_just_begun and time.monotonic() - self.last_time >= _TIMER_SECONDS
+
+    def _happen(self, kind: EventKind, use: StepUse) -> None:
+        if kind != "cancel":
+            self._cancelled = {}
+        elif not self._has_stopped:
+            self._cancelled[use.id] = use
+            if use.kind == "step":
+                self._timed_out = self._cancelled
+        self.last_kind, self._last_use, self.last_time = kind, use, time.monotonic()
+
+    def _age(self) -> int:
+        return int((time.monotonic() - self.start) * 1000)

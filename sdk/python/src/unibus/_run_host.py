@@ -1,0 +1,47 @@
+"""What a run needs of its queue, or of a fake."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import dataclass
+from typing import Literal, Protocol
+
+from ._run_past import RunEvent, RunPast
+from ._uses import Ended, StepUse
+from ._values import Content
+
+WatchState = Literal["busy", "idle", "resuming"]
+Look = Callable[[str], Awaitable[Ended[object] | None]]
+"""Takes the stored name of a wait or a spawn, and returns nothing while that is pending."""
+
+
+@dataclass(frozen=True)
+class WatchAnswer:
+    ready: Sequence[str] = ()
+    park: bool = False
+
+
+class RunHost(Protocol):
+    """Serves one run, on its event loop. "Pending waits" in gateway/PROTOCOL.md specifies the operations."""
+
+    past: RunPast
+    """Gains the names that the run stores."""
+
+    def is_stopping(self) -> bool:
+        """Returns whether the worker has cancelled the handler."""
+
+    async def find_step(self, name: str) -> Content | None: ...
+
+    async def store_step(self, name: str, value: Content) -> Content: ...
+
+    async def look(self, name: str, look: Look) -> Ended[object] | None:
+        """Raises `JobSleep` if the look itself has parked the job."""
+
+    def note(self, events: list[RunEvent]) -> None: ...
+
+    async def save(self, withdraw: list[str]) -> None: ...
+
+    async def watch(self, waits: list[StepUse], state: WatchState) -> WatchAnswer:
+        """Is cancelled when another watch replaces it."""
+
+    async def park(self, waits: list[StepUse]) -> None: ...

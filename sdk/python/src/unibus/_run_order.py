@@ -1,0 +1,393 @@
+"""Decides when a use starts, and when the handler gets its outcome, by the rules of docs/internals/job-runs.md."""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import time
+from collections.abc import Awaitable, Callable
+from typing import Protocol
+
+from ._errors import CallError, JobSleep, PermanentError
+from ._open_uses import OpenUses, Uses
+from ._run_events import RunEvents
+from ._run_host import RunHost, WatchAnswer
+from ._run_pace import RunPace
+from ._run_past import RunEvent
+from ._run_watch import RunWatch
+from ._step_failures import StepFailures
+from ._step_names import StepNames
+from ._uses import Ended, StepUse
+
+_log = logging.getLogger("unibus")
+
+_PATIENCE_SECONDS = 5.0
+_THREAD_SECONDS = 0.02  # for a thread to react to an outcome
+
+
+class OrderedRun(Protocol):
+    service: str
+    names: StepNames
+    failures: StepFailures
+    is_blocking: bool
+
+    async def prepare_wait(self) -> None: ...
+
+    def on_parked(self, waits: int) -> None: ...
+
+
+class RunOrder:
+    """The order of one run. It lives on the event loop."""
+
+    def __init__(self, run: OrderedRun, host: RunHost, events: RunEvents) -> None:
+        self.asleep = False
+        self.has_ended = False
+        self._run = run
+        self._host = host
+        self._past = host.past
+        self._events = events
+        self._uses = OpenUses(host.past)
+        self._pace = RunPace(self.advance)
+        self._watch = RunWatch(host, self._on_watch, self._fail)
+        self._begun = 0
+        self._request: asyncio.Task[None] | None = None  # a save or the parking, during which nothing else happens
+        self._cancelled_waits: list[StepUse] = []
+        self._unwinding: set[StepUse] = set()
+        self._saved: list[asyncio.Future[None]] = []
+        self._drained: asyncio.Future[None] | None = None
+        self._follows_failure = False
+        self._has_changed = False  # since the run last rested
+        self._may_park = False
+        self._idle_from = 0.0
+
+    def begin(self, use: StepUse) -> None:
+        self._begun += 1
+        use.number, use.id = self._begun, self._past.next_id(use.stored)
+        self._uses.add(use)
+        self._events.begin(use, self._uses.only_rival(use))
+        self._follows_failure = False
+        self._change(pause=self._uses.count_rivals(use) > 0)
+
+    def cancel(self, use: StepUse, *, withdraws: bool = False) -> bool:
+        """Takes the cancel of a use. Returns whether that has interrupted its work."""
+        if use.is_abandoned:
+            return False
+        use.is_abandoned = True
+        is_part_of_failure = self._events.last_kind == "fail" and not withdraws
+        runs_on = is_part_of_failure or use.is_storing or (self._follows_failure and not self._uses.has_wait_inside(use))
+        interrupts = use.kind == "step" and (use.is_cut_off or not runs_on) and use.task is not None and use.task.cancel()
+        if is_part_of_failure or self.asleep or not self._events.is_noting():
+            self._past.close(use.id)
+        elif self._past.closed_as(use.id, "end") and not (use.is_loose or any(step.is_sealed or step.is_storing for step in use.outer)):
+            self._diverge(use)
+        elif interrupts:
+            self._unwinding.add(use)  # its counts are known once the uses inside it are cancelled too
+        else:
+            self._note_cancel(use)
+        if not use.task:
+            self._release(use)
+        self._change(pause=True)
+        return interrupts
+
+    def advance(self) -> None:
+        """Applies the first rule that fits."""
+        if self._request:
+            return
+        if self.asleep or self.has_ended or self._run.failures.fatal:
+            self._wind_down()
+        elif self._may_park:
+            self._park()
+        elif self._watch.has_lent_slot and self._has_changed:
+            self._watch.ask(list(self._uses.pending.values()), "resuming")
+        elif self._saved or (self._cancelled_waits and self._uses.all):
+            self._send(self._save)
+        else:
+            self._advance_uses()
+
+    def hand_over(self, use: StepUse, outcome: Ended[object] | BaseException | None = None) -> None:
+        """Wakes the caller, which then calls `close`. A timer can still come first, and make that a `cancel`."""
+        outcome = use.outcome if outcome is None else outcome
+        if outcome is not None and not use.handed.done():
+            use.handed.set_result(outcome)
+
+    def close(self, use: StepUse, outcome: Ended[object] | BaseException) -> None:
+        has_rival = self._uses.count_rivals(use) > 0
+        self._events.close("end" if isinstance(outcome, Ended) else "fail", use, has_rival=has_rival)
+        self._follows_failure = isinstance(outcome, Ended) and isinstance(outcome.value, PermanentError)
+        if has_rival and self._run.is_blocking:
+            self._idle_from = time.monotonic() + _THREAD_SECONDS
+        if use.task:
+            use.is_abandoned = True
+        else:
+            self._release(use)
+        self._change(pause=has_rival)
+
+    def rest(self) -> None:
+        is_idle = bool(self._uses.pending) and not self._uses.is_busy()
+        if is_idle and (left := self._idle_from - time.monotonic()) > 0:
+            self._pace.after(left)
+            return
+        self._has_changed = False
+        self._watch.ask(list(self._uses.pending.values()), "idle" if is_idle else "busy")
+
+    async def finish(self, seconds: float) -> None:
+        """Takes the end of the handler, and gives its steps some time. It yields only if something is under way."""
+        self.has_ended = True
+        if not self.asleep:
+            self._events.stop()
+            self._cancelled_waits.clear()
+        try:
+            if self._request and (seconds or self.asleep):
+                await asyncio.wait([self._request])
+            if self._uses.all and seconds and not self.asleep:
+                self._drained = asyncio.Future()
+                self._change(pause=True)
+                await asyncio.wait([self._drained], timeout=seconds)
+                if not self._drained.done():
+                    _log.warning("steps of %r have not finished within %d s, so their values are lost", self._run.service, seconds)
+        finally:
+            self._drop_all()
+
+    async def until_saved(self) -> None:
+        """Waits until the cancelled waits are withdrawn, or the run ends."""
+        self._saved.append(saved := asyncio.Future[None]())
+        self._change()
+        await saved
+
+    def cancel_waits_inside(self, step: StepUse) -> None:
+        """Takes the end of a step's work. No replay will have the waits that it leaves open."""
+        if self._uses.has_wait_inside(step):
+            for use in self._uses.inside(step):
+                if use.is_wait and (use.handed.cancel() or use.handed.cancelled()):
+                    self.cancel(use, withdraws=True)
+
+    def seal(self, step: StepUse) -> None:
+        """Cancels the uses inside a step, and lets no further one begin."""
+        step.is_sealed = True
+        for use in self._uses.inside(step):
+            use.handed.cancel()
+            self.cancel(use)
+
+    def _advance_uses(self) -> None:
+        uses = self._uses
+        stored, ended = uses.first_stored(), uses.first_ended()
+        self._start_all(uses.due)
+        if self._events.is_noting() and (head := uses.head()):
+            self._follow(head)
+        elif stored:
+            self.hand_over(stored)
+        elif uses.new_looks or uses.new_questions or uses.looking:
+            self._start_looks()
+        elif ended:
+            self.hand_over(ended)
+        elif uses.new_steps and self._events.has_decided:
+            self._send(self._save)
+        else:
+            self._start_all(uses.new_steps)
+            self.rest()
+
+    def _follow(self, head: StepUse) -> None:
+        if missed := next(self._past.missed_by(head.id), None):
+            if self._has_lost_patience(missed):
+                message = "a replay of %r has waited in vain for the %s of %r: if its code has changed, a race may get another winner"
+                _log.warning(message, self._run.service, missed.kind, missed.use.partition(" ")[2])
+                self._skip([event.use for event in self._past.missed_by(head.id)])
+        elif head.outcome is not None:
+            self.hand_over(head)
+        elif head.stored in self._uses.pending:
+            self.rest()
+        elif head.kind == "step" and not self._uses.is_stored(head):
+            failure = self._past.closing(head.id)
+            if self._uses.inside(head) or (failure and self._has_lost_patience(failure)):
+                self._skip([head.id])
+
+    def _has_lost_patience(self, event: RunEvent) -> bool:
+        left = self._events.last_time + event.age_ms / 1000 + _PATIENCE_SECONDS - time.monotonic()
+        if left > 0:
+            self._pace.after(left)
+        return left <= 0
+
+    def _skip(self, ids: list[str]) -> None:
+        by_id = {use.id: use for use in self._uses}
+        for id in dict.fromkeys(ids):
+            was_held_back = self._past.closed_as(id, "cancel")
+            self._events.skip(id)
+            if use := by_id.get(id):
+                self._events.begin(use)
+                if was_held_back:
+                    self._uses.line_up(use)
+        self._change()
+
+    def _start_looks(self) -> None:
+        uses = self._uses
+        if self._events.has_decided and any(use.kind == "spawn" for use in uses.new_looks.values()):
+            self._send(self._save)
+            return
+        self._start_all(uses.new_looks)
+        if uses.new_questions and not any(use.kind == "question" for use in uses.looking.values()):
+            self._start(next(iter(uses.new_questions.values())))
+
+    def _start_all(self, uses: Uses) -> None:
+        for use in list(uses.values()):
+            self._start(use)
+
+    def _start(self, use: StepUse) -> None:
+        if not use.handed.done():  # its caller may be about to cancel it
+            self._uses.move(use, self._uses.started if use.kind == "step" else self._uses.looking)
+            task = use.task = use.context.run(asyncio.create_task, _perform(use), name=f"unibus {use.stored}")
+            task.add_done_callback(lambda _: self._on_done(use, asyncio.CancelledError() if task.cancelled() else task.result()))
+
+    def _on_done(self, use: StepUse, outcome: Ended[object] | BaseException | None) -> None:
+        use.task = None
+        if use in self._unwinding:
+            self._unwinding.remove(use)
+            self._note_cancel(use)
+        if use.is_abandoned:
+            self._release(use)
+        elif outcome is None:
+            self._uses.move(use, self._uses.pending)
+        else:
+            self._uses.settle(use, outcome)
+        if isinstance(outcome, JobSleep) and use.kind != "step" and not self.asleep:
+            self.asleep = True
+            self._run.on_parked(len(self._uses.pending) + 1)
+        self._change(pause=use.is_abandoned)
+
+    def _note_cancel(self, use: StepUse) -> None:
+        names = self._run.names
+        if use.is_wait:
+            names.count(use)
+            self._cancelled_waits.append(use)
+        elif noted := self._past.closed_as(use.id, "cancel"):
+            names.skip_inner((*use.outer, use), noted.counts)
+        self._events.close("cancel", use, counts=names.inner_counts(use))
+
+    def _diverge(self, use: StepUse) -> None:
+        message = f"a replay has cancelled {use.stored!r}, whose outcome an earlier run got: use the timeout of the step or wait itself"
+        _log.warning("the handler of %r fails its attempt, since %s", self._run.service, message)
+        self._fail(CallError("replay-diverged", message))
+
+    def _release(self, use: StepUse) -> None:
+        self._uses.remove(use)
+        self._run.names.release(use)
+
+    def _change(self, *, pause: bool = False) -> None:
+        self._has_changed, self._may_park = True, False
+        self._pace.soon(pause=pause)
+
+    def _on_watch(self, answer: WatchAnswer) -> None:
+        self._may_park = answer.park and not self._pace.is_due
+        for name in () if answer.park else answer.ready:
+            if use := self._uses.pending.get(name):
+                self._uses.move(use, self._uses.due)
+        self._pace.soon(pause=answer.park)
+
+    def _fail(self, error: Exception) -> None:
+        self._run.failures.fatal = self._run.failures.fatal or error
+        self._change()
+
+    def _send(self, request: Callable[[], Awaitable[None]]) -> None:
+        async def send() -> None:
+            try:
+                await request()
+            except Exception as error:
+                self.asleep = False
+                self._fail(error)
+
+        def go_on(_: object) -> None:
+            self._request = None
+            self._pace.soon(pause=not self.asleep)
+
+        self._request = asyncio.create_task(send(), name="unibus request")
+        self._request.add_done_callback(go_on)
+
+    async def _save(self) -> None:
+        while looks := [use.task for use in self._cancelled_waits if use.task]:  # each may still store a question
+            await asyncio.wait(looks)
+        waits, self._cancelled_waits = self._cancelled_waits, []
+        callers = len(self._saved)
+        await self._events.save([use.stored for use in waits] if self._events.is_noting() else [])
+        self._wake_savers(callers)
+
+    def _wake_savers(self, count: int) -> None:
+        for saved in self._saved[:count]:
+            if not saved.done():
+                saved.set_result(None)
+        del self._saved[:count]
+
+    def _park(self) -> None:
+        async def park() -> None:
+            await self._run.prepare_wait()
+            if self._cancelled_waits:
+                await self._save()
+            await self._host.park(waits)
+            self._run.on_parked(len(waits))
+
+        waits = list(self._uses.pending.values())
+        self.asleep = True
+        self._events.send()
+        self._send(park)
+
+    def _wind_down(self) -> None:
+        """Ends the uses in any order, since the job has parked, the run has failed or the handler has ended."""
+        self._wake_savers(len(self._saved))
+        if self.asleep or self._run.failures.fatal:
+            self._events.stop()
+        elif self._uses.new_steps and self._events.has_decided and self._drained:
+            self._send(self._save)
+            return
+        for use in self._uses:
+            if self.asleep:
+                self._put_to_sleep(use)
+            else:
+                self._end_early(use)
+        if self._drained and not self._drained.done():
+            if all(use.is_wait for use in self._uses):
+                self._drained.set_result(None)
+            else:
+                self._watch.ask([], "busy")
+
+    def _put_to_sleep(self, use: StepUse) -> None:
+        use.is_sealed |= self._uses.has_wait_inside(use)
+        if not (use.task and use.is_sealed):  # the JobSleep of its wait first passes through its work
+            self.hand_over(use, JobSleep())
+
+    def _end_early(self, use: StepUse) -> None:
+        fatal = self._run.failures.fatal
+        if not use.is_wait and (use.task or use.outcome is not None):
+            self.hand_over(use)
+        elif fatal and not self.has_ended:
+            self.hand_over(use, fatal)
+        elif fatal or use.is_wait or use.stored in self._uses.pending or self._past.closed_as(use.id, "cancel"):
+            _drop(use)
+        else:
+            self._start(use)
+
+    def _drop_all(self) -> None:
+        self._drained = None
+        self._watch.drop()
+        if self._request:
+            self._request.cancel()
+        for use in self._uses:
+            use.is_sealed = True
+            if self.asleep:
+                self.hand_over(use, JobSleep())
+            use.handed.cancel()
+            if use.task:
+                use.task.cancel()
+
+
+async def _perform(use: StepUse) -> Ended[object] | BaseException | None:
+    try:
+        return await use.action(use)
+    except GeneratorExit:
+        raise
+    except BaseException as error:
+        return error
+
+
+def _drop(use: StepUse) -> None:
+    """Cancels the caller of a use. The steps around it must not take that for an outcome."""
+    if use.handed.cancel():
+        for step in use.outer:
+            step.is_sealed = True

@@ -1,0 +1,152 @@
+"""The events of a job's earlier runs, and which of them have happened again. docs/internals/job-runs.md has the terms."""
+
+from __future__ import annotations
+
+import bisect
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from typing import Literal
+
+from ._uses import stored_name
+
+EventKind = Literal["begin", "end", "fail", "cancel", "keep", "skip"]
+
+
+@dataclass(frozen=True, slots=True)
+class RunEvent:
+    kind: EventKind
+    use: str
+    age_ms: int
+    outer: str | None = None
+    loose: bool = False
+    counts: str = ""
+    error: str = ""
+
+
+class RunPast:
+    def __init__(self, steps: Iterable[str] = (), events: Sequence[RunEvent] = ()) -> None:
+        self.steps = {name: place for place, name in enumerate(steps)}
+        """The stored names, with their places in the ledger."""
+        self.gained: list[str] = []
+        """The names that this run has stored, until its order has taken them."""
+        self._events = events
+        self._begins: dict[str, int] = {}
+        self._closings: dict[str, int] = {}
+        self._keeps: dict[str, int] = {}
+        self._inner: dict[str, list[str]] = {}
+        self._taken: set[str] = set()  # the ids that are void, or that this run has used
+        self._awaited: list[int] = []
+        if events:
+            self._read()
+
+    def gain(self, names: Iterable[str]) -> None:
+        for name in names:
+            self.steps.setdefault(name, len(self.steps))
+            self.gained.append(name)
+
+    def place_of_step(self, stored: str) -> int | None:
+        return self.steps.get(stored, self.steps.get(stored_name(stored, "failed")))
+
+    def next_id(self, stored: str) -> str:
+        id = f"1 {stored}"
+        while id in self._taken:
+            id = _next_try(id)
+        return id
+
+    def beginning(self, id: str) -> RunEvent | None:
+        return self._events[self._begins[id]] if id in self._begins else None
+
+    def closing(self, id: str) -> RunEvent | None:
+        return self._events[self._closings[id]] if id in self._closings else None
+
+    def place_of_closing(self, id: str) -> int | None:
+        return self._closings.get(id)
+
+    def closed_as(self, id: str, kind: EventKind) -> RunEvent | None:
+        closing = self.closing(id)
+        return closing if closing and closing.kind == kind else None
+
+    def keep(self, id: str) -> RunEvent | None:
+        return self._events[self._keeps[id]] if id in self._keeps else None
+
+    def has_uses_inside(self, id: str) -> bool:
+        return any(inner in self._begins for inner in self._inner.get(id, ()))
+
+    def cancelled_inside(self, steps: Iterable[str]) -> list[str]:
+        """Also returns ids that are void."""
+        inside = self._inside(steps)
+        return [event.use for event in self._events if event.kind == "cancel" and event.use in inside]
+
+    def awaits_events(self) -> bool:
+        return bool(self._awaited)
+
+    def missed_by(self, id: str) -> Iterator[RunEvent]:
+        """Yields the events in the span of an open use that have not happened again."""
+        if id in self._begins:
+            first = bisect.bisect_right(self._awaited, self._begins[id])
+            last = bisect.bisect_left(self._awaited, self._closings.get(id, len(self._events)))
+            inside = self._inside([id]) if first < last else ()
+            for index in range(first, last):
+                if (event := self._events[self._awaited[index]]).use not in inside:
+                    yield event
+        if cancel := self.closed_as(id, "cancel"):
+            yield cancel
+
+    def begin(self, id: str) -> None:
+        self._taken.add(id)
+        self._stop_awaiting(self._begins.get(id))
+
+    def close(self, id: str, *, has_ended: bool = False) -> None:
+        tries = [id]
+        if has_ended and self.closed_as(id, "fail"):
+            while (later := _next_try(tries[-1])) in self._begins:
+                tries.append(later)
+        for each in (*tries, *self._inside(tries)):
+            self._stop_awaiting(self._begins.get(each))
+            self._stop_awaiting(self._closings.get(each))
+
+    def forget(self, id: str) -> None:
+        for places in (self._begins, self._closings, self._keeps):
+            self._stop_awaiting(places.pop(id, None))
+
+    def _read(self) -> None:
+        by_kind = {"begin": self._begins, "keep": self._keeps, **dict.fromkeys(("end", "fail", "cancel"), self._closings)}
+        for place, event in enumerate(self._events):
+            if event.kind == "skip":
+                self.forget(event.use)
+            elif event.kind in by_kind:
+                by_kind[event.kind].setdefault(event.use, place)
+        for id, place in self._begins.items():
+            if outer := self._events[place].outer:
+                self._inner.setdefault(outer, []).append(id)
+        self._taken = self._void_ids()
+        for id in self._taken:
+            self.forget(id)
+        loose = {id for id, place in self._begins.items() if self._events[place].loose}
+        self._awaited = sorted(place for id, place in (*self._begins.items(), *self._closings.items()) if id not in loose)
+
+    def _void_ids(self) -> set[str]:
+        failed = (id for id in self._closings if self.closed_as(id, "fail") and id not in self._keeps)
+        retried = {id for id in failed if self._is_stored(id) and _next_try(id) in self._begins}
+        return retried | self._inside(id for id in self._inner if self._is_stored(id) or self.closed_as(id, "cancel") or id in self._keeps)
+
+    def _is_stored(self, id: str) -> bool:
+        return self.place_of_step(id.partition(" ")[2]) is not None
+
+    def _inside(self, steps: Iterable[str]) -> set[str]:
+        found: set[str] = set()
+        left = list(steps)
+        while left:
+            inner = [id for id in self._inner.get(left.pop(), ()) if id not in found]
+            found.update(inner)
+            left += inner
+        return found
+
+    def _stop_awaiting(self, place: int | None) -> None:
+        if place is not None:
+            del self._awaited[bisect.bisect_left(self._awaited, place) : bisect.bisect_right(self._awaited, place)]
+
+
+def _next_try(id: str) -> str:
+    number, _, stored = id.partition(" ")
+    return f"{int(number) + 1} {stored}"

@@ -1,0 +1,76 @@
+"""The tasks that a handler has started beside its own."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import contextvars
+import gc
+import logging
+import time
+from typing import Any
+
+from ._errors import JobSleep
+from ._failures import members_of
+from ._uses import StepUse
+
+_POLL_SECONDS = 0.02
+_THREAD_SECONDS = 0.25
+
+current_run: contextvars.ContextVar[object] = contextvars.ContextVar("current_run")
+"""The run of the handler that has started the current task."""
+
+
+def expect(error: BaseException) -> BaseException:
+    """Returns an error that asyncio will not report if it ends the current task, and nobody awaits that."""
+
+    def retrieve(task: asyncio.Task[Any]) -> None:
+        if not task.cancelled():
+            task.exception()
+
+    with contextlib.suppress(RuntimeError):  # a thread has no task
+        if task := asyncio.current_task():
+            task.add_done_callback(retrieve)
+            task.get_loop().call_soon(task.remove_done_callback, retrieve)  # a task that goes on may fail otherwise
+    logging.getLogger("asyncio").addFilter(_is_no_sleep)  # the tasks that await this one are unknown
+    return error
+
+
+def _is_no_sleep(record: logging.LogRecord) -> bool:
+    error = record.exc_info[1] if record.exc_info else None
+    return error is None or not all(isinstance(each, JobSleep) for each in members_of(error))
+
+
+def has_branches(waits: list[StepUse]) -> bool:
+    """Returns whether a run with these pending waits may begin another use."""
+    return any(use.is_loose or not _is_ours(use.caller) for use in waits) or _has_other_tasks(waits)
+
+
+class BranchPause:
+    """Gives a branch some time to begin a use, for the hosts that cannot let a run idle. That use cancels the pause."""
+
+    def __init__(self, seconds: float) -> None:
+        self._seconds = seconds
+
+    async def wait(self, waits: list[StepUse]) -> None:
+        end = time.monotonic() + self._seconds
+        await asyncio.sleep(_THREAD_SECONDS if any(use.is_loose for use in waits) else _POLL_SECONDS)
+        while _has_other_tasks(waits):
+            if time.monotonic() > end:
+                self._seconds = 2 * _POLL_SECONDS  # they may only await other tasks, and must not delay each wait
+                return
+            await asyncio.sleep(_POLL_SECONDS)
+
+
+def _has_other_tasks(waits: list[StepUse]) -> bool:
+    callers = {use.caller for wait in waits for use in (wait, *wait.outer)}
+    return any(not _is_ours(task) and _run_of(task) is waits[0].run for task in asyncio.all_tasks() - callers)
+
+
+def _is_ours(task: asyncio.Task[Any] | None) -> bool:
+    return task is None or task.get_name().startswith("unibus ")
+
+
+def _run_of(task: Any) -> object:
+    held = [task.get_context()] if hasattr(task, "get_context") else gc.get_referents(task)  # the method came with Python 3.12
+    return next((each.get(current_run) for each in held if isinstance(each, contextvars.Context)), None)

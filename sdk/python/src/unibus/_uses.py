@@ -1,0 +1,92 @@
+"""A step, spawn or wait that a handler has called, and the name under which it is stored."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import contextvars
+import hashlib
+import re
+from collections.abc import Awaitable, Callable, Iterator
+from dataclasses import dataclass, field
+from typing import Generic, Literal, TypeVar
+
+_T_co = TypeVar("_T_co", covariant=True)
+_DERIVED = re.compile(r" ↻[0-9]+\Z")
+
+UseKind = Literal["step", "spawn", "sleep", "join", "signal", "question"]
+
+enclosing_steps: contextvars.ContextVar[tuple[StepUse, ...]] = contextvars.ContextVar("enclosing_steps", default=())
+
+
+def stored_name(name: str, use: int | Literal["failed"]) -> str:
+    """Returns the name under which a use of a name is stored. All languages follow the rule in gateway/PROTOCOL.md."""
+    if use == 1 and not _DERIVED.search(name):
+        return name
+    derived = f"{name} ↻{use}"
+    return derived if is_valid_name(derived) else f"{hashlib.sha256(name.encode()).hexdigest()} ↻0{use}"
+
+
+def is_valid_name(name: str) -> bool:
+    return 0 < len(name.encode("utf-16-le")) <= 2 * 256
+
+
+@dataclass(frozen=True)
+class Ended(Generic[_T_co]):
+    """The value of a use, and the time at which a wait has ended."""
+
+    value: _T_co
+    time_ms: int = 0
+
+
+@dataclass(eq=False)
+class StepUse:
+    run: object
+    name: str
+    kind: UseKind
+    action: Callable[[StepUse], Awaitable[Ended[object] | None]]
+    """Does a step, or looks at a wait or a spawn. It returns nothing while that is pending."""
+    is_loose: bool = False
+    keeps_failure: bool = False
+    has_timeout: bool = False
+
+    stored: str = ""
+    id: str = ""
+    number: int = 0
+    """Counts the beginnings of its run."""
+    outer: tuple[StepUse, ...] = ()
+    """The steps around it, the innermost last. They may have closed."""
+    inner: dict[str, int] = field(default_factory=dict)
+    """The names that were used inside it, each with its count before that."""
+    has_uses_inside: bool = False
+
+    caller: asyncio.Task[object] | None = field(default_factory=asyncio.current_task)
+    context: contextvars.Context = field(default_factory=contextvars.copy_context)
+    task: asyncio.Task[Ended[object] | BaseException | None] | None = None
+    """Runs the action. It is set only while that is under way."""
+    outcome: Ended[object] | BaseException | None = None
+    handed: asyncio.Future[Ended[object] | BaseException] = field(default_factory=asyncio.Future)
+    """Is what the caller awaits."""
+
+    is_abandoned: bool = False
+    """Its caller has gone. It holds its name until its task has ended."""
+    is_storing: bool = False
+    """Its work is done, so a cancel no longer interrupts it."""
+    is_sealed: bool = False
+    """Its work has timed out or lost a wait. It can begin no use, and its value does not count."""
+
+    @property
+    def is_wait(self) -> bool:
+        return self.kind not in ("step", "spawn")
+
+    @property
+    def is_cut_off(self) -> bool:
+        return any(step.is_sealed for step in self.outer)
+
+    @contextlib.contextmanager
+    def enclosing(self) -> Iterator[None]:
+        token = enclosing_steps.set((*enclosing_steps.get(), self))
+        try:
+            yield
+        finally:
+            enclosing_steps.reset(token)

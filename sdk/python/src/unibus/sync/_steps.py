@@ -1,0 +1,174 @@
+"""Lets the threads of a blocking handler take part in its run."""
+
+from __future__ import annotations
+
+import asyncio
+import concurrent.futures
+import contextlib
+import contextvars
+import functools
+import logging
+import queue
+import threading
+from collections.abc import Awaitable, Callable, Coroutine
+from typing import Any, TypeVar
+
+from .._errors import PermanentError
+from .._step_values import StepBody, StepOptions, call_work
+from .._steps import StepRun
+from .._uses import Ended, StepUse, UseKind, stored_name
+from .._values import Content
+from ._twins import _HandlerBound, run_here
+from ._waits import Cancellation, this_thread
+
+_log = logging.getLogger("unibus")
+
+_T = TypeVar("_T")
+
+
+@functools.lru_cache(1000)
+def _warn_of_other_thread(service: str) -> None:
+    _log.warning(
+        "the handler of %r runs a step on another thread during one of its own: if it is a part of that step, call it through "
+        "contextvars.copy_context().run or use its name only once in the job, or a replay will skip a later use",
+        service,
+    )
+
+
+class _ThreadStep:
+    """Stands on the event loop for a step whose body runs on a thread."""
+
+    def __init__(self, step: Callable[[StepBody], Coroutine[Any, Any, object]], loop: asyncio.AbstractEventLoop) -> None:
+        self._step = step
+        self._started: asyncio.Future[StepUse | None] = loop.create_future()
+        self._worked: asyncio.Future[Ended[object] | BaseException] = loop.create_future()
+
+    async def start(self) -> StepUse | None:
+        """Returns nothing if the step has its outcome without its body."""
+        self._task = asyncio.create_task(self._step(self._body), name="unibus step")
+        self._task.add_done_callback(self._on_done)
+        return await self._started
+
+    def report(self, outcome: Ended[object] | BaseException) -> None:
+        if not self._worked.done():
+            self._worked.set_result(outcome)
+
+    async def end(self, outcome: Ended[object] | BaseException) -> object:
+        self.report(outcome)
+        return await self._task
+
+    async def _body(self, use: StepUse) -> object:
+        if not self._started.done():
+            self._started.set_result(use)
+        if isinstance(outcome := await self._worked, Ended):
+            return outcome.value
+        raise outcome
+
+    def _on_done(self, task: asyncio.Task[object]) -> None:
+        if not task.cancelled():
+            task.exception()  # the thread may have gone
+        if not self._started.done():
+            self._started.set_result(None)
+
+
+class BlockingSteps(_HandlerBound[StepRun]):
+    def __init__(self, twin: StepRun, cancellation: Cancellation) -> None:
+        super().__init__(twin, cancellation)
+        twin.is_blocking = True
+        self.failures = twin.failures
+        self._own: list[StepUse] = []
+        """The running steps of the handler's own thread, the innermost last."""
+
+    @property
+    def asleep(self) -> bool:
+        return self._twin.asleep
+
+    @property
+    def asks_in_turn(self) -> bool:
+        return self._twin.asks_in_turn
+
+    def log_late(self, name: str) -> None:
+        self._twin.log_late(name)
+
+    def emitting_step(self) -> StepUse | None:
+        """A thread outside all steps, such as that of a callback for tokens, emits for the step of the handler's thread."""
+        return self._twin.emitting_step() or next(iter(self._own[-1:]), None)
+
+    async def step(self, name: str, body: StepBody, options: StepOptions) -> object:
+        step = _ThreadStep(functools.partial(self._twin.step, name, options=options, is_loose=self._is_loose()), self._home.loop)
+        try:
+            use = self._run(step.start)
+            outcome = await self._perform(use, body) if use else Ended(None)
+        except BaseException:  # one such as SystemExit must not reach the loop
+            with contextlib.suppress(RuntimeError):  # the loop is closed
+                self._home.loop.call_soon_threadsafe(step.report, asyncio.CancelledError())
+            raise
+        return self._run(lambda: step.end(outcome))
+
+    async def wait(self, name: str, kind: UseKind, look: Callable[[str], Awaitable[Ended[_T] | None]]) -> _T:
+        return self._run(functools.partial(self._twin.wait, name, kind, look, is_loose=self._is_loose()))
+
+    async def withdraw(self, name: str) -> bool:
+        return self._run(lambda: self._twin.withdraw(name))
+
+    async def call_within(self, step: StepUse, work: Callable[[], object], seconds: float) -> Ended[object] | None:
+        def call(handler: Cancellation | None) -> None:
+            this_thread.handler = handler
+            try:
+                outcome.set_result(run_here(call_work(work)))
+            except BaseException as error:
+                outcome.set_exception(error)
+            ended.put(None)
+
+        outcome: concurrent.futures.Future[object] = concurrent.futures.Future()
+        ended: queue.SimpleQueue[None] = queue.SimpleQueue()
+        arguments = call, this_thread.handler
+        threading.Thread(target=contextvars.copy_context().run, args=arguments, name=f"unibus {step.stored}", daemon=True).start()
+        with self._cancellation.interrupting(ended), contextlib.suppress(queue.Empty):
+            ended.get(timeout=min(seconds, threading.TIMEOUT_MAX))
+        if outcome.done():
+            return Ended(outcome.result())
+        self._run(lambda: self._twin.seal(step))
+        return None
+
+    async def find_step(self, name: str) -> Content | None:
+        return self._run(lambda: self._twin.find_step(name))
+
+    async def store_step(self, name: str, value: Content) -> Content:
+        return self._run(lambda: self._twin.store_step(name, value))
+
+    async def end_work(self, step: StepUse) -> str:
+        return self._run(lambda: self._twin.end_work(step)) if step.has_uses_inside else ""
+
+    async def skip_inner(self, step: StepUse, note: str) -> None:
+        self._run(lambda: self._twin.skip_inner(step, note))
+
+    def _is_loose(self) -> bool:
+        return this_thread.handler is not self._cancellation
+
+    async def _perform(self, use: StepUse, body: StepBody) -> Ended[object] | Exception:
+        try:
+            if not use.is_loose:
+                self._own.append(use)
+            elif not use.outer and (during := list(self._own)):
+                await self._check_other_thread(use, during)
+            with use.enclosing():
+                return Ended(await body(use))
+        except Exception as error:
+            if self._twin.host.is_stopping():  # nothing is handed over any more
+                raise
+            return error
+        finally:
+            if not use.is_loose:
+                self._own.remove(use)
+
+    async def _check_other_thread(self, use: StepUse, during: list[StepUse]) -> None:
+        """Warns of a step that may be inside those of the handler. During a repeated one, its stored value may be of an earlier use."""
+        _warn_of_other_thread(self._twin.service)
+        repeated = next((step for step in reversed(during) if step.stored != stored_name(step.name, 1)), None)
+        if repeated and await self.find_step(repeated.stored) is None and await self.find_step(use.stored) is not None:
+            raise PermanentError(
+                "step-overlap",
+                f"the step {use.name!r} runs on another thread during the repeated step {repeated.name!r}, "
+                "so its stored value may be that of an earlier use: give each use of both its own name",
+            )

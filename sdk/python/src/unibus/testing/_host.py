@@ -1,0 +1,107 @@
+"""The host of one run of a fake job."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from collections.abc import Callable
+
+from .._run_host import Look, WatchAnswer, WatchState
+from .._run_past import RunEvent, RunPast
+from .._side_tasks import BranchPause, has_branches
+from .._uses import Ended, StepUse
+from .._values import Content
+from ._flows import FakeFlows
+
+_POLL_SECONDS = 0.01
+_ENDLESS_SECONDS = 2.0  # for a branch to provide what no wait can do without
+# A step beside a wait may depend on it, as behind a lock. So the wait ends after its own time, within these bounds.
+_LEAST_SECONDS = 1.0
+_MOST_SECONDS = 5.0
+
+
+class FakeHost:
+    """Ends one wait at a time, and parks the job for each, so that a test sees what a replay repeats."""
+
+    def __init__(self, flows: FakeFlows, events: list[RunEvent], pause: BranchPause, cancellation: Callable[[], str | None]) -> None:
+        self.past = RunPast(flows.steps.values, list(events))
+        self.flows = flows
+        self._clock = flows.clock
+        self._events = events
+        self._pause = pause
+        self._cancellation = cancellation
+
+    def is_stopping(self) -> bool:
+        return self._cancellation() is not None
+
+    async def find_step(self, name: str) -> Content | None:
+        return self.flows.steps.find(name)
+
+    async def store_step(self, name: str, value: Content) -> Content:
+        stored = self.flows.steps.store(name, value)
+        self.past.gain([name])
+        return stored
+
+    async def look(self, name: str, look: Look) -> Ended[object] | None:
+        return await look(name)
+
+    def note(self, events: list[RunEvent]) -> None:
+        self._events += events
+
+    async def save(self, withdraw: list[str]) -> None:
+        for name in withdraw:
+            self.flows.withdraw(name)
+
+    async def watch(self, waits: list[StepUse], state: WatchState) -> WatchAnswer:
+        if state == "resuming" or not waits:
+            return WatchAnswer()
+        names = _names(waits)
+        if state == "busy":
+            return self._end(await self._first_beside_work(names))
+        if has_branches(waits):
+            await self._await_branches(waits)
+        if (name := self._next(waits)) is None:
+            return self._refuse(names)
+        return self._end(name) if self._clock.waits[name].has_parked else WatchAnswer(park=True)
+
+    async def park(self, waits: list[StepUse]) -> None:
+        if name := self._next(waits):
+            self._clock.waits[name].has_parked = True
+        if name := self._clock.first(_names(waits)):
+            self._end(name)
+
+    def _next(self, waits: list[StepUse]) -> str | None:
+        """Returns the wait that would end first, or else a new question, since a replay may change that."""
+        new = (use.stored for use in waits if use.kind == "question" and not self._clock.waits[use.stored].has_parked)
+        return self._clock.first(_names(waits)) or next(new, None)
+
+    async def _await_branches(self, waits: list[StepUse]) -> None:
+        end = time.monotonic() + _ENDLESS_SECONDS
+        await self._pause.wait(waits)
+        while self._next(waits) is None and time.monotonic() < end:  # noqa: ASYNC110 - any thread may provide it
+            await asyncio.sleep(_POLL_SECONDS)
+
+    async def _first_beside_work(self, names: list[str]) -> str:
+        start = time.monotonic()
+        while True:
+            await asyncio.sleep(_POLL_SECONDS)
+            if name := self._clock.first(names):
+                wait = self._clock.waits[name]
+                seconds = wait.due - self._clock.now if wait.due is not None and wait.provided() is None else 0
+                if time.monotonic() - start >= min(max(seconds, _LEAST_SECONDS), _MOST_SECONDS):
+                    return name
+
+    def _end(self, name: str) -> WatchAnswer:
+        self._clock.end(self._clock.waits[name])
+        return WatchAnswer([name])
+
+    def _refuse(self, names: list[str]) -> WatchAnswer:
+        wait = self._clock.waits[names[0]]
+        if len(names) > 1:
+            raise wait.endless()  # fails the run, since a race would take the error of one wait for its winner
+        wait.is_refused = True
+        return WatchAnswer(names)
+
+
+def _names(waits: list[StepUse]) -> list[str]:
+    return [use.stored for use in sorted(waits, key=lambda use: use.number)]

@@ -1,0 +1,432 @@
+"""Waits side by side, races and time-outs. The fakes serve where they can, since a real job parks only after 5 s."""
+
+import asyncio
+import contextlib
+import gc
+import threading
+from collections.abc import Awaitable
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+from unittest.mock import Mock, patch
+
+import unibus
+from tests.harness import TIMEOUT, BusTest, Test, asynchronous, eventually, program, run
+from unibus import IncomingJob, sync
+from unibus._services import Service
+from unibus.testing import FakeJob
+
+DAY = 86400
+
+
+async def first(*branches: Awaitable[object], cancels: bool = True) -> int:
+    tasks = [asyncio.ensure_future(each) for each in branches]
+    done, losers = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+    for task in losers if cancels else ():
+        task.cancel()
+    return min(map(tasks.index, done))
+
+
+async def child(job: IncomingJob, name: str) -> str:
+    return (await job.join([await job.spawn(name, "child")]))[0].text
+
+
+def stuck_once() -> Mock:
+    delays = [DAY]
+    return Mock(side_effect=lambda: asyncio.sleep(delays.pop() if delays else 0, "paid"))
+
+
+def busy_once() -> Mock:
+    return Mock(side_effect=[unibus.RetryAfterError("busy", "try\nlater", 1.5), "paid"])
+
+
+async def lasting_tasks() -> set[asyncio.Task[Any]]:
+    for _ in range(30):
+        await asyncio.sleep(0)
+    return asyncio.all_tasks()
+
+
+class QuietTest(Test):
+    """Fails on any line in the log that a test does not expect, and on tasks that a run leaves behind."""
+
+    def setUp(self) -> None:
+        stack = contextlib.ExitStack()
+        self.addCleanup(stack.close)
+        stack.enter_context(patch("unibus._steps._log_once"))
+        stack.enter_context(self.assertNoLogs("unibus", "WARNING"))
+        stack.enter_context(self.assertNoLogs("asyncio", "ERROR"))
+        self.tasks = run(lasting_tasks())
+
+    def tearDown(self) -> None:
+        self.assertEqual({task for task in run(lasting_tasks()) - self.tasks if not task.done()}, set())
+        gc.collect()
+
+
+class WaitsTest(QuietTest):
+    @asynchronous
+    async def test_given_things_end_first_and_then_the_earliest_time(self) -> None:
+        async def handler(job: IncomingJob) -> None:
+            async def then(name: str, wait: Awaitable[object]) -> None:
+                await wait
+                await job.step(name, int)
+
+            await job.progress("run")
+            await asyncio.gather(
+                then("survey", job.sleep("long", DAY)),
+                then("welcome", job.sleep("short", 2)),
+                then("render", child(job, "page")),
+                then("ship", job.wait_for_signal("paid")),
+                then("refund", job.ask("ok", "Refund?")),
+            )
+
+        fake = FakeJob("", children={"child": "text"})
+        fake.answer("ok", "yes")
+        fake.signal("paid")
+        await fake.run(handler)
+        self.assertEqual((list(fake.steps), len(fake.reports)), (["refund", "ship", "render", "welcome", "survey"], 6))
+
+    @asynchronous
+    async def test_first_of_two_questions_stays_the_winner(self) -> None:
+        async def handler(job: IncomingJob, cancels: bool) -> int:
+            winner = await first(job.ask("sales", "Agreed?"), job.ask("support", "Agreed?"), cancels=cancels)
+            await job.step("late", lambda: fake.answer("sales", "yes"))
+            await job.sleep("nap", 1)
+            return winner
+
+        for cancels in "true", "false":
+            fake = FakeJob(cancels)
+            fake.answer("support", "yes")
+            self.assertEqual((await fake.run(handler, input=bool)).json(), 1)
+
+    @asynchronous
+    async def test_race_that_cannot_end_has_no_winner(self) -> None:
+        with patch("unibus.testing._host._ENDLESS_SECONDS", 0), self.assertRaisesRegex(AssertionError, "for ever"):
+            await FakeJob("").run(lambda job: first(job.wait_for_signal("a"), job.wait_for_signal("b")))
+
+    @asynchronous
+    async def test_reminder_after_a_pause_brings_the_answer(self) -> None:
+        async def handler(job: IncomingJob) -> str:
+            async def remind() -> None:
+                await job.sleep("patience", DAY)
+                await asyncio.wait_for(asyncio.sleep(0.05), DAY)
+                await job.step("remind", lambda: fake.answer("ok", "yes"))
+                await job.sleep("more patience", DAY)
+
+            reminders.append(asyncio.create_task(remind()))
+            return (await job.ask("ok", "Refund?")).text
+
+        fake, reminders = FakeJob(""), list[object]()
+        self.assertEqual((await fake.run(handler)).text, "yes")
+
+    @asynchronous
+    async def test_question_behind_a_lock_is_asked(self) -> None:
+        async def handler(job: IncomingJob) -> object:
+            async def tool(name: str) -> str:
+                async with lock:
+                    return (await job.ask(name, "Run?")).text
+
+            lock = asyncio.Lock()
+            return await asyncio.gather(job.step("a", lambda: tool("a")), job.step("b", lambda: tool("b")))
+
+        fake = FakeJob("")
+        for name in "ab":
+            fake.answer(name, name)
+        with patch("unibus.testing._host._LEAST_SECONDS", 0):
+            self.assertEqual((await fake.run(handler)).json(), ["a", "b"])
+
+    @asynchronous
+    async def test_loop_runs_until_its_signal_also_inside_steps(self) -> None:
+        async def handler(job: IncomingJob) -> int:
+            def race() -> Awaitable[int]:
+                return first(job.wait_for_signal("stop"), job.sleep("tick", 60))
+
+            turns = 0
+            while await (job.step("race", race) if job.text else race()):
+                turns += 1
+                if turns == 3:
+                    await job.step("enough", lambda: fake.signal("stop"))
+            await job.sleep("tick", 1)
+            return turns
+
+        for text in "", "inside":
+            fake = FakeJob(text)
+            self.assertEqual(((await fake.run(handler)).json(), list(fake.sleeps.values())), (3, [60, 60, 60, 60, 1]))
+
+    @asynchronous
+    async def test_withdrawn_question_raises_in_each_run(self) -> None:
+        async def handler(job: IncomingJob) -> object:
+            question = asyncio.create_task(job.ask("ok", "Refund?"))
+            await job.sleep("patience", DAY)
+            self.assertEqual([await job.withdraw("ok"), await job.withdraw("ok")], [True, False])
+            with self.fails("question-withdrawn"):
+                await question
+            return await job.ask("ok", "And now?", timeout=1)
+
+        await (fake := FakeJob("")).run(handler)
+        self.assertEqual([each.text for each in fake.asked], ["Refund?", "And now?"])
+
+    def test_thread_withdraws_the_question_of_another(self) -> None:
+        def handler(job: sync.IncomingJob) -> None:
+            with ThreadPoolExecutor() as pool:
+                question = pool.submit(job.ask, "ok", "Refund?")
+                job.step("seen", lambda: asyncio.run(eventually(lambda: fake.asked)))
+                self.assertTrue(job.withdraw("ok"))
+                with self.fails("question-withdrawn"):
+                    question.result()
+            job.sleep("nap", 1)
+
+        fake = FakeJob("")
+        with patch("unibus._side_tasks._THREAD_SECONDS", TIMEOUT):
+            fake.run_sync(handler)
+
+    @asynchronous
+    async def test_handler_that_misses_its_parking_is_cancelled(self) -> None:
+        async def handler(job: IncomingJob) -> str:
+            async def produce() -> None:
+                await job.sleep("nap", 1)
+                items.put_nowait("item")
+
+            items: asyncio.Queue[str] = asyncio.Queue()
+            producers.append(asyncio.create_task(produce()))
+            return await items.get()
+
+        producers: list[object] = []
+        with patch("unibus._steps._PARKED_SECONDS", 0.01), self.assertLogs("unibus"):
+            self.assertEqual((await FakeJob("").run(handler)).text, "item")
+
+
+class RacesTest(QuietTest):
+    @asynchronous
+    async def test_replay_has_the_same_fastest_step(self) -> None:
+        async def handler(job: IncomingJob) -> None:
+            winner = await first(job.step("slow", booked.wait), job.step("fast", int), cancels=False)
+            await job.step(f"book {winner}", booked.set)
+            await job.sleep("nap", 1)
+
+        booked = asyncio.Event()
+        await (fake := FakeJob("")).run(handler)
+        self.assertEqual(list(fake.steps), ["fast", "book 1", "slow"])
+
+    @asynchronous
+    async def test_native_timeout_fires_again(self) -> None:
+        async def handler(job: IncomingJob) -> str:
+            try:
+                paid = await asyncio.wait_for(job.step("card", card), 0.05)
+            except asyncio.TimeoutError:
+                paid = await job.step("invoice", lambda: "invoice")
+            await job.sleep("nap", 1)
+            return str(paid)
+
+        card = stuck_once()
+        self.assertEqual((await FakeJob("").run(handler)).text, "invoice")
+
+    @asynchronous
+    async def test_timeout_that_fails_the_attempt_does_not_bind_the_next(self) -> None:
+        async def handler(job: IncomingJob) -> object:
+            try:
+                return await asyncio.wait_for(job.step("pay", lambda: job.step("card", card)), seconds)
+            except asyncio.TimeoutError:
+                if job.text:
+                    await job.step("log", int)
+                raise
+
+        for text in "", "logs":
+            fake, card, seconds = FakeJob(text), stuck_once(), 0.05
+            with self.assertRaises(asyncio.TimeoutError):
+                await fake.run(handler)
+            card, seconds = Mock(return_value="paid"), TIMEOUT
+            self.assertEqual((await fake.run(handler)).text, "paid")
+
+    @asynchronous
+    async def test_timer_that_fires_only_in_a_replay_fails_the_attempt(self) -> None:
+        async def handler(job: IncomingJob) -> None:
+            card = asyncio.create_task(job.step("card", int))
+            await asyncio.sleep(0)
+            if fake.sleeps:
+                card.cancel()
+            await asyncio.wait([card])
+            with contextlib.suppress(Exception):
+                await (job.step("invoice", int) if card.cancelled() else job.sleep("nap", 1))
+
+        fake = FakeJob("")
+        with self.assertLogs("unibus"), self.assertRaisesRegex(unibus.CallError, "replay-diverged") as caught:
+            await fake.run(handler)
+        self.assertEqual((type(caught.exception), list(fake.steps)), (unibus.CallError, ["card"]))
+
+    @asynchronous
+    async def test_removed_branch_is_skipped_once_with_a_warning(self) -> None:
+        async def handler(job: IncomingJob) -> None:
+            await asyncio.gather(*(job.step(name, int) for name in ("a" if fake.sleeps else "ab")))
+            for name in "xy":
+                await job.sleep(name, 1)
+
+        fake = FakeJob("")
+        with patch("unibus._run_order._PATIENCE_SECONDS", 0.01), self.assertLogs("unibus") as logs:
+            await fake.run(handler)
+        self.assertEqual(["'b'" in line for line in logs.output], [True])
+
+    @asynchronous
+    async def test_step_keeps_its_own_timeout_and_refuses_a_wait(self) -> None:
+        async def handler(job: IncomingJob) -> None:
+            with self.fails("step-timeout"):
+                await job.step("card", card, timeout=0.01)
+            with self.fails("step-overlap"):
+                await job.step("tool", lambda: job.sleep("inside", 1), timeout=DAY)
+            await job.sleep("nap", await job.step("quick", lambda: 1, timeout=DAY))
+
+        card = stuck_once()
+        await FakeJob("").run(handler)
+        card.assert_called_once()
+
+    @asynchronous
+    async def test_thread_that_outlives_its_timeout_begins_no_step(self) -> None:
+        def handler(job: sync.IncomingJob) -> None:
+            def card() -> None:
+                late.wait(TIMEOUT)
+                with contextlib.suppress(sync.CancelledError):
+                    job.step("receipt", int)
+                ended.set()
+
+            with self.fails("step-timeout"):
+                job.step("card", card, timeout=0.01)
+            late.set()
+            ended.wait(TIMEOUT)
+            job.sleep("nap", 1)
+
+        late, ended = threading.Event(), threading.Event()
+        await (fake := FakeJob("")).run(unibus.in_thread(handler))
+        self.assertEqual(list(fake.steps), ["card ↻failed"])
+
+    @asynchronous
+    async def test_retry_error_is_kept_once_the_handler_goes_on(self) -> None:
+        async def handler(job: IncomingJob) -> object:
+            with self.assertRaises(unibus.RetryAfterError) as caught:
+                await job.step("pay", pay, keep_failure=True)
+            await job.step("model", int)
+            await job.sleep("nap", 1)
+            paid = await job.step("pay", pay, keep_failure=True)
+            await job.sleep("nap", 1)
+            return [*caught.exception.args, paid]
+
+        pay = busy_once()
+        self.assertEqual((await FakeJob("").run(handler)).json(), ["busy", "try\nlater", 1.5, "paid"])
+
+    @asynchronous
+    async def test_retry_error_that_is_logged_and_raised_lets_the_work_run_again(self) -> None:
+        async def handler(job: IncomingJob) -> object:
+            try:
+                return await job.step("pay", pay, keep_failure=True)
+            except unibus.RetryAfterError as error:
+                await job.step("log", int)
+                if job.text == "wrapped":
+                    raise unibus.CallError("busy", "") from error
+                raise (error if job.text == "same" else unibus.RetryAfterError("busy", "", 1)) from None
+
+        for text in "same", "wrapped", "new":
+            fake, pay = FakeJob(text), busy_once()
+            with self.fails("busy"):
+                await fake.run(handler)
+            self.assertEqual((await fake.run(handler)).text, "paid")
+
+
+ASKING_WORKER = """
+import asyncio, sys, unibus
+async def main():
+    async def handler(job):
+        await asyncio.gather(job.ask("ok", "Refund?"), job.wait_for_signal("go"))
+    async with unibus.connect() as bus:
+        queue = await bus.room(sys.argv[1])
+        await queue.work("killed", handler, concurrency=1)
+        await bus.run()
+asyncio.run(main())
+"""
+
+
+class QueueTest(BusTest):
+    queue: unibus.Room
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        super().setUpClass()
+        cls.queue, _ = run(cls.shared_room(queue=True, flows=True))
+
+    async def asked(self, job: unibus.Job, *names: str) -> list[unibus.JobQuestion]:
+        """Waits until exactly these questions of a job are open."""
+        while True:
+            questions = [each for each in await self.queue.questions() if each.job == job.id]
+            if tuple(each.name for each in questions) == names:
+                return questions
+            self.assertNotEqual((await job.info()).phase, "failed")
+            await asyncio.sleep(0.02)
+
+    @asynchronous
+    async def test_cancel_withdraws_a_question_and_a_drain_does_not(self) -> None:
+        async def handler(job: IncomingJob) -> object:
+            winner = await first(job.ask("sales", "Agreed?"), job.ask("support", "Agreed?"), job.sleep("patience", DAY))
+            return [winner, (await job.ask("boss", "Agreed?")).text, job.attempt]
+
+        job = await self.queue.submit("either")
+        with self.assertNoLogs("unibus", "WARNING"):
+            async with self.queue.work("either", handler):
+                _, support = await self.asked(job, "sales", "support")
+                await job.answer("yes", question=support.id)
+                await self.asked(job, "boss")
+            async with self.queue.work("either", handler):
+                await self.asked(job, "boss")
+                await job.answer("fine")
+                self.assertEqual((await job.result()).json(), [1, "fine", 1])
+
+    @asynchronous
+    async def test_loop_lends_its_slot_and_hears_its_signal(self) -> None:
+        async def handler(job: IncomingJob) -> None:
+            while job.text and await first(job.wait_for_signal("stop"), job.sleep("tick", 0.05)):
+                await job.step("poll", lambda: polls.append(1))
+
+        polls: list[int] = []
+        with patch("unibus._steps._log_once"):
+            async with self.queue.work("loop", handler, concurrency=1):
+                job = await self.queue.submit("loop", "loops")
+                await eventually(lambda: len(polls) > 2)
+                await (await self.queue.submit("loop")).result()
+                await job.signal("stop")
+                await job.result()
+
+    @asynchronous
+    async def test_idle_run_loses_no_attempt_when_it_is_killed(self) -> None:
+        async def handler(job: IncomingJob) -> object:
+            answer, _ = await asyncio.gather(job.ask("ok", "Refund?"), job.wait_for_signal("go"))
+            return [answer.text, job.attempt]
+
+        job = await self.queue.submit("killed")
+        async with program("-c", ASKING_WORKER, self.queue.id) as worker:
+            await self.asked(job, "ok")
+            await self.asked(await self.queue.submit("killed"), "ok")  # has the only slot, so the first run is idle
+            worker.kill()
+            async with self.queue.work("killed", handler):
+                await job.signal("go")
+                await job.answer("yes")
+                self.assertEqual(((await job.result()).json(), (await job.info()).errors), (["yes", 1], ()))
+
+    @asynchronous
+    async def test_gateway_without_pending_waits_serves_one_at_a_time(self) -> None:
+        def as_older_gateway(service: Service, item: dict[str, Any]) -> None:
+            del item["stored_steps"]
+            on_item(service, item)
+
+        async def handler(job: IncomingJob) -> object:
+            async def approve() -> None:
+                await asyncio.sleep(0.1)
+                own = await self.queue.job(job.id)
+                await job.step("mail", lambda: own.signal("go"))
+
+            if job.text == "race":
+                return await first(job.wait_for_signal("go"), job.sleep("nap", DAY))
+            await asyncio.gather(job.wait_for_signal("go"), approve())
+            await job.sleep("nap", 0.01)
+            return await child(job, "page")
+
+        on_item = Service._on_item
+        with patch.object(Service, "_on_item", as_older_gateway):
+            async with self.queue.work("older", handler), self.queue.work("child", lambda _: asyncio.sleep(0, "text")):
+                self.assertEqual((await (await self.queue.submit("older")).result()).text, "text")
+                with self.fails("step-overlap", "upgrade the gateway"):
+                    await (await self.queue.submit("older", "race")).result()
