@@ -5,6 +5,7 @@ import io.unibus.client.CallException;
 import io.unibus.client.Identity;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.client.internal.run.RunSteps;
 import io.unibus.client.job.ChildJob;
 import io.unibus.client.job.ChildOutcome;
 import io.unibus.client.job.IncomingJob;
@@ -16,10 +17,8 @@ import io.unibus.client.job.JobQuestion;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
 import io.unibus.client.job.JobSignal;
-import io.unibus.client.job.JobSleepException;
 import io.unibus.client.job.SignalWait;
 import io.unibus.client.job.StepOption;
-import io.unibus.client.job.StepRun;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.chain.MemberName;
@@ -30,14 +29,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -66,13 +61,8 @@ public final class FakeJob implements IncomingJob {
     private Endpoint submitter;
     private MemberName submitterName = MemberName.of("alice");
     private volatile CallPart result = EMPTY;
-    private volatile StepRun stepRun = new StepRun(this);
-
-    @GuardedBy("this")
-    private final Map<String, CallPart> steps = new LinkedHashMap<>();
-
-    @GuardedBy("this")
-    private final Map<String, Duration> sleeps = new LinkedHashMap<>();
+    private final FakeHost host = new FakeHost(this, children, this::fallAsleep);
+    private volatile RunSteps stepRun = new RunSteps(this, host);
 
     @GuardedBy("this")
     private final List<String> reports = new ArrayList<>();
@@ -87,17 +77,7 @@ public final class FakeJob implements IncomingJob {
     private boolean isAsleep;
 
     @GuardedBy("this")
-    private final FakeSignals signals = new FakeSignals();
-
-    @GuardedBy("this")
-    private final FakeQuestions questions = new FakeQuestions();
-
-    @GuardedBy("this")
     private final List<CallPart> emitted = new ArrayList<>();
-
-    /** The steps in which a queue would store the deadlines and the decisions of waits. */
-    @GuardedBy("this")
-    private final Set<String> waits = new HashSet<>();
 
     @GuardedBy("this")
     private Optional<String> endlessWait = Optional.empty();
@@ -197,11 +177,11 @@ public final class FakeJob implements IncomingJob {
     }
 
     /** Stores a signal with content of any type. The first one for each name and sender counts. */
-    public synchronized FakeJob signal(JobSignal signal) {
+    public FakeJob signal(JobSignal signal) {
         JobContent copy = JobContent.of(
                 signal.content().type(),
                 FakeLimits.copyOfSmall("a signal", signal.content().bytes()));
-        signals.add(new JobSignal(signal.name(), signal.sender(), signal.senderName(), copy));
+        host.add(new JobSignal(signal.name(), signal.sender(), signal.senderName(), copy));
         return this;
     }
 
@@ -211,19 +191,20 @@ public final class FakeJob implements IncomingJob {
     }
 
     /** Answers with a choice and a comment, like {@link #answer(String, String)}. */
-    public synchronized FakeJob answer(String name, String text, String comment) {
-        questions.prepare(name, text, comment);
+    public FakeJob answer(String name, String text, String comment) {
+        host.prepareAnswer(name, text, comment);
         return this;
     }
 
     /** Returns the questions that a person would have seen, in their order. */
-    public synchronized List<JobQuestion> asked() {
-        return questions.asked();
+    public List<JobQuestion> asked() {
+        return host.asked();
     }
 
     /**
      * Runs a handler on this thread, and returns its result. After a sleep or a wait, it runs the open children and then the handler
-     * again, and a time-out passes at once. A run after a permanent failure is a retry, which keeps only the children that are done.
+     * again, and a time-out passes at once. Of several waits, those that the test has provided for end first, and then the
+     * earliest. A run after a permanent failure is a retry, which keeps only the children that are done.
      *
      * @throws IllegalStateException if the handler would wait for ever; provide what it waits for, and run it again
      * @throws CallException {@code abandoned} if the handler gives up or hands the job back, or the code of a cancellation
@@ -261,7 +242,7 @@ public final class FakeJob implements IncomingJob {
             hasFailed = false;
         }
         result = EMPTY;
-        stepRun = new StepRun(this);
+        stepRun = new RunSteps(this, host);
         thread = Optional.of(Thread.currentThread());
     }
 
@@ -278,7 +259,7 @@ public final class FakeJob implements IncomingJob {
         if (cancellation.isPresent()) {
             boolean unused = Thread.interrupted();
         }
-        stepRun = new StepRun(this);
+        stepRun = new RunSteps(this, host);
         thread = Optional.empty();
         endlessWait = Optional.empty();
         cancellation = Optional.empty();
@@ -303,15 +284,13 @@ public final class FakeJob implements IncomingJob {
     }
 
     /** Returns the values of the stored steps, in their order. */
-    public synchronized Map<String, CallPart> steps() {
-        Map<String, CallPart> values = new LinkedHashMap<>(steps);
-        values.keySet().removeAll(sleeps.keySet());
-        return values;
+    public Map<String, CallPart> steps() {
+        return host.values();
     }
 
     /** Returns the sleeps so far, in their order. */
-    public synchronized Map<String, Duration> sleeps() {
-        return new LinkedHashMap<>(sleeps);
+    public Map<String, Duration> sleeps() {
+        return host.sleeps();
     }
 
     /** Returns the texts that the handler has given to {@link #progress}. */
@@ -348,24 +327,13 @@ public final class FakeJob implements IncomingJob {
     }
 
     @Override
-    public synchronized Optional<CallPart> findStep(String name) {
-        FakeLimits.requireName("step", name);
-        requireRunning();
-        return Optional.ofNullable(steps.get(name));
+    public Optional<CallPart> findStep(String name) {
+        return host.find(name);
     }
 
     @Override
-    public synchronized CallPart storeStep(String name, MessageType type, byte[] bytes) {
-        if (findStep(name).isEmpty()) {
-            requireFreeStep();
-        }
-        return steps.computeIfAbsent(name, first -> limited(type, bytes));
-    }
-
-    private synchronized void requireFreeStep() {
-        if (steps.size() + waits.size() >= QueueLimits.MAX_STEPS) {
-            throw new CallException("too-many-steps", "a job has at most 1000 steps: go on in a new job");
-        }
+    public CallPart storeStep(String name, MessageType type, byte[] bytes) {
+        return host.store(name, type, bytes);
     }
 
     @Override
@@ -379,23 +347,28 @@ public final class FakeJob implements IncomingJob {
     }
 
     @Override
+    public String step(String name, Duration timeout, Callable<String> work) throws Exception {
+        return stepRun.step(name, Optional.empty(), timeout, work);
+    }
+
+    @Override
+    public String step(String name, StepOption option, Duration timeout, Callable<String> work) throws Exception {
+        return stepRun.step(name, Optional.of(option), timeout, work);
+    }
+
+    @Override
+    public String first(String name, List<Callable<String>> branches) throws Exception {
+        return stepRun.first(name, branches);
+    }
+
+    @Override
     public void sleep(String name, Duration duration) {
         stepRun.sleep(name, duration);
     }
 
     @Override
-    public synchronized void storeSleep(String name, Duration duration) {
-        FakeLimits.requireDelay(duration);
-        if (findStep(name).isEmpty()) {
-            storeStep(name, MessageType.BYTES, new byte[0]);
-            sleeps.put(name, duration);
-            isAsleep = true;
-            throw new JobSleepException(Instant.now().plus(duration));
-        }
-        if (!sleeps.containsKey(name)) {
-            throw new MalformedException(
-                    "step", "a step of this job has the name of this sleep: give each a name of its own");
-        }
+    public void storeSleep(String name, Duration duration) {
+        boolean unused = host.orLeave(name, host.sleep(name, duration));
     }
 
     @Override
@@ -452,18 +425,8 @@ public final class FakeJob implements IncomingJob {
     }
 
     @Override
-    public synchronized List<ChildOutcome> storeJoin(String name, List<String> names, Optional<Duration> timeout) {
-        requireRunning();
-        timeout.ifPresent(FakeLimits::requireDelay);
-        List<String> open = children.open(names);
-        if (!open.isEmpty() && children.hasNew()) {
-            throw fallAsleep("its children");
-        } else if (timeout.isPresent()) {
-            countAsStep(name);
-        } else if (!open.isEmpty()) {
-            throw waitForEver("its child '" + open.get(0) + "': give its service a childHandler that ends");
-        }
-        return children.join(name, names);
+    public List<ChildOutcome> storeJoin(String name, List<String> names, Optional<Duration> timeout) {
+        return host.orLeave(name, host.join(name, names, timeout));
     }
 
     @Override
@@ -472,18 +435,8 @@ public final class FakeJob implements IncomingJob {
     }
 
     @Override
-    public synchronized Optional<JobSignal> storeSignalWait(String name, SignalWait wait) {
-        String awaited = "the signal '" + wait.name() + "'";
-        boolean isNew = !waits.contains(name);
-        wait.timeout().ifPresent(limit -> countAsStep("deadline of " + name));
-        countAsStep(name);
-        Optional<JobSignal> answer = signals.answer(name, wait, submitter);
-        if (answer.isEmpty() && wait.timeout().isEmpty()) {
-            throw waitForEver(awaited + ": call signal() with a sender that it hears");
-        } else if (isNew) {
-            throw fallAsleep(awaited);
-        }
-        return answer;
+    public Optional<JobSignal> storeSignalWait(String name, SignalWait wait) {
+        return host.orLeave(name, host.signal(name, wait));
     }
 
     @Override
@@ -492,37 +445,18 @@ public final class FakeJob implements IncomingJob {
     }
 
     @Override
-    public synchronized Optional<JobAnswer> storeQuestion(String name, JobQuestion question) {
-        String awaited = "the answer to '" + question.name() + "'";
-        countAsStep(name);
-        if (questions.store(name, question)) {
-            countAsStep(name + " ↻question " + questions.asked().size());
-            throw fallAsleep(awaited);
-        }
-        Optional<JobAnswer> answer = questions.outcome(name, question, submitter, submitterName);
-        if (answer.isEmpty() && question.timeout().isEmpty()) {
-            throw waitForEver(awaited + ": call answer()");
-        }
-        return answer;
+    public boolean withdraw(String name) {
+        return stepRun.withdraw(name);
     }
 
-    /** Applies the limit of steps to a wait, which also ends a handler that repeats a wait after each time-out. */
-    private synchronized void countAsStep(String wait) {
-        requireRunning();
-        if (!waits.contains(wait)) {
-            requireFreeStep();
-            waits.add(wait);
-        }
+    @Override
+    public Optional<JobAnswer> storeQuestion(String name, JobQuestion question) {
+        return host.orLeave(name, host.ask(name, question, /* inTurn= */ false));
     }
 
-    private synchronized JobSleepException fallAsleep(String awaited) {
+    private synchronized void fallAsleep(Optional<String> forEver) {
         isAsleep = true;
-        return new JobSleepException(awaited);
-    }
-
-    private synchronized JobSleepException waitForEver(String awaited) {
-        endlessWait = Optional.of(awaited);
-        return fallAsleep(awaited);
+        endlessWait = forEver;
     }
 
     @Override
@@ -584,14 +518,5 @@ public final class FakeJob implements IncomingJob {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private static CallPart limited(MessageType type, byte[] bytes) {
-        if (bytes.length > JobRequest.MAX_BYTES) {
-            throw new CallException(
-                    CallException.TOO_LARGE,
-                    "the value has " + bytes.length + " bytes, more than " + JobRequest.MAX_BYTES);
-        }
-        return new CallPart(type, bytes.clone());
     }
 }

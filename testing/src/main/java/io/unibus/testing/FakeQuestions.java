@@ -79,6 +79,12 @@ final class FakeQuestions {
         return outcomes.getOrDefault(use, Optional.empty());
     }
 
+    boolean hasAnswer(String use, JobQuestion question) {
+        return outcomes.containsKey(use)
+                ? outcomes.get(use).isPresent()
+                : !preparedFor(question.name()).isEmpty();
+    }
+
     private static JobAnswer signed(Prepared given, JobQuestion question, Endpoint owner, MemberName ownerName) {
         String text = question.match(given.text())
                 .filter(valid ->

@@ -42,10 +42,7 @@ final class FakeSignals {
         if (answers.containsKey(step)) {
             return answers.get(step);
         }
-        Set<Endpoint> heard = wait.allowed().isEmpty() ? Set.of(submitter) : wait.allowed();
-        Optional<JobSignal> first = stored.stream()
-                .filter(signal -> signal.name().equals(wait.name()) && heard.contains(signal.sender()))
-                .findFirst();
+        Optional<JobSignal> first = firstFor(wait, submitter);
         if (first.isPresent() && answers.containsValue(first)) {
             throw JobFailureException.permanent(
                     "signal-name-reused",
@@ -55,5 +52,21 @@ final class FakeSignals {
             answers.put(step, first);
         }
         return first;
+    }
+
+    boolean hasAnswer(String step, SignalWait wait, Endpoint submitter) {
+        return answers.getOrDefault(step, firstFor(wait, submitter)).isPresent();
+    }
+
+    /** Leaves the signal that a wait has found to a later wait. */
+    void cancel(String step) {
+        answers.remove(step);
+    }
+
+    private Optional<JobSignal> firstFor(SignalWait wait, Endpoint submitter) {
+        Set<Endpoint> heard = wait.allowed().isEmpty() ? Set.of(submitter) : wait.allowed();
+        return stored.stream()
+                .filter(signal -> signal.name().equals(wait.name()) && heard.contains(signal.sender()))
+                .findFirst();
     }
 }

@@ -137,7 +137,7 @@ final class JobShowCommand extends JobRoomCommand {
         job.ended().ifPresent(ended -> table.row("ENDED", JobCells.time(ended)));
         job.progress().ifPresent(progress -> table.row("PROGRESS", progress));
         QuestionRows.addSteps(table, handle, job.steps());
-        handle.question().ifPresent(question -> QuestionRows.addQuestion(table, question));
+        handle.questions().forEach(question -> QuestionRows.addQuestion(table, question));
         job.children().forEach(child -> table.row("CHILD", JobCells.child(child)));
         job.signals()
                 .forEach(signal -> table.row(

@@ -147,7 +147,7 @@ final class QuestionCommands {
                 names = "--question",
                 paramLabel = "ID",
                 description =
-                        "Answer only this question. Its first six or more characters are enough. Default: whichever is open.")
+                        "Answer only this question. Its first six or more characters are enough. Default: the oldest open one.")
         private @Nullable String meant;
 
         @Override
@@ -162,8 +162,9 @@ final class QuestionCommands {
 
         private void send(JobHandle job) {
             String prefix = Objects.requireNonNullElse(meant, "");
-            Optional<OpenQuestion> open =
-                    job.question().filter(question -> question.id().startsWith(prefix));
+            Optional<OpenQuestion> open = job.questions().stream()
+                    .filter(question -> question.id().startsWith(prefix))
+                    .findFirst();
             if (!job.answer(
                     String.join(" ", words),
                     Optional.ofNullable(comment),

@@ -3,6 +3,7 @@ package io.unibus.client.job;
 import io.unibus.client.CallException;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.client.internal.run.StepNames;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
@@ -133,6 +134,29 @@ public interface IncomingJob {
     }
 
     /**
+     * Runs a step like {@link #step(String, Callable)}, with its work on another thread, which is interrupted after a time. The work
+     * must not sleep or wait through this job.
+     *
+     * @throws CallException {@code step-timeout}, which is kept: each later run gets it too
+     */
+    default String step(String name, Duration timeout, Callable<String> work) throws Exception {
+        throw QueueLimits.needsQueue("steps with a time-out");
+    }
+
+    /** Runs a step like {@link #step(String, Duration, Callable)}, with an option. */
+    default String step(String name, StepOption option, Duration timeout, Callable<String> work) throws Exception {
+        throw QueueLimits.needsQueue("steps with a time-out");
+    }
+
+    /**
+     * Runs a step whose outcome is that of the branch which ends first. Each branch has a thread, and may use steps and waits. The
+     * others are interrupted, and their questions are withdrawn.
+     */
+    default String first(String name, List<Callable<String>> branches) throws Exception {
+        throw QueueLimits.needsQueue("races");
+    }
+
+    /**
      * Returns the value that this attempt or an earlier one has stored for a step.
      *
      * @throws CallException when this attempt was cancelled
@@ -152,8 +176,8 @@ public interface IncomingJob {
     }
 
     /**
-     * Frees the worker for a time, at no cost of an attempt. After that time the handler runs again from its beginning, and this
-     * method returns. So put the work before it into steps. A sleep is named like a step. Running steps finish first.
+     * Frees the worker's slot for a time, at no cost of an attempt. If the run is idle for 5 s, the handler ends, and later runs again
+     * from its beginning. So put the work before it into steps. A sleep is named like a step.
      *
      * @throws JobSleepException to end the handler
      */
@@ -161,7 +185,7 @@ public interface IncomingJob {
         storeSleep(name, duration);
     }
 
-    /** Sleeps under exactly this name, as {@link #storeStep} stores a step. It waits for no other step. */
+    /** Sleeps under exactly this name, as {@link #storeStep} stores a step. It ends the handler at once. */
     default void storeSleep(String name, Duration duration) {
         throw QueueLimits.needsQueue("sleeps");
     }
@@ -253,8 +277,7 @@ public interface IncomingJob {
      * worker as {@link #sleep} does. A signal that came earlier counts. Each later run of the handler gets the same answer.
      *
      * @throws JobSleepException to end the handler
-     * @throws JobFailureException {@code signal-name-reused} if an earlier wait has got this very signal; {@code step-overlap}
-     *     while the job waits for anything else
+     * @throws JobFailureException {@code signal-name-reused} if an earlier wait has got this very signal
      */
     default Optional<JobSignal> waitForSignal(SignalWait wait) {
         return storeSignalWait("signal " + wait.name(), wait);
@@ -268,14 +291,19 @@ public interface IncomingJob {
     /**
      * Asks a person, and returns the signed answer, or empty after the time-out. Until then, it frees the worker as {@link #sleep} does.
      * Each later run of the handler gets the same answer, unless the question has changed: then it is asked again. Questions of several
-     * threads take turns.
+     * threads are open together.
      *
      * @throws JobSleepException to end the handler
      * @throws JobFailureException {@code question-changed} at the third change in a row; {@code invalid-question} if an allowed name
-     *     is not that of exactly one member; {@code step-overlap} beside another kind of wait, or a question of the same name
+     *     is not that of exactly one member; {@code step-overlap} beside a question of the same name; {@code question-withdrawn}
      */
     default Optional<JobAnswer> ask(JobQuestion question) {
         return storeQuestion("ask " + question.name(), question);
+    }
+
+    /** Closes the question of this name for which another thread waits, and returns false if none does. */
+    default boolean withdraw(String name) {
+        throw QueueLimits.needsQueue("questions");
     }
 
     /** Asks a question under exactly this name, as {@link #storeStep} stores a step. */

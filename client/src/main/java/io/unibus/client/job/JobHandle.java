@@ -6,6 +6,7 @@ import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.protocol.frame.MessageType;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -92,7 +93,12 @@ public interface JobHandle {
         throw QueueLimits.needsQueue("live output");
     }
 
-    /** Returns the question for which the job waits. */
+    /** Returns the questions for which the job waits, the oldest first. */
+    default List<OpenQuestion> questions() {
+        return question().stream().toList();
+    }
+
+    /** Returns the oldest question for which the job waits. */
     default Optional<OpenQuestion> question() {
         throw QueueLimits.needsQueue("questions");
     }

@@ -1,8 +1,8 @@
 package io.unibus.gateway.operation;
 
+import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobRequest;
-import io.unibus.client.job.JobSleepException;
 import io.unibus.client.job.LiveOutput;
 import io.unibus.client.job.SignalWait;
 import io.unibus.gateway.json.Json;
@@ -13,15 +13,29 @@ import io.unibus.gateway.view.FlowViews;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.JsonViews;
 import io.unibus.protocol.frame.MessageType;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
-/** The methods for the children, the signals and the live output of jobs. */
+/** The methods for the sleeps, the children, the signals and the live output of jobs. */
 final class FlowOperations {
     private FlowOperations() {}
+
+    static void sleep(OpenRequest request, JsonMap params) {
+        JobStream stream = WorkOperations.streamOf(request, params);
+        String name = params.requiredText("name");
+        Duration duration = Duration.ofMillis(params.requiredInteger("duration_ms"));
+        Function<IncomingJob, Boolean> sleep = job -> {
+            job.storeSleep(name, duration);
+            return true;
+        };
+        request.succeed(
+                RunOperations.await(stream, params, host -> host.sleep(name, duration), sleep, over -> Json.object()));
+    }
 
     static void spawn(OpenRequest request, JsonMap params) {
         Params.requireArray(params, "children");
@@ -38,26 +52,44 @@ final class FlowOperations {
         FileOperations.storeJobs(
                 request,
                 List.copyOf(children.values()),
-                () -> unlessAsleep(
+                () -> RunOperations.await(
                         stream,
-                        job -> Json.object()
-                                .with("children", JsonViews.list(job.storeChildren(children), FlowViews::child))));
+                        params,
+                        host -> host.spawn(params.requiredText("name"), children),
+                        job -> job.storeChildren(children),
+                        spawned -> Json.object().with("children", JsonViews.list(spawned, FlowViews::child))));
     }
 
     static void join(OpenRequest request, JsonMap params) {
         JobStream stream = WorkOperations.streamOf(request, params);
-        request.succeed(unlessAsleep(
+        String name = params.requiredText("name");
+        Params.requireArray(params, "children");
+        List<String> children = params.texts("children");
+        Optional<Duration> timeout = Params.duration(params, "timeout_ms");
+        int offset =
+                Params.within(params, "offset", 0, children.size()).orElse(0L).intValue();
+        JoinPager pager = stream.joins();
+        Optional<JoinPager.Joined> kept = pager.unfinished(name, children);
+        request.succeed(RunOperations.await(
                 stream,
-                job -> Json.object().with("outcomes", Json.array(stream.joins().page(job, params)))));
+                params,
+                host -> kept.or(() -> host.join(name, children, timeout)
+                                .map(ended -> new JoinPager.Joined(name, children, ended.value(), ended.time())))
+                        .map(joined -> new RunHost.Ended<>(joined, joined.time())),
+                job -> kept.orElseGet(
+                        () -> new JoinPager.Joined(name, children, job.storeJoin(name, children, timeout), 0)),
+                joined -> Json.object().with("outcomes", Json.array(pager.page(joined, offset)))));
     }
 
     static void awaitSignal(OpenRequest request, JsonMap params) {
         String name = params.requiredText("name");
         SignalWait wait = waitOf(params);
-        request.succeed(unlessAsleep(
+        request.succeed(RunOperations.await(
                 WorkOperations.streamOf(request, params),
-                job -> job.storeSignalWait(name, wait)
-                        .map(signal -> Json.object().with("signal", FlowViews.signal(signal)))
+                params,
+                host -> host.signal(name, wait),
+                job -> job.storeSignalWait(name, wait),
+                heard -> heard.map(signal -> Json.object().with("signal", FlowViews.signal(signal)))
                         .orElse(Json.object())));
     }
 
@@ -68,14 +100,6 @@ final class FlowOperations {
                 .map(wait::allow)
                 .orElse(wait);
         return Params.duration(params, "timeout_ms").map(wait::timeout).orElse(wait);
-    }
-
-    static JsonMap unlessAsleep(JobStream stream, Function<IncomingJob, JsonMap> action) {
-        try {
-            return Json.object().with("asleep", false).withAll(stream.use(action));
-        } catch (JobSleepException e) {
-            return Json.object().with("asleep", true);
-        }
     }
 
     static JsonMap signal(OpenRequest request, JsonMap params) {

@@ -2,6 +2,7 @@ package io.unibus.gateway.operation;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
+import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
@@ -12,6 +13,7 @@ import io.unibus.gateway.session.PartSink;
 import io.unibus.gateway.view.Content;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.Item;
+import io.unibus.gateway.view.JsonViews;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +28,8 @@ final class JobStream implements PartSink {
     private final OpenRequest stream;
     private final ServiceSlot slot;
     private final Optional<StartWatch> starts;
+    private final Optional<ProgramRun> run;
+    private final Object stepsLock = new Object();
     private final JoinPager joins = new JoinPager();
     private final CompletableFuture<Boolean> started = new CompletableFuture<>();
 
@@ -34,6 +38,9 @@ final class JobStream implements PartSink {
 
     @GuardedBy("this")
     private boolean hasToldCancellation;
+
+    @GuardedBy("stepsLock")
+    private int toldSteps;
 
     /**
      * @param service the request of {@code work}
@@ -44,6 +51,10 @@ final class JobStream implements PartSink {
         this.starts = starts;
         this.job = job;
         this.service = service;
+        this.run = job instanceof RunHost.Provider provider
+                ? Optional.of(
+                        new ProgramRun(provider.host(), slot, service.gateway().threads()))
+                : Optional.empty();
         this.stream = service.session().incoming(this);
     }
 
@@ -80,6 +91,8 @@ final class JobStream implements PartSink {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
+        } finally {
+            run.ifPresent(ProgramRun::endWatch);
         }
         return true;
     }
@@ -110,6 +123,22 @@ final class JobStream implements PartSink {
             throw e;
         } catch (Exception e) {
             throw new ExecutionException(e);
+        }
+    }
+
+    ProgramRun programRun() {
+        return run.orElseThrow(() ->
+                new CallException("room-not-a-queue", "pending waits need a queue: create the room with --queue"));
+    }
+
+    /** Answers with the names of the steps that the program does not know yet. Such answers leave in the order of their steps. */
+    void answerWithSteps(OpenRequest request, JsonMap result, boolean fromStart) {
+        synchronized (stepsLock) {
+            int from = fromStart ? 0 : toldSteps;
+            JsonMap answer = use(held ->
+                    result.with("steps", JsonViews.list(programRun().host().steps(from), Json::of)));
+            toldSteps = from + answer.array("steps").size();
+            request.succeed(answer);
         }
     }
 

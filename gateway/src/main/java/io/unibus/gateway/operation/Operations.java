@@ -1,6 +1,5 @@
 package io.unibus.gateway.operation;
 
-import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobHandle;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
@@ -70,9 +69,14 @@ public final class Operations {
             entry("work", Kind.STREAM, Place.REGISTRY, WorkOperations::work),
             entry("started", Kind.SHORT, Place.AT_ONCE, WorkOperations::started),
             entry("progress", Kind.SHORT, Place.AT_ONCE, WorkOperations.onJob(WorkOperations::progress)),
-            step("steps.find", WorkOperations::findStep),
+            step("steps.find", WorkOperations.onJob(WorkOperations::findStep)),
             step("steps.store", WorkOperations::storeStep),
-            step("sleep", WorkOperations::sleep),
+            step("sleep", FlowOperations::sleep),
+            step("runs.past", RunOperations::past),
+            entry("runs.note", Kind.SHORT, Place.UNCOUNTED, RunOperations::note),
+            step("runs.save", RunOperations::save),
+            entry("runs.watch", Kind.WAITING, Place.UNCOUNTED, RunOperations::watch),
+            step("runs.park", RunOperations::park),
             entry("children.spawn", Kind.WAITING, Place.OWN_THREAD, FlowOperations::spawn),
             entry("children.join", Kind.WAITING, Place.OWN_THREAD, FlowOperations::join),
             entry("signals.wait", Kind.WAITING, Place.OWN_THREAD, FlowOperations::awaitSignal),
@@ -103,8 +107,8 @@ public final class Operations {
     }
 
     /** Gives a method a thread of its own, since each handler may wait in it through a whole outage. */
-    private static Map.Entry<String, Operation> step(String name, BiFunction<IncomingJob, JsonMap, JsonMap> code) {
-        return entry(name, Kind.WAITING, Place.OWN_THREAD, WorkOperations.onJob(code));
+    private static Map.Entry<String, Operation> step(String name, BiConsumer<OpenRequest, JsonMap> code) {
+        return entry(name, Kind.WAITING, Place.OWN_THREAD, code);
     }
 
     private static Map.Entry<String, Operation> entry(

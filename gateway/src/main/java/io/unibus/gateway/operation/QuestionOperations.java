@@ -22,10 +22,12 @@ final class QuestionOperations {
     static void ask(OpenRequest request, JsonMap params) {
         String name = params.requiredText("name");
         JobQuestion question = questionOf(AROUND_NAME.matcher(name).replaceAll(""), params);
-        request.succeed(FlowOperations.unlessAsleep(
+        request.succeed(RunOperations.await(
                 WorkOperations.streamOf(request, params),
-                job -> job.storeQuestion(name, question)
-                        .map(answer -> Json.object().with("answer", FlowViews.answer(answer)))
+                params,
+                host -> host.ask(name, question, params.bool("in_turn").orElse(false)),
+                job -> job.storeQuestion(name, question),
+                given -> given.map(answer -> Json.object().with("answer", FlowViews.answer(answer)))
                         .orElse(Json.object())));
     }
 
@@ -40,7 +42,7 @@ final class QuestionOperations {
     static JsonMap list(OpenRequest request, JsonMap params) {
         String after = params.text("after").orElse("");
         Stream<OpenQuestion> all = params.text("job").isPresent()
-                ? jobOf(request, params).question().stream()
+                ? jobOf(request, params).questions().stream()
                 : request.room(params).jobs().questions().stream();
         List<OpenQuestion> rest =
                 all.filter(question -> cursorOf(question).compareTo(after) > 0).toList();

@@ -5,7 +5,6 @@ import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobQueue;
-import io.unibus.client.job.JobSleepException;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.service.ProgramOffer;
@@ -109,18 +108,17 @@ final class WorkOperations {
         return isAbsent ? Json.object().with("also_absent", failure) : Json.object();
     }
 
-    static JsonMap storeStep(IncomingJob job, JsonMap params) {
+    static void storeStep(OpenRequest request, JsonMap params) {
+        JobStream stream = streamOf(request, params);
         Content value = Content.required(params);
-        return JsonViews.part(job.storeStep(params.requiredText("name"), value.type(), value.bytes()))
-                .value();
-    }
-
-    static JsonMap sleep(IncomingJob job, JsonMap params) {
-        try {
-            job.storeSleep(params.requiredText("name"), Duration.ofMillis(params.requiredInteger("duration_ms")));
-            return Json.object().with("asleep", false);
-        } catch (JobSleepException e) {
-            return Json.object().with("asleep", true);
+        boolean isOrdered = params.bool("ordered").orElse(false);
+        JsonMap stored = stream.use(
+                job -> JsonViews.part(job.storeStep(params.requiredText("name"), value.type(), value.bytes()))
+                        .value());
+        if (isOrdered) {
+            stream.answerWithSteps(request, stored, /* fromStart= */ false);
+        } else {
+            request.succeed(stored);
         }
     }
 }

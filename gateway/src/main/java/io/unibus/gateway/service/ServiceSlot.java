@@ -1,25 +1,19 @@
 package io.unibus.gateway.service;
 
-import java.util.function.Supplier;
-
 /** The place of one call or job at one program. Thread-safe. */
-public final class ServiceSlot {
-
-    private final Runnable withdraw;
-    private final Supplier<Runnable> block;
-
-    ServiceSlot(Runnable withdraw, Supplier<Runnable> block) {
-        this.withdraw = withdraw;
-        this.block = block;
-    }
-
+public interface ServiceSlot {
     /** Ends the program's offer now, so that it gets nothing further. */
-    public void withdraw() {
-        withdraw.run();
-    }
+    void withdraw();
 
     /** Keeps one slot of the program empty, and returns the action that ends this. A handler may outlive its lost work. */
-    public Runnable block() {
-        return block.get();
-    }
+    Runnable block();
+
+    /** Lets another job have this slot, or takes it back even if none is free. */
+    void setLent(boolean isLent);
+
+    /** Takes a lent slot back if the program has a free one. Otherwise returns false, and runs an action when it may have one. */
+    boolean reclaim(Runnable onFree);
+
+    /** Sets the action for the end of the program's offer, or runs it here if that has come. */
+    void onWithdrawal(Runnable action);
 }

@@ -3,9 +3,12 @@ package io.unibus.gateway.service;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.call.ServiceHandle;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -45,6 +48,15 @@ final class SharedService<T> {
     private final class Seat {
         final ProgramOffer<T> offer;
         final Set<ServiceSlot> running = new HashSet<>();
+
+        /** The slots of idle runs. They do not count as running. */
+        final Set<ServiceSlot> lent = new HashSet<>();
+
+        /** Those of them that want a slot back, each with its action. */
+        final Map<ServiceSlot, Runnable> claims = new LinkedHashMap<>();
+
+        final Map<ServiceSlot, Runnable> withdrawals = new HashMap<>();
+
         Runnable unwatch = () -> {};
         boolean isWithdrawn;
         int blocked;
@@ -63,7 +75,61 @@ final class SharedService<T> {
         }
 
         int free() {
-            return slots() - running.size();
+            return slots() - running.size() - claims.size();
+        }
+
+        boolean mayResume() {
+            return running.size() + blocked < offer.terms().concurrency();
+        }
+    }
+
+    private final class SeatSlot implements ServiceSlot {
+        private final Seat seat;
+
+        SeatSlot(Seat seat) {
+            this.seat = seat;
+        }
+
+        @Override
+        public void withdraw() {
+            SharedService.this.withdraw(seat);
+        }
+
+        @Override
+        public Runnable block() {
+            change(() -> seat.blocked++);
+            return () -> change(() -> seat.blocked--);
+        }
+
+        @Override
+        public void setLent(boolean isLent) {
+            change(() -> {
+                seat.claims.remove(this);
+                if ((isLent ? seat.running : seat.lent).remove(this)) {
+                    (isLent ? seat.lent : seat.running).add(this);
+                }
+            });
+        }
+
+        @Override
+        public boolean reclaim(Runnable onFree) {
+            synchronized (SharedService.this) {
+                if (seat.lent.contains(this) && !seat.mayResume()) {
+                    seat.claims.put(this, onFree);
+                    return false;
+                }
+                setLent(false);
+                return true;
+            }
+        }
+
+        @Override
+        public void onWithdrawal(Runnable action) {
+            change(() -> {
+                if (seat.lent.contains(this)) {
+                    seat.withdrawals.put(this, action);
+                }
+            });
         }
     }
 
@@ -104,11 +170,6 @@ final class SharedService<T> {
         change(() -> seat.isWithdrawn = true);
     }
 
-    private Runnable block(Seat seat) {
-        change(() -> seat.blocked++);
-        return () -> change(() -> seat.blocked--);
-    }
-
     private synchronized void change(Runnable action) {
         action.run();
         settle();
@@ -123,7 +184,14 @@ final class SharedService<T> {
         }
         for (Iterator<Seat> all = seats.iterator(); all.hasNext(); ) {
             Seat seat = all.next();
-            if (seat.isWithdrawn && seat.running.isEmpty()) {
+            if (seat.mayResume()) {
+                seat.claims.values().forEach(Runnable::run);
+            }
+            if (seat.isWithdrawn) {
+                seat.withdrawals.values().forEach(Runnable::run);
+                seat.withdrawals.clear();
+            }
+            if (seat.isWithdrawn && seat.running.isEmpty() && seat.lent.isEmpty()) {
                 seat.unwatch.run();
                 all.remove();
             }
@@ -235,7 +303,7 @@ final class SharedService<T> {
 
     @GuardedBy("this")
     private ServiceSlot take(Seat seat) {
-        ServiceSlot slot = new ServiceSlot(() -> withdraw(seat), () -> block(seat));
+        ServiceSlot slot = new SeatSlot(seat);
         seat.running.add(slot);
 
         seats.remove(seat);
@@ -247,7 +315,12 @@ final class SharedService<T> {
         try {
             return seat.offer.handler().test(work, slot);
         } finally {
-            change(() -> seat.running.remove(slot));
+            change(() -> {
+                seat.running.remove(slot);
+                seat.lent.remove(slot);
+                seat.claims.remove(slot);
+                seat.withdrawals.remove(slot);
+            });
         }
     }
 }

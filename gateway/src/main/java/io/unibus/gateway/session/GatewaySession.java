@@ -120,7 +120,7 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
             throw new GatewayException("invalid-request", "a stream needs an id");
         }
         Executor place = switch (operation.place()) {
-            case AT_ONCE -> Runnable::run;
+            case AT_ONCE, UNCOUNTED -> Runnable::run;
             case WORKER, STAGES -> gateway.workers();
             case OWN_THREAD, FOLLOWS -> gateway.threads();
             case IN_ORDER -> gateway.queues().forKey(new QueueKey(this, method, params.requiredText("room")));
@@ -151,7 +151,7 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
             request.fail(GatewayException.of(e));
         }
         run(request, place, () -> {
-            if (operation.place() != Operation.Place.AT_ONCE) {
+            if (operation.place() != Operation.Place.AT_ONCE && operation.place() != Operation.Place.UNCOUNTED) {
                 awaitSpace(request);
             }
             if (!request.isEnded()) {
@@ -161,6 +161,9 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
     }
 
     private Runnable admit(Operation operation, JsonMap params, int bytes) {
+        if (operation.place() == Operation.Place.UNCOUNTED) {
+            return () -> {};
+        }
         if (params.get("stream").isEmpty()) { // a running handler must be able to store what it has done
             gateway.limits().requireHeap(bytes);
         }

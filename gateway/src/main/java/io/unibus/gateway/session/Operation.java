@@ -22,6 +22,8 @@ public record Operation(
     public enum Place {
         /** On the thread that has read the request, for code that never waits. */
         AT_ONCE,
+        /** At once, and within no limit, since the job that it belongs to bounds it. */
+        UNCOUNTED,
         WORKER,
         OWN_THREAD,
         /** On its own thread, and counted apart, since it follows a job or values for as long as the program likes. */

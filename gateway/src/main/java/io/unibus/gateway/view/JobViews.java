@@ -1,5 +1,6 @@
 package io.unibus.gateway.view;
 
+import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobDetails;
@@ -96,6 +97,9 @@ public final class JobViews {
                 .with("submitter", job.submitter().nkey())
                 .withOptional("submitter_name", job.submitterName().map(MemberName::value))
                 .with("headers", JsonViews.headers(job.headers()));
+        if (job instanceof RunHost.Provider provider) {
+            fields = fields.with("stored_steps", provider.host().steps(0).size());
+        }
         return new Item(
                 fields.withAll(FileViews.content(content, takesFiles)),
                 content.fileId().isPresent() ? 0 : (int) content.size());

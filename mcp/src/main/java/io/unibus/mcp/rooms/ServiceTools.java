@@ -118,9 +118,12 @@ final class ServiceTools {
                 .with("next", "The job decides whom it hears. Use `read` with job_id to see whether it goes on."));
     }
 
-    /** Sends a signal. One for the open question is checked like any answer. */
+    /** Sends a signal. One for an open question is checked like any answer. */
     private static boolean send(JobHandle job, String name, byte[] text) {
-        Optional<String> question = job.question().map(OpenQuestion::id).filter(name::contains);
+        Optional<String> question = job.questions().stream()
+                .map(OpenQuestion::id)
+                .filter(name::contains)
+                .findFirst();
         return question.isPresent()
                 ? job.answer(new String(text, StandardCharsets.UTF_8), Optional.empty(), question)
                 : job.signal(name, MessageType.TEXT, text);

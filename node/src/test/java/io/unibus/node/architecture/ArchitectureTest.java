@@ -33,6 +33,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 class ArchitectureTest {
+    private static final String RUN = "io.unibus.client.internal.run";
+
     private static final List<Path> SOURCES =
             List.of(Path.of("src/main/java"), Path.of("../cli/src/main/java"), Path.of("../streams/src/main/java"));
 
@@ -45,6 +47,7 @@ class ArchitectureTest {
                 .should()
                 .beFreeOfCycles()
                 .ignoreDependency(resideInAPackage("io.unibus.client.internal.."), resideInAPackage("io.unibus.client"))
+                .ignoreDependency(resideInAPackage("io.unibus.client.job"), resideInAPackage(RUN))
                 // The sealed exceptions of the library share one package, and use no type of jobs.
                 .ignoreDependency(
                         resideInAPackage("io.unibus.client.job"),
@@ -107,8 +110,13 @@ class ArchitectureTest {
         allow("io.unibus.mcp..", "io.unibus.protocol..", "io.unibus.client..", "io.unibus.gateway..")
                 .because("it serves a peer's program, on a machine without a node")
                 .check(unibus);
-        forbid("io.unibus.(gateway|mcp)..", "io.unibus.client.internal..")
-                .because("what they do, any Java program can do")
+        noClasses()
+                .that()
+                .resideInAPackage("io.unibus.(gateway|mcp)..")
+                .should()
+                .dependOnClassesThat(
+                        resideInAPackage("io.unibus.client.internal..").and(resideOutsideOfPackage(RUN)))
+                .because("what they do, any Java program can do, except hosting the runs of other languages")
                 .check(unibus);
         allow("io.unibus.cli..", "io.unibus.(protocol|client|gateway|mcp)..")
                 .because("a peer has only its identity and the client library")

@@ -43,6 +43,7 @@ final class ClientLayersTest {
             "receive",
             "presence",
             "call",
+            "run",
             "job",
             "queue.log",
             "queue.question",

@@ -33,6 +33,7 @@ import io.unibus.client.job.LiveOutput;
 import io.unibus.client.job.OpenQuestion;
 import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -203,6 +204,11 @@ final class QueueHandle implements JobHandle {
 
     @Override
     public Optional<OpenQuestion> question() {
+        return questions().stream().findFirst();
+    }
+
+    @Override
+    public List<OpenQuestion> questions() {
         idling.noteUse();
         return new OpenQuestions(log).of(id);
     }

@@ -9,6 +9,7 @@ import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.question.StoredQuestion;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueShares;
 import io.unibus.protocol.Endpoint;
@@ -56,9 +57,20 @@ final class SpaceReserve {
     private boolean isEarly(LedgerState state, QueueRecord.Signal signal) {
         return state.job(signal.job())
                 .filter(job -> isOfOthers(state, job))
-                .filter(job -> !job.flow().label().equals(QueueRecord.Wait.SIGNAL_PREFIX + signal.name()))
+                .filter(job -> !mayAwait(job, signal))
                 .filter(job -> ownSignals(job).noneMatch(sent -> sent.name().equals(signal.name())))
                 .isPresent();
+    }
+
+    /** Returns whether a job may wait for a signal. Its label names only one wait, and an idle run has none, so a first small one passes. */
+    private boolean mayAwait(LedgerJob job, QueueRecord.Signal signal) {
+        boolean isFirstSmall = signal.content().bytes().length <= SMALL_VALUE
+                && ownSignals(job).findAny().isEmpty();
+        return job.flow().label().equals(QueueRecord.Wait.SIGNAL_PREFIX + signal.name())
+                || (isFirstSmall && (job.isInWait() || job.status() == LedgerJob.Status.RUNNING))
+                || StoredQuestion.undecidedAmong(job.stepNames(0)).stream()
+                        .flatMap(step -> StoredQuestion.idIn(step).stream())
+                        .anyMatch(id -> signal.name().equals(StoredQuestion.signalOf(id)));
     }
 
     private boolean isOfOthers(LedgerState state, LedgerJob job) {

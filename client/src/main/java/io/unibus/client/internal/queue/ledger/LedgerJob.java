@@ -145,6 +145,22 @@ public final class LedgerJob {
         return List.copyOf(steps);
     }
 
+    public int stepCount() {
+        return steps.size();
+    }
+
+    /** Returns the names of its steps from an index on. */
+    public List<String> stepNames(int from) {
+        return steps.subList(Math.min(from, steps.size()), steps.size()).stream()
+                .map(Step::name)
+                .toList();
+    }
+
+    /** Returns whether its last attempt before this one was evicted. */
+    public boolean isSuspect() {
+        return tolerance > 0;
+    }
+
     public List<Failure> failures() {
         return List.copyOf(failures);
     }

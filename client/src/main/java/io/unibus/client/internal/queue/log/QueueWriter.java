@@ -125,6 +125,20 @@ public final class QueueWriter implements LedgerObserver {
         return write;
     }
 
+    /** Lets the next batch stop waiting for a handler that has become idle. */
+    public void expectOneLess() {
+        synchronized (live) {
+            linger.written();
+        }
+    }
+
+    /** Returns whether a batch is on its way. */
+    public boolean isSending() {
+        synchronized (live) {
+            return flight != null;
+        }
+    }
+
     /** Makes sure that a batch is on its way, which renews all leases of this writer. */
     public void renew() {
         synchronized (live) {

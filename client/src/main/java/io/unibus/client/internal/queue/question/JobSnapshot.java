@@ -1,6 +1,7 @@
 package io.unibus.client.internal.queue.question;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSignal;
 import io.unibus.client.internal.queue.ledger.LedgerState;
@@ -8,6 +9,8 @@ import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.JobAnswer;
+import io.unibus.protocol.MalformedException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +50,27 @@ record JobSnapshot(QueueLog log, LedgerJob job, List<LedgerJob.Step> steps, List
     /** Returns the answer that a worker would take. */
     Optional<JobAnswer> answerTo(StoredQuestion question) {
         return heardBy(question).stream()
-                .flatMap(signal -> read(signal).flatMap(signed -> question.answerIn(signed, log.members())).stream())
+                .flatMap(
+                        signal -> read(signal)
+                                .flatMap(signed -> question.answerIn(signed, log.members(), deadlineOf(question)))
+                                .stream())
                 .findFirst();
+    }
+
+    long deadlineOf(StoredQuestion question) {
+        return step(question.deadlineStep())
+                .flatMap(step -> await(log.records().read(step.value()))
+                        .flatMap(signed -> QueueLog.valueOf(job, step.name(), signed)))
+                .filter(value -> value.type().equals(QuestionDecision.TYPE))
+                .flatMap(value -> timeIn(value.bytes()))
+                .orElse(question.deadline());
+    }
+
+    private static Optional<Long> timeIn(byte[] value) {
+        try {
+            return Optional.of(new BinaryInput(ByteBuffer.wrap(value)).time());
+        } catch (MalformedException e) {
+            return Optional.empty(); // one bad step must not hide the questions of other jobs
+        }
     }
 }

@@ -25,15 +25,10 @@ import java.util.stream.Stream;
 
 /** Lists and answers the questions for which jobs wait. It shows only what a worker has signed. Thread-safe. */
 public final class OpenQuestions {
-    /**
-     * A step that may be the open question of its job.
-     *
-     * @param holder the token of the run that holds the job; 0 if none does
-     */
-    private record Candidate(JobSnapshot seen, LedgerJob.Step step, long holder) {}
+    /** A step that may be an open question of its job. */
+    private record Candidate(JobSnapshot seen, LedgerJob.Step step) {}
 
-    /** A question with the token of the run that has stored it. */
-    private record Signed(StoredQuestion question, String id, long token) {}
+    private record Signed(StoredQuestion question, String id) {}
 
     private record Open(JobSnapshot seen, StoredQuestion question, String id) {}
 
@@ -66,43 +61,43 @@ public final class OpenQuestions {
                 .toList();
     }
 
-    public Optional<OpenQuestion> of(BinaryId job) {
-        return openOf(job).map(this::viewOf);
+    /** Returns the open questions of a job, the oldest first. */
+    public List<OpenQuestion> of(BinaryId job) {
+        return openOf(job).map(this::viewOf).toList();
     }
 
-    private Optional<Open> openOf(BinaryId job) {
-        return openAmong(state -> state.job(job).stream()).stream().findFirst();
+    private Stream<Open> openOf(BinaryId job) {
+        return openAmong(state -> state.job(job).stream()).stream();
     }
 
     private List<Open> openAmong(Function<LedgerState, Stream<LedgerJob>> jobs) {
         List<Candidate> candidates = log.atEnd(state -> jobs.apply(state)
                 .filter(job -> job.isOpen() && !job.isCancelling())
-                .flatMap(job -> awaitedStep(job).stream()
-                        .map(step -> new Candidate(
-                                JobSnapshot.of(log, state, job),
-                                step,
-                                job.status() == LedgerJob.Status.RUNNING ? job.token() : 0)))
+                .flatMap(job -> candidatesOf(state, job))
                 .toList());
         Map<String, Signed> questions = fetch(candidates);
         known = questions;
         return candidates.stream()
                 .flatMap(one -> Stream.ofNullable(questions.get(one.step().name()))
-                        .filter(signed -> signed.token() != one.holder() && isOpen(signed.question(), one.seen()))
+                        .filter(signed -> isOpen(signed.question(), one.seen()))
                         .map(signed -> new Open(one.seen(), signed.question(), signed.id())))
                 .toList();
     }
 
-    /** Returns the step that the job's label names. A replay clears the label, and then the question stays while it is the last step. */
-    private static Optional<LedgerJob.Step> awaitedStep(LedgerJob job) {
+    /** Returns a job's undecided questions. A label names the oldest one for which the job waits, if it waits for any. */
+    private Stream<Candidate> candidatesOf(LedgerState state, LedgerJob job) {
         String label = job.flow().label();
-        List<LedgerJob.Step> steps = job.steps();
+        List<String> steps = StoredQuestion.undecidedAmong(job.stepNames(0));
+        if (steps.isEmpty()) {
+            return Stream.empty();
+        }
+        JobSnapshot seen = JobSnapshot.of(log, state, job);
         return steps.stream()
-                .skip(label.isEmpty() ? Math.max(0, steps.size() - 1) : 0)
-                .filter(step -> StoredQuestion.idIn(step.name())
-                        .filter(id -> label.isEmpty()
-                                || label.startsWith(QueueRecord.Wait.SIGNAL_PREFIX + StoredQuestion.signalOf(id)))
-                        .isPresent())
-                .findFirst();
+                .dropWhile(step -> !label.isEmpty()
+                        && !label.startsWith(QueueRecord.Wait.SIGNAL_PREFIX
+                                + StoredQuestion.signalOf(
+                                        StoredQuestion.idIn(step).orElseThrow())))
+                .map(step -> new Candidate(seen, seen.step(step).orElseThrow()));
     }
 
     /** Starts all reads before it waits for one, so that a request fetches many frames. */
@@ -134,12 +129,12 @@ public final class OpenQuestions {
     private static Optional<Signed> verify(LedgerJob job, String step, FrameCache.SignedRecord record) {
         return QueueLog.valueOf(job, step, record)
                 .flatMap(value -> StoredQuestion.of(job.id(), step, value.type(), value.bytes()))
-                .map(question -> new Signed(question, question.id(), ((QueueRecord.Step) record.record()).token()));
+                .map(question -> new Signed(question, question.id()));
     }
 
     private boolean isOpen(StoredQuestion question, JobSnapshot seen) {
         return question.job().equals(seen.job().id())
-                && question.deadline() > log.host().runtime().millis()
+                && seen.deadlineOf(question) > log.host().runtime().millis()
                 && seen.step(question.decisionStep()).isEmpty()
                 && seen.answerTo(question).isEmpty();
     }
@@ -156,7 +151,7 @@ public final class OpenQuestions {
                 question.terms().choices(),
                 question.terms().allowed(),
                 Instant.ofEpochMilli(question.asked()),
-                Optional.of(question.deadline())
+                Optional.of(open.seen().deadlineOf(question))
                         .filter(time -> time != QueueRecord.Wait.ENDLESS)
                         .map(Instant::ofEpochMilli),
                 hearsSelf(question) && own().granted().mayCall(service));
@@ -174,8 +169,9 @@ public final class OpenQuestions {
     /** Implements {@link JobHandle#answer(String, Optional, Optional)} with that handle's signals. */
     public boolean answer(JobHandle handle, String text, Optional<String> comment, Optional<String> meant) {
         BinaryId job = BinaryId.parse(handle.id());
-        Optional<Open> found =
-                openOf(job).filter(open -> meant.orElse(open.id()).equals(open.id()));
+        Optional<Open> found = openOf(job)
+                .filter(open -> meant.orElse(open.id()).equals(open.id()))
+                .findFirst();
         if (found.isEmpty() && meant.filter(id -> hasAnswered(job, id)).isPresent()) {
             return false;
         }
@@ -217,8 +213,8 @@ public final class OpenQuestions {
         }
         return now.filter(seen -> seen.answerTo(question)
                         .map(answer -> !answer.sender().equals(own().self()))
-                        .orElseGet(() ->
-                                question.deadline() <= log.host().runtime().millis()))
+                        .orElseGet(() -> seen.deadlineOf(question)
+                                <= log.host().runtime().millis()))
                 .isPresent();
     }
 

@@ -36,9 +36,21 @@ public sealed interface QuestionDecision {
         }
     }
 
+    /** The end of a question for which the handler no longer waits. Workers of 0.5.0 read it as a time-out. */
+    record Withdrawn(int attempt) implements QuestionDecision {
+        @Override
+        public byte[] toBytes() {
+            return new BinaryOutput().flag(false).number(attempt).flag(true).toBytes();
+        }
+    }
+
     static QuestionDecision of(byte[] bytes) {
         BinaryInput in = new BinaryInput(ByteBuffer.wrap(bytes));
-        return in.flag() ? new Answered(in.endpoint(), in.text()) : new TimedOut(in.count());
+        if (in.flag()) {
+            return new Answered(in.endpoint(), in.text());
+        }
+        int attempt = in.count();
+        return !in.isAtEnd() && in.flag() ? new Withdrawn(attempt) : new TimedOut(attempt);
     }
 
     byte[] toBytes();

@@ -17,7 +17,10 @@ import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.frame.MessageType;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -41,6 +44,9 @@ public record StoredQuestion(
         long asked,
         long deadline) {
     public static final MessageType TYPE = new MessageType("unibus/question");
+
+    /** Begins the names of the steps that hold the deadline of a wait. */
+    public static final String DEADLINE = "deadline of ";
 
     private static final String SIGNAL = "answer ";
     private static final String MARK = " ↻";
@@ -114,7 +120,32 @@ public record StoredQuestion(
 
     /** Returns the name of the step with its {@link QuestionDecision}. */
     public String decisionStep() {
+        return decisionStep(use, number);
+    }
+
+    private static String decisionStep(String use, int number) {
         return number == 1 ? use : use + MARK + "answer " + number;
+    }
+
+    /** Returns the name of the step that replaces its deadline, if its time-out begins only after other questions. */
+    public String deadlineStep() {
+        return DEADLINE + decisionStep();
+    }
+
+    /** Returns those steps that are the last question of their use, and have no decision. The oldest is the first. */
+    public static List<String> undecidedAmong(List<String> steps) {
+        Map<String, Integer> numbers = new HashMap<>();
+        Map<String, String> byDecision = new LinkedHashMap<>();
+        for (String step : steps) {
+            byDecision.remove(step);
+            if (idIn(step).isPresent()) {
+                String use = step.substring(0, step.length() - BinaryId.DIGITS - MARK.length());
+                int number = numbers.merge(use, 1, Integer::sum);
+                byDecision.remove(decisionStep(use, number - 1));
+                byDecision.put(decisionStep(use, number), step);
+            }
+        }
+        return List.copyOf(byDecision.values());
     }
 
     /** Returns the beginning of the names of the signals that answer a question. */
@@ -148,8 +179,8 @@ public record StoredQuestion(
     }
 
     /** Returns the answer in a signal; empty if it is late or invalid. A comment follows the line with the choice. */
-    public Optional<JobAnswer> answerIn(FrameCache.SignedRecord signed, QueueMembers members) {
-        if (!(signed.record() instanceof QueueRecord.Signal signal) || signed.time() > deadline) {
+    public Optional<JobAnswer> answerIn(FrameCache.SignedRecord signed, QueueMembers members, long latest) {
+        if (!(signed.record() instanceof QueueRecord.Signal signal) || signed.time() > latest) {
             return Optional.empty();
         }
         String[] parts = new String(signal.content().bytes(), StandardCharsets.UTF_8)

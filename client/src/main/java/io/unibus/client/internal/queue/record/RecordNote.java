@@ -48,4 +48,9 @@ public final class RecordNote {
     public BinaryInput read() {
         return new BinaryInput(ByteBuffer.wrap(bytes));
     }
+
+    /** Returns an output that begins with this note. */
+    public BinaryOutput extend() {
+        return new BinaryOutput().raw(bytes);
+    }
 }

@@ -90,6 +90,14 @@ final class AttemptSpace {
         }
     }
 
+    /** Notes that the time limit starts anew. */
+    void forgetWaits() {
+        synchronized (live) {
+            waited = 0;
+            waitingSince = live.clock().now();
+        }
+    }
+
     /** Returns the end of a time limit in which the waits do not count. */
     long extend(long limitAt) {
         synchronized (live) {

@@ -9,17 +9,17 @@ import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
-import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.run.RunThreads;
 import io.unibus.client.internal.runtime.BoundedWaits;
+import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.JobFailureException;
-import io.unibus.client.job.JobSleepException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The blocking of one handler. Each wait lasts through an outage, and throws once the attempt has ended. Thread-safe. */
-final class AttemptWaits {
+final class AttemptWaits implements RunThreads {
     private final QueueLog log;
     private final QueueAttempt attempt;
 
@@ -83,14 +83,6 @@ final class AttemptWaits {
         return log.host().runtime().millis();
     }
 
-    /** Ends the attempt with a wait, and returns the exception that ends its handler. */
-    JobSleepException leave(String awaited, long due, int threshold, String label) {
-        attempt.leave(
-                "the job waits for " + awaited,
-                new QueueRecord.Wait(attempt.job.id(), attempt.token, due, threshold, label));
-        return new JobSleepException(awaited);
-    }
-
     /** Fails the job unless the queue is upgraded. */
     void requireFlows(String what) {
         try {
@@ -107,13 +99,37 @@ final class AttemptWaits {
     /** Waits for as long as the attempt lasts. */
     <T> T await(CompletableFuture<T> event) {
         try {
-            block(() -> log.host()
-                    .runtime()
-                    .await(CompletableFuture.anyOf(event, attempt.decided()), BoundedWaits.FOR_EVER));
+            boolean unused = await(event, BoundedWaits.FOR_EVER);
             return BoundedWaits.valueOf(event);
         } finally {
             event.cancel(false);
         }
+    }
+
+    @Override
+    public boolean await(CompletableFuture<?> event, Duration limit) {
+        block(() -> log.host().runtime().await(CompletableFuture.anyOf(event, attempt.decided()), limit));
+        return event.isDone();
+    }
+
+    @Override
+    public long nanoTime() {
+        return log.host().runtime().nanoTime();
+    }
+
+    @Override
+    public Duration turn() {
+        return Duration.ofMillis(20);
+    }
+
+    @Override
+    public void start(Runnable task) {
+        log.host().runtime().executor(ClientRuntime.Work.CALLS).execute(task);
+    }
+
+    @Override
+    public void schedule(Duration delay, Runnable task) {
+        log.host().runtime().schedule(delay, () -> start(task));
     }
 
     /** Runs a wait, and reports the end of the attempt in place of the interrupt that it causes. */

@@ -2,8 +2,11 @@ package io.unibus.client.internal.queue.worker;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
+import io.unibus.client.internal.queue.ledger.LedgerChild;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.job.ChildOutcome;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
@@ -19,9 +22,6 @@ import java.util.stream.IntStream;
 
 /** The joins of one attempt. Thread-safe. */
 final class ChildJoins {
-    /** Children, and the job's arrivals at the same moment. A threshold that counts from there loses no wake-up. */
-    private record Seen(List<JoinedChild> children, int arrivals) {}
-
     private final QueueLog log;
     private final AttemptWaits waits;
     private final WaitSteps steps;
@@ -37,14 +37,12 @@ final class ChildJoins {
         this.decisions = decisions;
     }
 
-    List<ChildOutcome> join(String name, List<String> names, Optional<Duration> timeout) {
+    RunHost.Ended<List<ChildOutcome>> join(String name, List<String> names, Optional<Duration> timeout) {
         waits.requireFlows("child jobs");
         JoinFailures decided = timeout.isPresent() ? decisions.allFinalFailures() : decisions.finalFailures();
-        Seen seen = waits.look(job -> new Seen(
-                names.stream()
-                        .map(child -> JoinedChild.find(job, child, decided).orElseThrow(() -> unknown(child)))
-                        .toList(),
-                job.flow().arrivals()));
+        List<JoinedChild> children = waits.look(job -> names.stream()
+                .map(child -> JoinedChild.find(job, child, decided).orElseThrow(() -> unknown(child)))
+                .toList());
         // A final time-out must hold in any order of the children, as of those that a hash map has named.
         List<String> sorted = names.stream().sorted().toList();
         BinaryOutput out =
@@ -55,13 +53,18 @@ final class ChildJoins {
                 : BinaryId.digestOf(out.text(name).toBytes());
         BitSet late = decided.timeOutOf(join)
                 .map(bits -> reordered(bits, sorted, names))
-                .orElseGet(() -> awaitEnds(name, seen, timeout));
-        List<ChildOutcome> outcomes = new ChildResults(log, waits).outcomesOf(seen.children(), late);
-        decisions.joined(seen.children(), late);
+                .orElseGet(() -> awaitEnds(name, children, timeout));
+        ChildResults results = new ChildResults(log, waits);
+        List<ChildOutcome> outcomes = results.outcomesOf(children, late);
+        decisions.joined(children, late);
         if (!late.isEmpty()) {
             decisions.joinTimedOut(join, reordered(late, names, sorted));
         }
-        return outcomes;
+        return new RunHost.Ended<>(
+                outcomes,
+                late.isEmpty()
+                        ? results.lastEnd()
+                        : steps.deadlineOf(stepOf(name, children)).orElse(0L));
     }
 
     private static BitSet reordered(BitSet bits, List<String> from, List<String> to) {
@@ -72,8 +75,7 @@ final class ChildJoins {
     }
 
     /** Returns the indexes of the children that were open at the time-out. */
-    private BitSet awaitEnds(String name, Seen seen, Optional<Duration> timeout) {
-        List<JoinedChild> children = seen.children();
+    private BitSet awaitEnds(String name, List<JoinedChild> children, Optional<Duration> timeout) {
         BitSet open = new BitSet();
         IntStream.range(0, children.size())
                 .filter(i -> children.get(i).isOpen())
@@ -81,15 +83,22 @@ final class ChildJoins {
         String step = stepOf(name, children);
         Optional<byte[]> late = steps.find(step);
         if (late.isEmpty() && !open.isEmpty()) {
-            int lacking = (int) children.stream()
+            Set<String> awaited = children.stream()
                     .filter(JoinedChild::isOpen)
-                    .map(JoinedChild::id)
-                    .distinct()
-                    .count();
-            steps.leaveUnlessLate(step, timeout, "its children", seen.arrivals() + lacking, QueueRecord.Wait.CHILDREN);
+                    .map(JoinedChild::name)
+                    .collect(Collectors.toSet());
+            steps.leaveUnlessLate(
+                    step, timeout, "its children", job -> countOpen(job, awaited), QueueRecord.Wait.CHILDREN);
             late = Optional.of(steps.store(step, open.toByteArray()));
         }
         return late.map(BitSet::valueOf).orElse(open);
+    }
+
+    private static int countOpen(LedgerJob parent, Set<String> names) {
+        return (int) names.stream()
+                .filter(name ->
+                        parent.flow().child(name).filter(LedgerChild::isOpen).isPresent())
+                .count();
     }
 
     private static JobFailureException unknown(String name) {

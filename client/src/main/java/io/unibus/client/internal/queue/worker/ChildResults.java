@@ -2,6 +2,7 @@ package io.unibus.client.internal.queue.worker;
 
 import io.unibus.client.CallException;
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.QueueLog;
@@ -31,6 +32,7 @@ final class ChildResults {
     private final AttemptWaits waits;
     private final Map<BinaryId, CompletableFuture<Optional<FrameCache.SignedRecord>>> reads = new HashMap<>();
     private long keptBytes;
+    private long lastEnd;
 
     ChildResults(QueueLog log, AttemptWaits waits) {
         this.log = log;
@@ -59,6 +61,11 @@ final class ChildResults {
         return outcomes;
     }
 
+    /** Returns the time at which the last of those children has ended, as far as the queue knows it. */
+    long lastEnd() {
+        return lastEnd;
+    }
+
     private void readAhead(List<JoinedChild> children) {
         Set<Long> positions = new HashSet<>();
         long bytes = 0;
@@ -77,6 +84,7 @@ final class ChildResults {
 
     private JobResult resultOf(JoinedChild child) {
         FrameCache.SignedRecord signed = verified(child, Objects.requireNonNull(reads.remove(child.id())));
+        lastEnd = Math.max(lastEnd, signed.time());
         JobContent content = contentOf(signed);
         keptBytes += content.fileId().isEmpty() ? content.size() : 0;
         if (keptBytes > MEMORY_BYTES && content.fileId().isEmpty()) {
@@ -106,6 +114,10 @@ final class ChildResults {
         if (isLate) {
             return new CallException(CallException.DEADLINE, which + " has not ended within the time-out of the join");
         }
+        lastEnd = Math.max(
+                lastEnd,
+                waits.look(job ->
+                        log.live().state().job(child.id()).map(LedgerJob::ended).orElse(0L)));
         String text = waits.look(job -> log.live().state().job(child.id()).stream()
                 .flatMap(failed -> failed.failures().stream())
                 .filter(failure ->

@@ -205,7 +205,7 @@ final class ChildSpawner {
         return Optional.of(write);
     }
 
-    /** Ends the attempt until there may be space. A parent that has nobody to wait for turns the next content into a file instead. */
+    /** Leaves the spawn as pending until there may be space. A parent that has nobody to wait for turns the next content into a file instead. */
     private void makeSpace() {
         Map.Entry<String, JobRequest> next = missing.entrySet().iterator().next();
         boolean isFirst = waits.look(job -> job.flow().openChildren() == 0 && space.leads(job));
@@ -226,10 +226,10 @@ final class ChildSpawner {
                                 + "', and no job can end to free some: forget failed jobs, delete values, or use a larger queue");
             }
             int open = job.flow().openChildren();
-            return waits.leave(
+            return PendingWait.of(
                     "space for its children",
                     now + space.pauseMillis(job),
-                    open == 0 ? 0 : job.flow().arrivals() + open,
+                    later -> open == 0 ? PendingWait.NO_ARRIVAL : later.flow().openChildren(),
                     QueueRecord.Wait.SPACE);
         });
     }

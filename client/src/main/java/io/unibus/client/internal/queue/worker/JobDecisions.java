@@ -5,25 +5,34 @@ import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.question.QuestionDecision;
+import io.unibus.client.internal.queue.question.StoredQuestion;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueShares;
 import io.unibus.client.internal.queue.record.RecordNote;
+import io.unibus.client.internal.run.RunEvent;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Makes the failures of joins final once the handler acts on them. A retry by hand reopens every failed child in the ledger, while the steps
+ * Stores what a handler has seen in the notes of its steps: the events of its run, and the failures of joins on which it acts.
+ * A retry by hand reopens every failed child in the ledger, while the steps
  * that followed from its failure stay. So the failures are stored as a note of the next step, and overrule the ledger. Thread-safe.
  */
 final class JobDecisions {
     /** Begins the names of the empty steps before children. No use of a name is stored in this form. */
     private static final String OWN_STEP = "decisions ↻0";
+
+    /** Begins the names of the empty steps for events. As deadlines, they make no outcome final, also for a worker of 0.5.0. */
+    private static final String EVENT_STEP = StoredQuestion.DEADLINE + "decisions ↻0";
 
     private static final int MAX_OWN_STEPS = 100;
 
@@ -34,12 +43,15 @@ final class JobDecisions {
     private final OnceWarnings warnings;
     private final JoinFailures stored = new JoinFailures();
     private final JoinFailures shown = new JoinFailures();
+    private final RunNotes events;
     private volatile boolean isLoaded;
 
     /** True while no step follows the time-out of a wait for a signal. */
     private volatile boolean hasOpenTimeOut;
 
-    JobDecisions(QueueLog log, AttemptWaits waits, IncomingJob steps, NoteCache notes, OnceWarnings warnings) {
+    JobDecisions(
+            QueueLog log, AttemptWaits waits, IncomingJob steps, long token, NoteCache notes, OnceWarnings warnings) {
+        this.events = new RunNotes(token);
         this.log = log;
         this.waits = waits;
         this.steps = steps;
@@ -70,18 +82,27 @@ final class JobDecisions {
     }
 
     private JoinFailures read(LedgerJob parent) {
+        JoinFailures failures = new JoinFailures();
+        notesOf(parent).forEach(note -> failures.addAll(JoinFailures.of(note)));
+        return failures;
+    }
+
+    List<RunEvent> pastEvents() {
+        return events.pastIn(notesOf(waits.look(job -> job)));
+    }
+
+    private List<RecordNote> notesOf(LedgerJob parent) {
         List<RecordRef> records = waits.look(
                 job -> parent.steps().stream().map(LedgerJob.Step::value).toList());
-        JoinFailures failures = new JoinFailures();
+        List<RecordNote> found = new ArrayList<>();
         for (Optional<NoteCache.Noted> step : notes.readAll(waits, records)) {
             step.filter(signed -> signed.job().equals(parent.id())
                             && signed.rights().mayServe(parent.terms().service()))
                     .orElseThrow(() -> waits.notShown("a step in the family"))
                     .note()
-                    .map(JoinFailures::of)
-                    .ifPresent(failures::addAll);
+                    .ifPresent(found::add);
         }
-        return failures;
+        return found;
     }
 
     /** Takes the outcome of a join, which the handler is about to get. */
@@ -107,24 +128,87 @@ final class JobDecisions {
         hasOpenTimeOut = true;
     }
 
-    /** Has a step written together with the failures that it makes final. Returns whether it is known to be stored. */
+    void note(RunEvent event) {
+        if (!events.add(event)) {
+            warnOfOrder();
+        }
+    }
+
+    /** Has a step written together with new events, and the failures that it makes final. Returns whether it is known to be stored. */
     boolean write(QueueRecord.Step step, Predicate<Optional<RecordNote>> writer) {
-        if (!WaitSteps.isAction(step)) {
-            return writer.test(Optional.empty());
-        }
-        Optional<RecordNote> note = isLoaded ? shown.noteBeyond(stored) : Optional.empty();
-        if (note.isPresent()
-                && note.get().size() > StepSpace.FREE_NOTE_BYTES
-                && !fits(step.value().bytes().length + note.get().size())) {
+        boolean isAction = WaitSteps.isAction(step);
+        Optional<RecordNote> due = isAction && isLoaded ? shown.noteBeyond(stored) : Optional.empty();
+        Optional<RecordNote> failures = due.filter(note -> fitsWith(step, note));
+        if (!failures.equals(due)) {
             warnOfSpace();
-            note = Optional.empty();
         }
-        boolean isStored = writer.test(note);
-        if (isStored) {
-            note.map(JoinFailures::of).ifPresent(stored::addAll);
+        boolean isStored = writeWithEvents(step, failures, writer);
+        if (isStored && isAction) {
+            failures.map(JoinFailures::of).ifPresent(stored::addAll);
             hasOpenTimeOut = false;
         }
         return isStored;
+    }
+
+    private boolean writeWithEvents(
+            QueueRecord.Step step, Optional<RecordNote> failures, Predicate<Optional<RecordNote>> writer) {
+        Map<Integer, byte[]> claimed = events.claim(step.name().startsWith(EVENT_STEP));
+        boolean areStored = false;
+        try {
+            if (claimed.isEmpty()) {
+                return writer.test(failures);
+            }
+            RecordNote note = events.noteOf(failures, claimed);
+            if (!fitsWith(step, note)) {
+                warnOfOrder();
+                return writer.test(failures);
+            }
+            areStored = writer.test(Optional.of(note));
+            return areStored;
+        } finally {
+            events.settle(claimed, areStored);
+        }
+    }
+
+    private boolean fitsWith(QueueRecord.Step step, RecordNote note) {
+        return note.size() <= StepSpace.FREE_NOTE_BYTES || fits(step.value().bytes().length + note.size());
+    }
+
+    /** Stores the events so far in empty steps. A skip may take any free step, since each attempt would fail alike without it. */
+    void saveEvents() {
+        int last = events.count();
+        while (events.lacksUpTo(last)) {
+            boolean isVital =
+                    events.lacks(RunEvent.Kind.SKIP) && waits.look(LedgerJob::stepCount) < QueueLimits.MAX_STEPS;
+            if (!(isVital || hasSpareStep(EVENT_STEP)) || !fits(events.sizeOfNextNote())) {
+                warnOfOrder();
+                return;
+            }
+            var unused = steps.storeStep(EVENT_STEP + (countOf(EVENT_STEP) + 1), QuestionDecision.TYPE, new byte[0]);
+        }
+    }
+
+    /** Saves the events that a replay could not derive from the ledger. */
+    void beforeParking() {
+        if (events.lacks(RunEvent.Kind.CANCEL) || events.lacks(RunEvent.Kind.SKIP)) {
+            saveEvents();
+        }
+    }
+
+    private boolean hasSpareStep(String prefix) {
+        return countOf(prefix) < MAX_OWN_STEPS && waits.look(LedgerJob::stepCount) < QueueLimits.MAX_STEPS / 2;
+    }
+
+    private long countOf(String prefix) {
+        return waits.look(job -> job.stepNames(0)).stream()
+                .filter(name -> name.startsWith(prefix))
+                .count();
+    }
+
+    private void warnOfOrder() {
+        warnings.warn(
+                "job {0} has no space to note the order of its branches, so a replay may give a race another winner: use fewer steps, or a larger queue",
+                steps.id());
     }
 
     /** Stores an empty step if there is something to make final. A child cannot show that, since a retry may drop its entry. */
@@ -133,12 +217,8 @@ final class JobDecisions {
         if (note.isEmpty() && !hasOpenTimeOut) {
             return;
         }
-        List<LedgerJob.Step> all = waits.look(LedgerJob::steps);
-        long own = all.stream().filter(step -> step.name().startsWith(OWN_STEP)).count();
-        if (own < MAX_OWN_STEPS
-                && all.size() < QueueLimits.MAX_STEPS / 2
-                && fits(note.map(RecordNote::size).orElse(0))) {
-            var unused = steps.storeStep(OWN_STEP + (own + 1), RecordNote.TYPE, new byte[0]);
+        if (hasSpareStep(OWN_STEP) && fits(note.map(RecordNote::size).orElse(0))) {
+            var unused = steps.storeStep(OWN_STEP + (countOf(OWN_STEP) + 1), RecordNote.TYPE, new byte[0]);
         } else {
             warnOfSpace();
         }

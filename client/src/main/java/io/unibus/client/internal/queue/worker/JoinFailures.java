@@ -22,8 +22,11 @@ final class JoinFailures {
     private final Map<BinaryId, BitSet> timeOuts = new ConcurrentHashMap<>();
 
     static JoinFailures of(RecordNote note) {
+        return read(note.read());
+    }
+
+    static JoinFailures read(BinaryInput in) {
         JoinFailures read = new JoinFailures();
-        BinaryInput in = note.read();
         in.repeat(() -> read.children.put(in.id(), new Failure(in.id(), in.count(), in.text())));
         in.repeat(() -> read.timeOuts.put(in.id(), BitSet.valueOf(in.bytes())));
         return read;

@@ -2,23 +2,39 @@ package io.unibus.client.internal.queue.worker;
 
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSignal;
+import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.question.AllowedMembers;
 import io.unibus.client.internal.queue.question.QuestionDecision;
 import io.unibus.client.internal.queue.question.StoredQuestion;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobAnswer;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobQuestion;
 import io.unibus.protocol.Endpoint;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
-/** The questions of one attempt. Its callers take turns. */
+/** The questions of one attempt. Thread-safe. */
 final class QuestionWaits {
     private static final int MAX_CHANGES = 3;
+
+    /** What waits until the job's earlier questions have ended. */
+    enum Turn {
+        NONE,
+        FOR_TIME_OUT,
+        FOR_ASKING
+    }
+
+    /** The time of the last new question. Lists are sorted by it, so the next one gets a later time. */
+    private final AtomicLong lastAsked = new AtomicLong();
 
     private final QueueLog log;
     private final AttemptWaits waits;
@@ -37,22 +53,48 @@ final class QuestionWaits {
         this.timeOuts = timeOuts;
     }
 
-    Optional<JobAnswer> ask(String use, JobQuestion terms) {
+    RunHost.Ended<Optional<JobAnswer>> ask(String use, JobQuestion terms, Turn turn) {
         waits.requireFlows("questions");
-        StoredQuestion question = current(use, terms);
-        Optional<JobAnswer> answer = answerIn(question, decisionOn(question).orElseGet(() -> decide(question)));
+        StoredQuestion question = current(use, terms, turn);
+        QuestionDecision decision = decisionOn(question).orElseGet(() -> decide(question, terms.timeout(), turn));
+        Optional<JobAnswer> answer = answerIn(question, decision);
         requireNoReversal(question, answer.map(JobAnswer::text).orElse(""));
         if (answer.isEmpty() && !timeOuts.isFollowed(question.decisionStep())) {
             decisions.signalTimedOut();
         }
-        return answer;
+        return new RunHost.Ended<>(
+                answer,
+                signalOf(question, decision).map(FrameCache.SignedRecord::time).orElseGet(() -> deadlineOf(question)));
+    }
+
+    /** Closes the open question of a use, if it has one. */
+    void withdraw(String use) {
+        versionsOf(use).stream().reduce((earlier, later) -> later).ifPresent(this::withdraw);
+    }
+
+    private void withdraw(StoredQuestion question) {
+        var unused = steps.store(question.decisionStep(), new QuestionDecision.Withdrawn(incoming.attempt()).toBytes());
+    }
+
+    /** Closes the question in a step that the handler no longer asks. An answer is kept, since the handler may come back to it. */
+    void withdrawUnanswered(String step) {
+        read(step)
+                .filter(question ->
+                        heardBy(question).isEmpty() && waits.look(LedgerJob::stepCount) < QueueLimits.MAX_STEPS)
+                .ifPresent(this::withdraw);
     }
 
     private Optional<JobAnswer> answerIn(StoredQuestion question, QuestionDecision decision) {
+        return signalOf(question, decision)
+                .map(signed -> question.answerIn(signed, log.members(), QueueRecord.Wait.ENDLESS)
+                        .orElseThrow(() -> waits.notShown("an answer")));
+    }
+
+    private Optional<FrameCache.SignedRecord> signalOf(StoredQuestion question, QuestionDecision decision) {
         if (decision instanceof QuestionDecision.Answered answered) {
             return Optional.of(waits.look(job -> answered.among(job.flow().signals()))
                     .filter(signal -> signal.name().startsWith(StoredQuestion.signalOf(question.id())))
-                    .flatMap(signal -> question.answerIn(waits.fetch(signal), log.members()))
+                    .map(waits::fetch)
                     .orElseThrow(() -> waits.notShown("an answer")));
         }
         return Optional.empty();
@@ -61,7 +103,9 @@ final class QuestionWaits {
     /** Fails the job if nobody confirms a choice on which stored steps rest. It would otherwise report a paid refund as declined. */
     private void requireNoReversal(StoredQuestion question, String answer) {
         List<StoredQuestion> asked = versionsOf(question.use());
-        List<String> names = stepNames().toList();
+        List<String> names = stepNames()
+                .filter(name -> !name.startsWith(StoredQuestion.DEADLINE))
+                .toList();
         for (int i = 1; i < asked.size(); i++) {
             StoredQuestion old = asked.get(i - 1);
             Optional<String> rejected = decisionOn(old)
@@ -86,17 +130,20 @@ final class QuestionWaits {
                 .toList();
     }
 
-    /** Returns the stored question that counts for a use. It stores a new one at first, after a change, and after a void time-out. */
-    private StoredQuestion current(String use, JobQuestion terms) {
+    /** Returns the stored question that counts for a use. It stores a new one at first, and after a change, a withdrawal or a void time-out. */
+    private StoredQuestion current(String use, JobQuestion terms, Turn turn) {
         List<StoredQuestion> asked = versionsOf(use);
         if (asked.isEmpty()) {
-            return store(use, terms, 1, 0);
+            return store(use, terms, 1, 0, turn);
         }
         for (int i = 1; i < asked.size(); i++) {
             noteReplacement(asked.get(i - 1), asked.get(i));
         }
         StoredQuestion last = asked.get(asked.size() - 1);
         Optional<QuestionDecision> decision = decisionOn(last);
+        if (decision.orElse(null) instanceof QuestionDecision.Withdrawn) {
+            return store(use, terms, last.number() + 1, 0, turn);
+        }
         int changes = 0;
         if (decision.orElse(null) instanceof QuestionDecision.TimedOut timeOut) {
             if (!timeOuts.isVoid(last.decisionStep(), timeOut.attempt())) {
@@ -107,7 +154,7 @@ final class QuestionWaits {
         } else {
             changes = decision.isEmpty() && last.attempt() == incoming.attempt() ? last.changes() + 1 : 1;
         }
-        StoredQuestion next = store(use, terms, last.number() + 1, changes);
+        StoredQuestion next = store(use, terms, last.number() + 1, changes, turn);
         noteReplacement(last, next);
         return next;
     }
@@ -118,19 +165,27 @@ final class QuestionWaits {
         }
     }
 
-    private StoredQuestion store(String use, JobQuestion terms, int number, int changes) {
+    private StoredQuestion store(String use, JobQuestion terms, int number, int changes, Turn turn) {
         if (changes >= MAX_CHANGES) {
             throw JobFailureException.permanent(
                     "question-changed",
                     "the question '" + terms.name() + "' has changed three times in a row, so no answer can count:"
                             + " make its text in a step, and retry the job");
         }
-        finishTurnOfOther(use);
+        if (turn == Turn.FOR_ASKING) {
+            finishTurnOfOther(use);
+        }
         List<Endpoint> heard = AllowedMembers.of(terms, log.host());
         long now = waits.now();
-        long deadline = terms.timeout().map(limit -> now + limit.toMillis()).orElse(QueueRecord.Wait.ENDLESS);
+        long start = turn == Turn.FOR_TIME_OUT && terms.timeout().isPresent()
+                ? Math.max(now, latestDeadlineBeside(use))
+                : now;
+        long deadline = terms.timeout()
+                .map(limit -> Math.min(QueueRecord.Wait.ENDLESS, start + limit.toMillis()))
+                .orElse(QueueRecord.Wait.ENDLESS);
+        long asked = lastAsked.updateAndGet(last -> Math.max(now, last + 1));
         StoredQuestion question = new StoredQuestion(
-                waits.look(LedgerJob::id), use, number, incoming.attempt(), changes, terms, heard, now, deadline);
+                waits.look(LedgerJob::id), use, number, incoming.attempt(), changes, terms, heard, asked, deadline);
         var unused = incoming.storeStep(question.step(), StoredQuestion.TYPE, question.toBytes());
         return question;
     }
@@ -144,26 +199,71 @@ final class QuestionWaits {
                 .filter(last -> !last.use().equals(use)
                         && last.attempt() == incoming.attempt()
                         && decisionOn(last).isEmpty())
-                .ifPresent(this::decide);
+                .ifPresent(last -> decide(last, Optional.empty(), Turn.FOR_ASKING));
     }
 
-    /** Stores the first valid answer or the time-out, or else ends the attempt with a wait. */
-    private QuestionDecision decide(StoredQuestion question) {
-        long now = waits.now();
-        int arrivals = waits.look(job -> job.flow().arrivals()); // before the signals, so that no wake-up is lost
-        List<LedgerSignal> heard = waits.look(job -> question.heardOf(
+    private long latestDeadlineBeside(String use) {
+        return StoredQuestion.undecidedAmong(stepNames().toList()).stream()
+                .filter(step -> !StoredQuestion.isStepOf(use, step))
+                .flatMap(step -> read(step).stream())
+                .mapToLong(this::deadlineOf)
+                .max()
+                .orElse(0);
+    }
+
+    private long deadlineOf(StoredQuestion question) {
+        return waits.look(job -> job.step(question.deadlineStep()))
+                .flatMap(step -> steps.deadlineOf(question.decisionStep()))
+                .orElse(question.deadline());
+    }
+
+    /** Returns whether a question was stored with only an upper bound as its deadline, and its time-out has not begun since. */
+    private boolean awaitsTurn(StoredQuestion question, Duration timeout) {
+        List<String> names = stepNames().toList();
+        return question.deadline() - question.asked() > timeout.toMillis()
+                && !names.contains(question.deadlineStep())
+                && StoredQuestion.undecidedAmong(names.subList(0, names.indexOf(question.step()) + 1))
+                                .size()
+                        > 1;
+    }
+
+    private static boolean isOldestOpen(LedgerJob job, String step) {
+        return StoredQuestion.undecidedAmong(job.stepNames(0)).indexOf(step) <= 0;
+    }
+
+    private List<LedgerSignal> heardBy(StoredQuestion question) {
+        return waits.look(job -> question.heardOf(
                 job.flow().signals(), log.members(), log.live().state().link()));
+    }
+
+    /** Stores the first valid answer or the time-out, or else leaves the look as pending. */
+    private QuestionDecision decide(StoredQuestion question, Optional<Duration> timeout, Turn turn) {
+        long now = waits.now();
+        String step = question.step();
+        int seen = waits.look(job -> job.flow().signals().size()); // before the signals, so that no wake-up is lost
+        List<LedgerSignal> heard = heardBy(question);
+        Optional<Duration> unbegun = timeout.filter(limit -> awaitsTurn(question, limit));
+        long stored = unbegun.isPresent() ? QueueRecord.Wait.ENDLESS : deadlineOf(question);
         Optional<QuestionDecision> answer = heard.stream()
-                .filter(signal ->
-                        question.answerIn(waits.fetch(signal), log.members()).isPresent())
+                .filter(signal -> question.answerIn(waits.fetch(signal), log.members(), stored)
+                        .isPresent())
                 .findFirst()
                 .map(signal -> new QuestionDecision.Answered(signal.sender(), signal.name()));
-        if (answer.isEmpty() && question.deadline() > now) {
-            throw waits.leave(
+        boolean isBehind =
+                unbegun.isPresent() && turn == Turn.FOR_TIME_OUT && !waits.look(job -> isOldestOpen(job, step));
+        long deadline = answer.isEmpty() && unbegun.isPresent() && !isBehind
+                ? steps.storeDeadline(
+                        question.decisionStep(), now + unbegun.get().toMillis())
+                : stored;
+        if (answer.isEmpty() && deadline > now) {
+            String prefix = StoredQuestion.signalOf(question.id());
+            ToIntFunction<LedgerJob> lacking = PendingWait.signalAfter(seen, name -> name.startsWith(prefix));
+            throw new PendingWait.PendingException(new PendingWait(
                     "the answer to '" + question.terms().name() + "'",
-                    question.deadline(),
-                    arrivals + 1,
-                    QueueRecord.Wait.SIGNAL_PREFIX + question.signalAfter(heard));
+                    deadline,
+                    job -> isBehind && isOldestOpen(job, step) ? 0 : lacking.applyAsInt(job),
+                    QueueRecord.Wait.SIGNAL_PREFIX + question.signalAfter(heard),
+                    step));
         }
         QuestionDecision decision = answer.orElseGet(() -> new QuestionDecision.TimedOut(incoming.attempt()));
         return QuestionDecision.of(steps.store(question.decisionStep(), decision.toBytes()));
@@ -174,7 +274,7 @@ final class QuestionWaits {
     }
 
     private Stream<String> stepNames() {
-        return waits.look(LedgerJob::steps).stream().map(LedgerJob.Step::name);
+        return waits.look(job -> job.stepNames(0)).stream();
     }
 
     private Optional<StoredQuestion> read(String step) {

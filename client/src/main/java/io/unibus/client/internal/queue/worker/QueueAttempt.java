@@ -2,6 +2,7 @@ package io.unibus.client.internal.queue.worker;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
+import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.job.HandlerRun;
 import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
@@ -10,14 +11,17 @@ import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.RecordNote;
+import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.protocol.MalformedException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** One attempt of this client. It lasts until the ledger has ended it and its handler has returned. Thread-safe. */
 final class QueueAttempt {
@@ -32,6 +36,9 @@ final class QueueAttempt {
 
     private static final Duration HAND_BACK_GRACE = Duration.ofMillis(500);
 
+    /** The due time that marks a job whose idle run has died with its program. It has long passed. */
+    private static final long DIED_IDLE = 1;
+
     /** The job as it was taken. Only its final values may be read without the lock. */
     final LedgerJob job;
 
@@ -39,6 +46,10 @@ final class QueueAttempt {
     final int number;
     final HandlerRun run = new HandlerRun();
     final AttemptSpace space;
+    final AttemptWatch watch;
+
+    /** True if earlier runs have stored steps. */
+    final boolean hasPast;
 
     private final QueueLog log;
     private final LiveLedger live;
@@ -61,6 +72,17 @@ final class QueueAttempt {
 
     @GuardedBy("live")
     private long backoff = 1_000;
+
+    /** The job's time limit in nanoseconds; 0 if it has none. */
+    @GuardedBy("live")
+    private long timeLimit;
+
+    /** True if a wait has ended beside a step, after which the time limit starts anew. */
+    @GuardedBy("live")
+    private boolean hasWaitedBesideStep;
+
+    private volatile long contentBytes;
+    private volatile Supplier<ServiceOffer> offer;
 
     /** The note of a child's spawn, which its result must carry on. */
     @GuardedBy("live")
@@ -108,12 +130,15 @@ final class QueueAttempt {
         this.job = job;
         this.token = job.token();
         this.space = new AttemptSpace(live, job, this::progress);
+        this.watch = new AttemptWatch(space);
+        this.hasPast = job.stepCount() > 0;
+        this.offer = () -> ServiceOffer.named(job.terms().service());
         this.number = job.attempts();
         this.failures = Math.max(0, job.terms().attempts() - (job.maxAttempts() - job.attempts()) - 1);
     }
 
     /** Returns the job in the present ledger, if this attempt holds it. */
-    private Optional<LedgerJob> held() {
+    Optional<LedgerJob> held() {
         synchronized (live) {
             return live.state()
                     .job(job.id())
@@ -160,9 +185,54 @@ final class QueueAttempt {
         synchronized (live) {
             requestNote = note;
             backoff = record.backoff();
-            if (record.timeLimit() > 0) {
-                limitAt = clock.now() + TimeUnit.MILLISECONDS.toNanos(record.timeLimit());
-                live.wake();
+            contentBytes = record.content().bytes().length;
+            timeLimit = TimeUnit.MILLISECONDS.toNanos(record.timeLimit());
+            startTimeLimit();
+        }
+    }
+
+    @GuardedBy("live")
+    private void startTimeLimit() {
+        if (timeLimit > 0 && outcome.isEmpty()) {
+            limitAt = clock.now() + timeLimit;
+            space.forgetWaits();
+            hasWaitedBesideStep = false;
+            live.wake();
+        }
+    }
+
+    long contentBytes() {
+        return contentBytes;
+    }
+
+    /** Sets the offer whose slots it shares, also once that is closed. */
+    void runUnder(Supplier<ServiceOffer> current) {
+        offer = current;
+    }
+
+    ServiceOffer offer() {
+        return offer.get();
+    }
+
+    /** Lets a run that waits go on in its slot. */
+    void resume(List<String> ready) {
+        synchronized (live) {
+            boolean wasBusy = watch.state == RunHost.State.BUSY;
+            watch.resume(ready);
+            if (wasBusy) {
+                hasWaitedBesideStep = true;
+            } else if (!ready.isEmpty()) {
+                startTimeLimit();
+            }
+        }
+    }
+
+    /** Notes that the work of a step has ended. */
+    void stepped() {
+        synchronized (live) {
+            watch.since = clock.now();
+            if (hasWaitedBesideStep) {
+                startTimeLimit();
             }
         }
     }
@@ -286,7 +356,25 @@ final class QueueAttempt {
 
     /** Interrupts the handler, and releases the job at no cost of an attempt. */
     void handBack() {
-        stop("this worker is stopping", HAND_BACK_GRACE);
+        handBack("this worker is stopping");
+    }
+
+    void handBack(String why) {
+        stop(why, HAND_BACK_GRACE);
+    }
+
+    /** Ends the attempt as if this worker had died. An idle run is hardly the cause, so it is released unless its last run has died too. */
+    void giveUp() {
+        synchronized (live) {
+            boolean isSpared = watch.lendsSlot()
+                    && held().filter(now -> now.due() != DIED_IDLE && !now.isSuspect())
+                            .isPresent();
+            leave(
+                    "the handler has given the job up",
+                    isSpared
+                            ? new QueueRecord.Release(job.id(), token, DIED_IDLE)
+                            : new QueueRecord.Evict(job.id(), token, 0));
+        }
     }
 
     private void stop(String why, Duration grace) {

@@ -37,6 +37,11 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
     private final ChildSpace children;
     private final QueueOutput output;
     private final NoteCache notes = new NoteCache();
+    private final IdleRuns idle;
+
+    /** The takes of the last batch. Their slots are promised while it is on its way. */
+    @GuardedBy("live")
+    private List<QueueRecord.Take> lastTakes = List.of();
 
     @GuardedBy("live")
     private final Map<String, Service> services = new LinkedHashMap<>();
@@ -51,15 +56,15 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
         volatile ServiceOffer offer;
         final JobHandler handler;
         final JobPresence presence;
-        final QueuedJob.Stores stores;
+        final WorkerStores stores;
         final TakeRanks ranks = new TakeRanks(log.writer().id(), live.clock());
 
         Service(ServiceOffer offer, JobHandler handler, JobPresence presence) {
             this.offer = offer;
             this.handler = handler;
             this.presence = presence;
-            this.stores = new QueuedJob.Stores(
-                    steps, children, new ResultSpace(log, offer, children), output, notes, new OnceWarnings());
+            this.stores = new WorkerStores(
+                    steps, children, new ResultSpace(log, offer, children), output, notes, idle, new OnceWarnings());
         }
 
         /** {@inheritDoc} Their outcomes are stored by then. */
@@ -85,6 +90,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
         public void close() {
             if (remove(this)) {
                 presence.withdraw();
+                live.wake();
             }
         }
     }
@@ -95,6 +101,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
         this.live = log.live();
         this.steps = new StepSpace(log, this::slotsFor);
         this.children = new ChildSpace(live);
+        this.idle = new IdleRuns(log, attempt -> worksOn(attempt.job.source()), this::freeSlotsFor);
     }
 
     public ServiceHandle add(ServiceOffer offer, JobHandler handler) {
@@ -139,6 +146,32 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
         return serviceFor(job).map(service -> service.offer.concurrency()).orElse(0);
     }
 
+    private int freeSlotsFor(QueueAttempt attempt) {
+        synchronized (live) {
+            ServiceOffer offer = serviceFor(attempt.job.source())
+                    .map(service -> service.offer)
+                    .orElseGet(attempt::offer);
+            int promised = log.writer().isSending()
+                    ? lastTakes.stream()
+                            .filter(take -> take.service().equals(offer.name()))
+                            .mapToInt(QueueRecord.Take::slots)
+                            .sum()
+                    : 0;
+            long busy = attempts.values().stream()
+                    .filter(other -> counts(other, offer) && other.takesSlot())
+                    .count();
+            return offer.concurrency() - promised - (int) busy;
+        }
+    }
+
+    /** Returns whether an attempt has a slot of a service, or an outcome that a take can follow. */
+    private boolean counts(QueueAttempt attempt, ServiceOffer offer) {
+        return !attempt.watch.lendsSlot()
+                && attempt.job.terms().service().equals(offer.name())
+                && !steps.lendsSlot(attempt)
+                && !attempt.isResultRefused();
+    }
+
     public boolean hasServices() {
         synchronized (live) {
             return !services.isEmpty();
@@ -175,8 +208,10 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
                 if (!job.isCancelling() && attempt.begin()) {
                     serviceFor(job.source())
                             .ifPresentOrElse(
-                                    service -> QueuedJob.start(
-                                            log, attempt, service.offer, service.handler, service.stores),
+                                    service -> {
+                                        attempt.runUnder(() -> service.offer);
+                                        QueuedJob.start(log, attempt, service.offer, service.handler, service.stores);
+                                    },
                                     () -> {
                                         attempt.handBack(); // the service was closed while its take was on its way
                                         attempt.returned(Optional.empty());
@@ -185,6 +220,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
                 shortestLease = Math.min(shortestLease, job.terms().leaseNanos());
             }
             steps.review();
+            idle.review();
             attempts.values().removeIf(QueueAttempt::review);
             if (!held.isEmpty() && live.clock().isDue(log.writer().renewedAt() + shortestLease / 3)) {
                 log.writer().renew();
@@ -204,6 +240,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
             if (!isLeaving && live.isListening() && log.host().knowsTime()) {
                 services.values().forEach(service -> takeFor(service).ifPresent(takes::add));
             }
+            lastTakes = takes;
         }
         return takes;
     }
@@ -215,15 +252,13 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
         int own = 0;
         int busy = 0;
         for (QueueAttempt attempt : attempts.values()) {
-            if (attempt.job.terms().service().equals(offer.name())
-                    && !steps.lendsSlot(attempt)
-                    && !attempt.isResultRefused()) {
+            if (counts(attempt, offer)) {
                 own++;
                 busy += attempt.takesSlot() ? 1 : 0;
             }
         }
         LedgerService jobs = live.state().services().get(offer.name());
-        if (busy >= offer.concurrency() || jobs == null) {
+        if (busy >= offer.concurrency() || jobs == null || idle.holdsBack(offer.name())) {
             return Optional.empty();
         }
         QueueRecord.Take take = new QueueRecord.Take(
@@ -249,11 +284,12 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
                 : Optional.empty();
     }
 
-    /** Takes no further job. Those that run go on. */
+    /** Takes no further job. Those that run go on, and idle ones park. */
     public void leave() {
         synchronized (live) {
             isLeaving = true;
         }
+        live.wake();
     }
 
     /** Returns whether no handler runs, and all outcomes are stored. */

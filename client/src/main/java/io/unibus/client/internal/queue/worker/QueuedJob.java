@@ -4,17 +4,16 @@ import io.unibus.client.CallException;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.call.ServiceOffer;
-import io.unibus.client.internal.codec.binary.BinaryInput;
-import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.job.HandlerRun;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.output.OutputEmitter;
-import io.unibus.client.internal.queue.output.QueueOutput;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.run.RunHost;
+import io.unibus.client.internal.run.RunSteps;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.ChildJob;
@@ -26,17 +25,12 @@ import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobQuestion;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSignal;
-import io.unibus.client.job.JobSleepException;
 import io.unibus.client.job.SignalWait;
 import io.unibus.client.job.StepOption;
-import io.unibus.client.job.StepRun;
 import io.unibus.protocol.Endpoint;
-import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,52 +38,33 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 /** An attempt as its handler sees it. Thread-safe. */
-final class QueuedJob implements IncomingJob {
-    private static final MessageType SLEEP = new MessageType("unibus/sleep");
-
-    /** The time for a thread that the handler has just started to begin the step that asks for a signal. */
-    private static final Duration THREAD_START = Duration.ofMillis(25);
-
-    record Stores(
-            StepSpace steps,
-            ChildSpace children,
-            ResultSpace results,
-            QueueOutput output,
-            NoteCache notes,
-            OnceWarnings warnings) {}
-
+final class QueuedJob implements IncomingJob, RunHost.Provider {
     private final QueueLog log;
-    private final Stores stores;
+    private final WorkerStores stores;
     private final QueueAttempt attempt;
     private final LedgerJob job;
     private final QueueRecord.Submit record;
     private final OutputEmitter emitter;
-    private final StepRun steps = new StepRun(this);
+    private final RunSteps steps;
     private final AttemptWaits waits;
     private final JobDecisions decisions;
-    private final ChildRequests childRequests;
-    private final ChildJoins joins;
-    private final SignalWaits signals;
-    private final QuestionWaits questions;
+    private final QueueRunHost host;
 
-    private QueuedJob(QueueLog log, QueueAttempt attempt, QueueRecord.Submit record, Stores stores) {
+    private QueuedJob(QueueLog log, QueueAttempt attempt, QueueRecord.Submit record, WorkerStores stores) {
         this.stores = stores;
         this.log = log;
         this.attempt = attempt;
         this.job = attempt.job;
         this.record = record;
         this.waits = new AttemptWaits(log, attempt);
-        this.decisions = new JobDecisions(log, waits, this, stores.notes(), stores.warnings());
-        this.childRequests = new ChildRequests(log, waits, stores.notes(), stores.warnings());
-        this.joins = new ChildJoins(log, waits, this, decisions);
-        SignalTimeOuts timeOuts = new SignalTimeOuts(log, waits, childRequests);
-        this.signals = new SignalWaits(log, waits, this, decisions, timeOuts);
-        this.questions = new QuestionWaits(log, waits, this, decisions, timeOuts);
+        this.decisions = new JobDecisions(log, waits, this, attempt.token, stores.notes(), stores.warnings());
+        this.host = new QueueRunHost(log, attempt, this, decisions, stores);
+        this.steps = new RunSteps(this, host);
         this.emitter = stores.output().emitterOf(job.id(), attempt.token, attempt.decided());
     }
 
     /** Fetches the content of an attempt, and then runs its handler on a thread of its own. */
-    static void start(QueueLog log, QueueAttempt attempt, ServiceOffer offer, JobHandler handler, Stores stores) {
+    static void start(QueueLog log, QueueAttempt attempt, ServiceOffer offer, JobHandler handler, WorkerStores stores) {
         CompletableFuture<Optional<FrameCache.SignedRecord>> content =
                 AttemptWaits.catchUpIfMissing(log, log.records().readTaken(attempt.job.source()));
         var unused = attempt.decided().thenRun(() -> content.cancel(false));
@@ -112,7 +87,7 @@ final class QueuedJob implements IncomingJob {
             Optional<FrameCache.SignedRecord> found,
             ServiceOffer offer,
             JobHandler handler,
-            Stores stores) {
+            WorkerStores stores) {
         QueueRecord.Submit record = found.flatMap(signed -> QueueLog.submissionOf(attempt.job, signed))
                 .orElse(null);
         if (record == null && attempt.heldOrCancel().isEmpty()) {
@@ -141,7 +116,15 @@ final class QueuedJob implements IncomingJob {
         if (job.origin().isPresent()) {
             decisions.requireNotDecided();
         }
+        if (attempt.hasPast) {
+            steps.load();
+        }
         handler.handle(this);
+    }
+
+    @Override
+    public RunHost host() {
+        return host;
     }
 
     @Override
@@ -207,7 +190,7 @@ final class QueuedJob implements IncomingJob {
 
     @Override
     public void giveUp() {
-        attempt.leave("the handler has given the job up", new QueueRecord.Evict(job.id(), attempt.token, 0));
+        attempt.giveUp();
     }
 
     @Override
@@ -245,10 +228,8 @@ final class QueuedJob implements IncomingJob {
     @Override
     public Optional<CallPart> findStep(String name) {
         QueueLimits.requireName("step", name);
-        return waits.look(LedgerJob::steps).stream()
-                .filter(step -> step.name().equals(name))
-                .findFirst()
-                .map(step -> waits.await(waits.read(step.value()))
+        return waits.look(now -> now.step(name))
+                .map(step -> waits.await(waits.read(step))
                         .flatMap(signed -> QueueLog.valueOf(job, name, signed))
                         .map(this::partOf)
                         .orElseThrow(() -> waits.notShown("a step")));
@@ -266,10 +247,13 @@ final class QueuedJob implements IncomingJob {
                 job.id(), attempt.token, name, new QueueContent(type, HandlerRun.copyOfValue(bytes)));
         Optional<CallPart> stored = findStep(name);
         while (stored.isEmpty()) {
-            if (waits.look(LedgerJob::steps).size() >= QueueLimits.MAX_STEPS) {
+            if (waits.look(LedgerJob::stepCount) >= QueueLimits.MAX_STEPS) {
                 throw attempt.space.refuse("too-many-steps", "a job has at most 1000 steps: go on in a new job");
             }
             stored = write(step) ? Optional.of(partOf(step.value())) : findStep(name);
+        }
+        if (!type.value().startsWith("unibus/")) {
+            attempt.stepped();
         }
         return stored.get();
     }
@@ -307,25 +291,28 @@ final class QueuedJob implements IncomingJob {
     }
 
     @Override
+    public String step(String name, Duration timeout, Callable<String> work) throws Exception {
+        return steps.step(name, Optional.empty(), timeout, work);
+    }
+
+    @Override
+    public String step(String name, StepOption option, Duration timeout, Callable<String> work) throws Exception {
+        return steps.step(name, Optional.of(option), timeout, work);
+    }
+
+    @Override
+    public String first(String name, List<Callable<String>> branches) throws Exception {
+        return steps.first(name, branches);
+    }
+
+    @Override
     public void sleep(String name, Duration duration) {
         steps.sleep(name, duration);
     }
 
     @Override
     public void storeSleep(String name, Duration duration) {
-        ClientRuntime runtime = log.host().runtime();
-        long planned = waits.now() + QueueLimits.requireDelay(duration).toMillis();
-        CallPart stored =
-                storeStep(name, SLEEP, new BinaryOutput().number(planned).toBytes());
-        if (!stored.type().equals(SLEEP)) {
-            throw new MalformedException(
-                    "step", "a step of this job has the name of this sleep: give each a name of its own");
-        }
-        long until = new BinaryInput(ByteBuffer.wrap(stored.bytes())).time();
-        if (until > runtime.millis()) {
-            attempt.leave("the job sleeps", new QueueRecord.Release(job.id(), attempt.token, until));
-            throw new JobSleepException(Instant.ofEpochMilli(until));
-        }
+        boolean unused = host.orLeave(name, host.sleep(name, duration));
     }
 
     @Override
@@ -345,7 +332,7 @@ final class QueuedJob implements IncomingJob {
 
     @Override
     public List<ChildJob> storeChildren(Map<String, JobRequest> children) {
-        return new ChildSpawner(log, attempt, waits, stores.children(), decisions).spawn(children, childRequests);
+        return host.orLeave("", host.spawn("", children));
     }
 
     @Override
@@ -355,45 +342,32 @@ final class QueuedJob implements IncomingJob {
 
     @Override
     public List<ChildOutcome> storeJoin(String name, List<String> children, Optional<Duration> timeout) {
-        return joins.join(name, children, timeout);
+        return host.orLeave(name, host.join(name, children, timeout));
     }
 
     @Override
     public Optional<JobSignal> waitForSignal(SignalWait wait) {
-        if (!isCancelled() && isUnanswered(wait.name())) {
-            waits.pause(THREAD_START);
-        }
         return steps.waitForSignal(wait);
-    }
-
-    private boolean isUnanswered(String signal) {
-        return waits.look(now ->
-                now.flow().signals().stream().noneMatch(one -> one.name().equals(signal))
-                        && now.steps().stream().noneMatch(step -> step.name().equals("signal " + signal)));
     }
 
     @Override
     public Optional<JobSignal> storeSignalWait(String name, SignalWait wait) {
-        return signals.signal(name, wait);
+        return host.orLeave(name, host.signal(name, wait));
     }
 
     @Override
     public Optional<JobAnswer> ask(JobQuestion question) {
-        try {
-            if (waits.look(now -> now.step("ask " + question.name()).isEmpty())) {
-                waits.pause(THREAD_START);
-            }
-        } catch (CallException e) {
-            if (!isCancelled()) { // otherwise the run tells whether another question has had its turn
-                throw e;
-            }
-        }
         return steps.ask(question);
     }
 
     @Override
+    public boolean withdraw(String name) {
+        return steps.withdraw(name);
+    }
+
+    @Override
     public Optional<JobAnswer> storeQuestion(String name, JobQuestion question) {
-        return questions.ask(name, question);
+        return host.orLeave(name, host.askAlone(name, question));
     }
 
     @Override

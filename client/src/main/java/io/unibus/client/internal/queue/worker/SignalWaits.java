@@ -5,11 +5,13 @@ import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSignal;
+import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.QueueLog;
-import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobSignal;
 import io.unibus.client.job.SignalWait;
@@ -18,12 +20,13 @@ import io.unibus.protocol.MemberRole;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The waits for signals of one attempt. Thread-safe. */
 final class SignalWaits {
-    /** Signals, and the job's arrivals at the same moment. A threshold that counts from there loses no wake-up. */
-    private record Seen(List<LedgerSignal> entries, int arrivals) {}
+    /** The signals of a name, and the number of all signals at the same moment. A wait that counts from there loses no wake-up. */
+    private record Seen(List<LedgerSignal> entries, int signals) {}
 
     private final QueueLog log;
     private final AttemptWaits waits;
@@ -35,6 +38,8 @@ final class SignalWaits {
     /** The names of the waits that have got a signal. */
     private final Map<LedgerSignal, String> receivers = new ConcurrentHashMap<>();
 
+    private final Set<String> cancelled = ConcurrentHashMap.newKeySet();
+
     SignalWaits(
             QueueLog log, AttemptWaits waits, IncomingJob incoming, JobDecisions decisions, SignalTimeOuts timeOuts) {
         this.log = log;
@@ -45,40 +50,48 @@ final class SignalWaits {
         this.decisions = decisions;
     }
 
-    Optional<JobSignal> signal(String name, SignalWait wait) {
+    /** Leaves the signal that a wait has found to a later wait, since the handler has not got it. */
+    void cancelled(String name) {
+        cancelled.add(name);
+    }
+
+    RunHost.Ended<Optional<JobSignal>> signal(String name, SignalWait wait) {
         waits.requireFlows("signals");
         Seen seen = waits.look(job -> new Seen(
                 job.flow().signals().stream()
                         .filter(signal -> signal.name().equals(wait.name()))
                         .toList(),
-                job.flow().arrivals()));
-        return heardSender(name, wait, seen).map(sender -> {
-            LedgerSignal signal = seen.entries().stream()
-                    .filter(one -> one.sender().equals(sender))
-                    .findFirst()
-                    .orElseThrow(() -> waits.notShown("a signal"));
-            if (!receivers.computeIfAbsent(signal, first -> name).equals(name)) {
-                throw JobFailureException.permanent(
-                        "signal-name-reused",
-                        "an earlier wait has got the signal '" + wait.name() + "': number the names, such as '"
-                                + wait.name() + "-2'");
-            }
-            QueueContent content = ((QueueRecord.Signal) waits.fetch(signal).record()).content();
-            return new JobSignal(
-                    signal.name(),
-                    sender,
-                    log.members().nameOf(sender),
-                    log.files().contentOf(content, BoundedWaits.FOR_EVER));
-        });
+                job.flow().signals().size()));
+        RunHost.Ended<Optional<Endpoint>> heard = heardSender(name, wait, seen);
+        if (heard.value().isEmpty()) {
+            return new RunHost.Ended<>(Optional.empty(), heard.time());
+        }
+        Endpoint sender = heard.value().get();
+        LedgerSignal signal = seen.entries().stream()
+                .filter(one -> one.sender().equals(sender))
+                .findFirst()
+                .orElseThrow(() -> waits.notShown("a signal"));
+        if (!name.equals(receivers.merge(signal, name, (first, next) -> cancelled.contains(first) ? next : first))) {
+            throw JobFailureException.permanent(
+                    "signal-name-reused",
+                    "an earlier wait has got the signal '" + wait.name() + "': number the names, such as '"
+                            + wait.name() + "-2'");
+        }
+        FrameCache.SignedRecord signed = waits.fetch(signal);
+        JobContent content =
+                log.files().contentOf(((QueueRecord.Signal) signed.record()).content(), BoundedWaits.FOR_EVER);
+        return new RunHost.Ended<>(
+                Optional.of(new JobSignal(signal.name(), sender, log.members().nameOf(sender), content)),
+                signed.time());
     }
 
     /** Returns the decision that counts. A step cannot change, so each retry that voids a time-out decides under a new name. */
-    private Optional<Endpoint> heardSender(String name, SignalWait wait, Seen seen) {
+    private RunHost.Ended<Optional<Endpoint>> heardSender(String name, SignalWait wait, Seen seen) {
         for (int retries = 0; ; retries++) {
             String step = stepOf(name, retries);
             BinaryInput decision = WaitSteps.read(steps.find(step).orElseGet(() -> decide(step, wait, seen)));
             if (decision.flag()) {
-                return Optional.of(decision.endpoint());
+                return new RunHost.Ended<>(Optional.of(decision.endpoint()), 0);
             }
             String next = stepOf(name, retries + 1);
             int attempt = decision.isAtEnd() ? 0 : decision.count(); // 0.4.0 stores none
@@ -86,7 +99,8 @@ final class SignalWaits {
                 if (!timeOuts.isFollowed(step)) {
                     decisions.signalTimedOut();
                 }
-                return Optional.empty();
+                return new RunHost.Ended<>(
+                        Optional.empty(), steps.deadlineOf(step).orElse(0L));
             }
             timeOuts.replaced(step, next);
         }
@@ -112,7 +126,7 @@ final class SignalWaits {
                 step,
                 wait.timeout(),
                 "the signal '" + wait.name() + "'",
-                seen.arrivals() + 1,
+                PendingWait.signalAfter(seen.signals(), wait.name()::equals),
                 QueueRecord.Wait.SIGNAL_PREFIX + wait.name());
         return steps.store(
                 step, new BinaryOutput().flag(false).number(incoming.attempt()).toBytes());

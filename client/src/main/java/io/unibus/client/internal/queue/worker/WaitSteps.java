@@ -3,6 +3,7 @@ package io.unibus.client.internal.queue.worker;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.question.QuestionDecision;
 import io.unibus.client.internal.queue.question.StoredQuestion;
 import io.unibus.client.internal.queue.record.QueueLimits;
@@ -13,13 +14,14 @@ import io.unibus.protocol.frame.MessageType;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 
 /** The steps in which waits store their deadlines and decisions. The ledger only counts arrivals, so a late one would change a replay. */
 final class WaitSteps {
     static final String JOIN = "join ";
 
     private static final MessageType TYPE = QuestionDecision.TYPE;
-    private static final String DEADLINE = "deadline of ";
+    private static final String DEADLINE = StoredQuestion.DEADLINE;
 
     private final AttemptWaits waits;
     private final IncomingJob steps;
@@ -44,19 +46,22 @@ final class WaitSteps {
         return new BinaryInput(ByteBuffer.wrap(value));
     }
 
-    /** Ends the attempt with a wait, unless the deadline of the decision with this name has passed. */
-    void leaveUnlessLate(String step, Optional<Duration> timeout, String awaited, int threshold, String label) {
+    /** Leaves the look as pending, unless the deadline of the decision with this name has passed. */
+    void leaveUnlessLate(
+            String step, Optional<Duration> timeout, String awaited, ToIntFunction<LedgerJob> lacking, String label) {
         long now = waits.now();
-        long deadline = QueueRecord.Wait.ENDLESS;
-        if (timeout.isPresent()) {
-            long planned = now + QueueLimits.requireDelay(timeout.get()).toMillis();
-            deadline = read(store(
-                            DEADLINE + step, new BinaryOutput().number(planned).toBytes()))
-                    .time();
-        }
+        long deadline = timeout.map(limit -> storeDeadline(
+                        step, now + QueueLimits.requireDelay(limit).toMillis()))
+                .orElse(QueueRecord.Wait.ENDLESS);
         if (deadline > now) {
-            throw waits.leave(awaited, deadline, threshold, label);
+            throw PendingWait.of(awaited, deadline, lacking, label);
         }
+    }
+
+    /** Returns the deadline that counts. */
+    long storeDeadline(String step, long planned) {
+        return read(store(DEADLINE + step, new BinaryOutput().number(planned).toBytes()))
+                .time();
     }
 
     Optional<Long> deadlineOf(String step) {

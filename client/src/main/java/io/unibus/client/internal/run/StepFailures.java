@@ -1,11 +1,17 @@
-package io.unibus.client.job;
+package io.unibus.client.internal.run;
 
 import io.unibus.client.CallException;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.call.HandlerErrors;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobFailureException;
 import io.unibus.protocol.frame.MessageType;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -44,19 +50,50 @@ final class StepFailures {
         return thrown instanceof JobFailureException chosen && chosen.delay().isPresent();
     }
 
-    private static Throwable unwrapped(Exception thrown) {
+    /** Returns the error with a delay that an error is or wraps. */
+    static Optional<JobFailureException> retryIn(Throwable thrown) {
+        return Optional.of(unwrapped(thrown)).filter(StepFailures::asksForRetry).map(JobFailureException.class::cast);
+    }
+
+    static String textOfRetry(JobFailureException error) {
+        return error.delay().orElseThrow().toMillis() + "\n" + new String(bytesOf(error), StandardCharsets.UTF_8);
+    }
+
+    static JobFailureException retryOf(String text) {
+        String[] lines = text.split("\n", 3);
+        return JobFailureException.retryAfter(Duration.ofMillis(Long.parseLong(lines[0])), lines[1], lines[2]);
+    }
+
+    /** Returns an error and its causes. */
+    static List<Throwable> causesOf(Throwable thrown) {
+        List<Throwable> causes = new ArrayList<>();
+        for (Throwable next = thrown; next != null && !causes.contains(next); next = next.getCause()) {
+            causes.add(next);
+        }
+        return causes;
+    }
+
+    /** Returns whether an interrupt of this thread has caused an error. */
+    static boolean isInterrupt(Throwable thrown) {
+        return Thread.currentThread().isInterrupted()
+                || causesOf(thrown).stream().anyMatch(InterruptedException.class::isInstance);
+    }
+
+    private static Throwable unwrapped(Throwable thrown) {
         boolean isWrapper = thrown instanceof ExecutionException || thrown instanceof CompletionException;
         return isWrapper ? Objects.requireNonNullElse(thrown.getCause(), thrown) : thrown;
     }
 
     /** Notes a failure for {@link #store}, and returns the error that each run gets for it. */
     CallException add(StepUse step, Exception thrown, String innerCounts) {
-        String text = textOf(unwrapped(thrown));
-        CallPart failure = new CallPart(
-                MessageType.TEXT,
-                text.substring(0, Math.min(text.length(), MAX_LENGTH)).getBytes(StandardCharsets.UTF_8));
+        CallPart failure = new CallPart(MessageType.TEXT, bytesOf(unwrapped(thrown)));
         unstored.add(new Unstored(StepNames.ofFailure(step.stored), failure, innerCounts));
         return errorOf(failure);
+    }
+
+    private static byte[] bytesOf(Throwable thrown) {
+        String text = textOf(thrown);
+        return text.substring(0, Math.min(text.length(), MAX_LENGTH)).getBytes(StandardCharsets.UTF_8);
     }
 
     private static String textOf(Throwable thrown) {

@@ -1,5 +1,6 @@
-package io.unibus.client.job;
+package io.unibus.client.internal.run;
 
+import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.digest.Sha256Digest;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -10,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The names under which steps are stored. All languages follow the rule in {@code gateway/PROTOCOL.md}. */
-final class StepNames {
+public final class StepNames {
     private static final Pattern DERIVED = Pattern.compile(" ↻[0-9]+\\z");
     private static final int MAX_LENGTH = 256;
 
@@ -28,13 +29,13 @@ final class StepNames {
     }
 
     /** Returns the children of one spawn by their names, in their order. */
-    static Map<String, JobRequest> numbered(String name, List<JobRequest> requests) {
+    public static Map<String, JobRequest> numbered(String name, List<JobRequest> requests) {
         Map<String, JobRequest> named = new LinkedHashMap<>();
         requests.forEach(request -> named.put(name + "[" + named.size() + "]", request));
         return named;
     }
 
-    static Map<String, JobRequest> keyed(String name, Map<String, JobRequest> requests) {
+    public static Map<String, JobRequest> keyed(String name, Map<String, JobRequest> requests) {
         Map<String, JobRequest> named = new LinkedHashMap<>();
         requests.forEach((key, request) -> named.put(name + "[" + key + "]", request));
         return named;

@@ -1,4 +1,4 @@
-package io.unibus.client.job;
+package io.unibus.client.internal.run;
 
 import java.lang.System.Logger.Level;
 import java.util.Set;
@@ -43,7 +43,15 @@ final class StepLog {
     static void late(String job, String name) {
         log.log(
                 Level.ERROR,
-                "job {0} already waits, so \"{1}\" cannot begin: if the wait depends on it, finish it before the wait",
+                "job {0} already waits, so \"{1}\" cannot begin: put the slow code before it into a step",
+                job,
+                name);
+    }
+
+    static void changed(String job, String name) {
+        log.log(
+                Level.WARNING,
+                "job {0} does not use \"{1}\" as its earlier run did, so a race may get another winner: keep the branches of open jobs as they are",
                 job,
                 name);
     }

@@ -1,0 +1,141 @@
+package io.unibus.client.internal.queue.worker;
+
+import io.unibus.client.internal.job.LeaseClock;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.question.StoredQuestion;
+import io.unibus.client.internal.run.RunHost;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The pending waits of one attempt, and whether it has lent its slot. Guarded by the ledger's monitor. */
+final class AttemptWatch {
+    /** The waits that their last look has found pending, by their names. */
+    final Map<String, PendingWait> pending = new HashMap<>();
+
+    RunHost.State state = RunHost.State.BUSY;
+
+    /** The time of the last watch or step. */
+    long since;
+
+    long firstIdleAt = LeaseClock.NEVER;
+
+    /** The time since which a wait is ready, and has no slot. */
+    long readyAt = LeaseClock.NEVER;
+
+    long askedToParkAt = LeaseClock.NEVER;
+
+    /** True if it was asked to park before all its branches had the time to show themselves. */
+    boolean isCutShort;
+
+    boolean needsSpace;
+    boolean keepsSlot;
+    boolean isDraining;
+
+    private final AttemptSpace space;
+    private List<String> names = List.of();
+    private Optional<CompletableFuture<RunHost.Wake>> wake = Optional.empty();
+    private long due;
+
+    /** The arrivals and steps of the job when no wait was ready. */
+    private int checked;
+
+    AttemptWatch(AttemptSpace space) {
+        this.space = space;
+    }
+
+    CompletableFuture<RunHost.Wake> replace(List<String> waits, RunHost.State next, long now) {
+        answer(new RunHost.Wake(List.of(), false));
+        if (next != RunHost.State.RESUMING || state != RunHost.State.BUSY) {
+            enter(next);
+        }
+        names = List.copyOf(waits);
+        due = waits().mapToLong(PendingWait::due).min().orElse(LeaseClock.NEVER);
+        needsSpace = waits().anyMatch(PendingWait::needsSpace);
+        isCutShort = false;
+        checked = -1;
+        since = now;
+        firstIdleAt = next == RunHost.State.IDLE ? Math.min(firstIdleAt, now) : firstIdleAt;
+        readyAt = LeaseClock.NEVER;
+        askedToParkAt = LeaseClock.NEVER;
+        CompletableFuture<RunHost.Wake> answer = new CompletableFuture<>();
+        wake = Optional.of(answer);
+        if (state != next || (next == RunHost.State.BUSY && names.isEmpty())) {
+            resume(List.of());
+        }
+        return answer;
+    }
+
+    private void enter(RunHost.State next) {
+        if (state == RunHost.State.BUSY && next != state) {
+            space.pauseLimit();
+        } else if (next == RunHost.State.BUSY && next != state) {
+            space.resumeLimit();
+        }
+        state = next;
+    }
+
+    boolean isOpen() {
+        return wake.isPresent();
+    }
+
+    boolean lendsSlot() {
+        return state != RunHost.State.BUSY && !keepsSlot;
+    }
+
+    long due() {
+        return due;
+    }
+
+    /** Returns the steps of the job's open questions for which this run does not wait. */
+    List<String> unreachedQuestions(LedgerJob job) {
+        Set<String> reached = waits().map(PendingWait::question).collect(Collectors.toSet());
+        return StoredQuestion.undecidedAmong(job.stepNames(0)).stream()
+                .filter(step -> !reached.contains(step))
+                .toList();
+    }
+
+    private Stream<PendingWait> waits() {
+        return names.stream().map(pending::get).filter(Objects::nonNull);
+    }
+
+    /** Returns the waits that need another look. */
+    List<String> ready(LedgerJob job, long millis) {
+        int changes = job.flow().arrivals() + job.stepCount();
+        if (changes == checked && due > millis) {
+            return List.of();
+        }
+        List<String> ready = names.stream()
+                .filter(name -> {
+                    PendingWait wait = pending.get(name);
+                    return wait == null
+                            || wait.due() <= millis
+                            || wait.lacking().applyAsInt(job) == 0;
+                })
+                .toList();
+        checked = ready.isEmpty() ? changes : -1;
+        return ready;
+    }
+
+    void resume(List<String> ready) {
+        enter(RunHost.State.BUSY);
+        answer(new RunHost.Wake(ready, false));
+    }
+
+    void askToPark(long now, boolean cutsShort) {
+        askedToParkAt = now;
+        isCutShort = cutsShort;
+        answer(RunHost.Wake.PARK);
+    }
+
+    private void answer(RunHost.Wake answer) {
+        wake.ifPresent(open -> open.complete(answer));
+        wake = Optional.empty();
+    }
+}

@@ -1,0 +1,161 @@
+package io.unibus.client.internal.queue.worker;
+
+import io.unibus.client.internal.job.LeaseClock;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.run.RunHost;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+
+/** Decides when the runs of this client that wait go on, and when they park. Guarded by the ledger's monitor. */
+final class IdleRuns {
+    /** The time that code outside steps gets to begin one beside a wait. */
+    private static final long IDLE_TIME = Duration.ofSeconds(5).toNanos();
+
+    private static final long CROWDED_IDLE_TIME = Duration.ofSeconds(2).toNanos();
+    private static final long IDLE_TIME_IN_SLOT = Duration.ofMillis(250).toNanos();
+
+    /** The time after which a run that could go on leaves that to any worker with a free slot. */
+    private static final long SLOT_TIME = Duration.ofSeconds(1).toNanos();
+
+    /** The time for a step beside a wait, which may only be blocked by a lock that the waiting branch holds. */
+    private static final long WORK_TIME = Duration.ofHours(1).toNanos();
+
+    private static final long ANSWER_TIME = Duration.ofSeconds(10).toNanos();
+
+    /** Each idle run holds a thread, and its job's content. */
+    private static final int MAX_RUNS = 1_000;
+
+    private static final long MAX_BYTES = 16 << 20;
+
+    private final QueueLog log;
+    private final LeaseClock clock;
+    private final Predicate<QueueAttempt> isServed;
+    private final ToIntFunction<QueueAttempt> freeSlots;
+
+    /** The runs with a watch, the oldest watch first. */
+    private final Set<QueueAttempt> watched = new LinkedHashSet<>();
+
+    /** The services in which a run waits for a slot. */
+    private final Set<String> full = new HashSet<>();
+
+    private boolean isCrowded;
+
+    /** @param isServed tells whether this client would take the job of an attempt again */
+    IdleRuns(QueueLog log, Predicate<QueueAttempt> isServed, ToIntFunction<QueueAttempt> freeSlots) {
+        this.log = log;
+        this.clock = log.live().clock();
+        this.isServed = isServed;
+        this.freeSlots = freeSlots;
+    }
+
+    CompletableFuture<RunHost.Wake> watch(QueueAttempt attempt, List<String> waits, RunHost.State state) {
+        watched.remove(attempt);
+        watched.add(attempt);
+        if (state == RunHost.State.IDLE) {
+            log.writer().expectOneLess();
+        }
+        log.live().wake();
+        return attempt.watch.replace(waits, state, clock.now());
+    }
+
+    /** Returns whether a service must take no job now. */
+    boolean holdsBack(String service) {
+        return isCrowded || full.contains(service);
+    }
+
+    void review() {
+        full.clear();
+        watched.removeIf(attempt -> attempt.decided().isDone()
+                || (!attempt.watch.isOpen() && attempt.watch.askedToParkAt == LeaseClock.NEVER));
+        LongSummaryStatistics idle = watched.stream()
+                .filter(attempt -> attempt.watch.lendsSlot())
+                .mapToLong(QueueAttempt::contentBytes)
+                .summaryStatistics();
+        isCrowded = idle.getCount() >= MAX_RUNS || idle.getSum() >= MAX_BYTES;
+        if (watched.isEmpty()) {
+            return;
+        }
+        long now = clock.now();
+        long millis = log.host().runtime().millis();
+        long alarm = LeaseClock.NEVER;
+        long due = LeaseClock.NEVER;
+        for (QueueAttempt attempt : watched) {
+            alarm = Math.min(alarm, attempt.watch.isOpen() ? review(attempt, now, millis) : awaitParking(attempt, now));
+            due = attempt.watch.due() > millis ? Math.min(due, attempt.watch.due()) : due;
+        }
+        if (clock.isDue(alarm) || clock.isPast(due)) {
+            log.live().wake();
+        }
+    }
+
+    private static long awaitParking(QueueAttempt attempt, long now) {
+        long end = attempt.watch.askedToParkAt + ANSWER_TIME;
+        if (end <= now) {
+            attempt.handBack("the handler has not parked in time");
+        }
+        return end;
+    }
+
+    /** Answers a watch if it is time, and returns when to look again. */
+    private long review(QueueAttempt attempt, long now, long millis) {
+        AttemptWatch watch = attempt.watch;
+        Optional<LedgerJob> job = log.live().isCurrent() ? attempt.held() : Optional.empty();
+        List<String> ready = job.map(held -> watch.ready(held, millis)).orElse(List.of());
+        boolean isIdle = watch.state == RunHost.State.IDLE;
+        if (isIdle && (watch.isDraining || !isServed.test(attempt))) {
+            return parkAt(now, watch, now, /* cutsShort= */ true);
+        }
+        if (ready.isEmpty() && watch.state != RunHost.State.RESUMING) {
+            return parkAt(
+                    isIdle ? endOfIdling(watch, job, millis) : watch.since + WORK_TIME,
+                    watch,
+                    now,
+                    /* cutsShort= */ false);
+        }
+        if (isIdle && attempt.offer().rateLimit().isPresent()) { // the ledger counts only takes
+            return parkAt(now, watch, now, /* cutsShort= */ true);
+        }
+        String service = attempt.job.terms().service();
+        if (!watch.lendsSlot() || (!full.contains(service) && freeSlots.applyAsInt(attempt) > 0)) {
+            attempt.resume(ready);
+            return LeaseClock.NEVER;
+        }
+        full.add(service);
+        watch.readyAt = Math.min(watch.readyAt, now);
+        return parkAt(watch.readyAt + (isIdle ? SLOT_TIME : WORK_TIME), watch, now, /* cutsShort= */ true);
+    }
+
+    private long endOfIdling(AttemptWatch watch, Optional<LedgerJob> job, long millis) {
+        if (watch.needsSpace) { // other parents go by its label
+            return watch.since;
+        }
+        if (watch.keepsSlot
+                && job.filter(held -> watch.unreachedQuestions(held).isEmpty()).isPresent()) {
+            return watch.since + IDLE_TIME_IN_SLOT;
+        }
+        if (!isCrowded) {
+            return watch.since + IDLE_TIME;
+        }
+        // Loops of short sleeps would otherwise keep all other jobs out. Such a job comes back soon in any case.
+        boolean isDueSoon = watch.due() - millis < TimeUnit.NANOSECONDS.toMillis(CROWDED_IDLE_TIME);
+        return (isDueSoon ? watch.firstIdleAt : watch.since) + CROWDED_IDLE_TIME;
+    }
+
+    private static long parkAt(long time, AttemptWatch watch, long now, boolean cutsShort) {
+        if (time > now) {
+            return time;
+        }
+        watch.askToPark(now, cutsShort);
+        return now + ANSWER_TIME;
+    }
+}

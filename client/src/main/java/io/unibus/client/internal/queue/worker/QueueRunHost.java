@@ -1,0 +1,215 @@
+package io.unibus.client.internal.queue.worker;
+
+import io.unibus.client.call.CallPart;
+import io.unibus.client.internal.codec.binary.BinaryOutput;
+import io.unibus.client.internal.job.LeaseClock;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.run.RunEvent;
+import io.unibus.client.internal.run.RunHost;
+import io.unibus.client.internal.run.RunThreads;
+import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.job.ChildJob;
+import io.unibus.client.job.ChildOutcome;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobAnswer;
+import io.unibus.client.job.JobQuestion;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobSignal;
+import io.unibus.client.job.JobSleepException;
+import io.unibus.client.job.SignalWait;
+import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.frame.MessageType;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The waits, the children and the past of one attempt. Thread-safe. */
+final class QueueRunHost implements RunHost {
+    private static final MessageType SLEEP = new MessageType("unibus/sleep");
+
+    private final QueueLog log;
+    private final QueueAttempt attempt;
+    private final AttemptWaits waits;
+    private final IncomingJob job;
+    private final WorkerStores stores;
+    private final JobDecisions decisions;
+    private final ChildRequests childRequests;
+    private final ChildJoins joins;
+    private final SignalWaits signals;
+    private final QuestionWaits questions;
+
+    QueueRunHost(QueueLog log, QueueAttempt attempt, IncomingJob job, JobDecisions decisions, WorkerStores stores) {
+        this.log = log;
+        this.attempt = attempt;
+        this.waits = new AttemptWaits(log, attempt);
+        this.job = job;
+        this.stores = stores;
+        this.decisions = decisions;
+        this.childRequests = new ChildRequests(log, waits, stores.notes(), stores.warnings());
+        this.joins = new ChildJoins(log, waits, job, decisions);
+        SignalTimeOuts timeOuts = new SignalTimeOuts(log, waits, childRequests);
+        this.signals = new SignalWaits(log, waits, job, decisions, timeOuts);
+        this.questions = new QuestionWaits(log, waits, job, decisions, timeOuts);
+    }
+
+    @Override
+    public List<RunEvent> past() {
+        return decisions.pastEvents();
+    }
+
+    @Override
+    public List<String> steps(int from) {
+        return waits.look(now -> now.stepNames(from));
+    }
+
+    @Override
+    public void note(List<RunEvent> events) {
+        for (RunEvent event : events) {
+            decisions.note(event);
+            if (event.kind() == RunEvent.Kind.CANCEL) {
+                signals.cancelled(RunEvent.nameIn(event.use()));
+            }
+        }
+    }
+
+    @Override
+    public void save(List<String> withdrawn) {
+        withdrawn.forEach(questions::withdraw);
+        decisions.saveEvents();
+    }
+
+    @Override
+    public CompletableFuture<Wake> watch(List<String> names, State state) {
+        synchronized (log.live()) {
+            return stores.idle().watch(attempt, names, state);
+        }
+    }
+
+    @Override
+    public void park(List<String> names) {
+        AttemptWatch watch = attempt.watch;
+        waits.look(now -> watch.state == State.IDLE && !watch.isCutShort && !watch.needsSpace
+                        ? watch.unreachedQuestions(now)
+                        : List.<String>of())
+                .forEach(questions::withdrawUnanswered);
+        decisions.beforeParking();
+        QueueRecord record = waits.look(now -> {
+            if (watch.state == State.BUSY && watch.askedToParkAt != LeaseClock.NEVER) {
+                ClientLog.warn(
+                        "job {0} has had a step at work beside a wait for an hour, so that step runs again after the wait",
+                        now.id());
+            }
+            List<PendingWait> pending = names.stream()
+                    .map(watch.pending::get)
+                    .filter(Objects::nonNull)
+                    .toList();
+            return PendingWait.recordOf(now, pending, watch.isCutShort || pending.size() < names.size());
+        });
+        attempt.leave("the job waits", record);
+    }
+
+    /** Returns the outcome of a look, or else ends the attempt for that wait alone. */
+    <T> T orLeave(String name, Optional<Ended<T>> outcome) {
+        return outcome.map(Ended::value)
+                .orElseThrow(() -> waits.look(now -> {
+                    PendingWait wait = Objects.requireNonNull(attempt.watch.pending.get(name));
+                    attempt.leave(
+                            "the job waits for " + wait.awaited(),
+                            PendingWait.recordOf(now, List.of(wait), /* isDue= */ false));
+                    return new JobSleepException(wait.awaited());
+                }));
+    }
+
+    private <T> Optional<Ended<T>> look(String name, Supplier<Ended<T>> look) {
+        try {
+            return Optional.of(look.get());
+        } catch (PendingWait.PendingException e) {
+            synchronized (log.live()) {
+                attempt.watch.pending.put(name, e.pending);
+            }
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public Optional<Ended<Boolean>> sleep(String name, Duration duration) {
+        return look(name, () -> {
+            long planned = waits.now() + QueueLimits.requireDelay(duration).toMillis();
+            CallPart stored = job.storeStep(
+                    name, SLEEP, new BinaryOutput().number(planned).toBytes());
+            if (!stored.type().equals(SLEEP)) {
+                throw new MalformedException(
+                        "step", "a step of this job has the name of this sleep: give each a name of its own");
+            }
+            long until = WaitSteps.read(stored.bytes()).time();
+            if (until > log.host().runtime().millis()) {
+                throw PendingWait.of(
+                        "the end of its sleep at " + Instant.ofEpochMilli(until),
+                        until,
+                        now -> PendingWait.NO_ARRIVAL,
+                        "");
+            }
+            return new Ended<>(true, until);
+        });
+    }
+
+    @Override
+    public Optional<Ended<List<ChildJob>>> spawn(String name, Map<String, JobRequest> children) {
+        return look(
+                name,
+                () -> new Ended<>(
+                        new ChildSpawner(log, attempt, waits, stores.children(), decisions)
+                                .spawn(children, childRequests),
+                        0));
+    }
+
+    @Override
+    public Optional<Ended<List<ChildOutcome>>> join(String name, List<String> children, Optional<Duration> timeout) {
+        return look(name, () -> joins.join(name, children, timeout));
+    }
+
+    @Override
+    public Optional<Ended<Optional<JobSignal>>> signal(String name, SignalWait wait) {
+        return look(name, () -> signals.signal(name, wait));
+    }
+
+    @Override
+    public Optional<Ended<Optional<JobAnswer>>> ask(String name, JobQuestion question, boolean inTurn) {
+        return look(
+                name,
+                () -> questions.ask(
+                        name, question, inTurn ? QuestionWaits.Turn.FOR_TIME_OUT : QuestionWaits.Turn.NONE));
+    }
+
+    /** Looks at a question of a handler that can wait for only one at a time. */
+    Optional<Ended<Optional<JobAnswer>>> askAlone(String name, JobQuestion question) {
+        return look(name, () -> questions.ask(name, question, QuestionWaits.Turn.FOR_ASKING));
+    }
+
+    @Override
+    public void keepSlot() {
+        synchronized (log.live()) {
+            attempt.watch.keepsSlot = true;
+        }
+    }
+
+    @Override
+    public void drain() {
+        synchronized (log.live()) {
+            attempt.watch.isDraining = true;
+        }
+        log.live().wake();
+    }
+
+    @Override
+    public RunThreads threads() {
+        return waits;
+    }
+}

@@ -1,0 +1,13 @@
+package io.unibus.client.internal.queue.worker;
+
+import io.unibus.client.internal.queue.output.QueueOutput;
+
+/** What the attempts of one service share. */
+record WorkerStores(
+        StepSpace steps,
+        ChildSpace children,
+        ResultSpace results,
+        QueueOutput output,
+        NoteCache notes,
+        IdleRuns idle,
+        OnceWarnings warnings) {}

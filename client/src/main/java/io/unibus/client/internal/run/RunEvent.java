@@ -1,0 +1,66 @@
+package io.unibus.client.internal.run;
+
+import io.unibus.client.internal.codec.binary.BinaryInput;
+import io.unibus.client.internal.codec.binary.BinaryOutput;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Something that a handler has done or seen. Texts that do not apply are empty.
+ *
+ * @param use the number of the try, a space and the stored name
+ * @param age of the run, in milliseconds
+ * @param outer the id of the innermost step around a use that begins
+ * @param isLoose whether a replay does not wait for a use that begins
+ * @param counts those of the names inside a step that a replay does not run
+ * @param error the delay, the code and the message of a kept error, each on a line
+ */
+public record RunEvent(Kind kind, String use, long age, String outer, boolean isLoose, String counts, String error) {
+    /** The kinds of events. Notes store their codes. */
+    public enum Kind {
+        BEGIN(0),
+        END(1),
+        FAIL(2),
+        CANCEL(3),
+        KEEP(4),
+        SKIP(5);
+
+        private final int code;
+
+        Kind(int code) {
+            this.code = code;
+        }
+    }
+
+    /** Returns empty for a kind of a later release. */
+    public static Optional<RunEvent> read(BinaryInput in) {
+        long code = in.number();
+        String use = in.text();
+        long age = in.number();
+        String outer = in.text();
+        boolean isLoose = in.flag();
+        String counts = in.text();
+        String error = in.text();
+        return Stream.of(Kind.values())
+                .filter(kind -> kind.code == code)
+                .findFirst()
+                .map(kind -> new RunEvent(kind, use, age, outer, isLoose, counts, error));
+    }
+
+    public byte[] toBytes() {
+        return new BinaryOutput()
+                .number(kind.code)
+                .text(use)
+                .number(age)
+                .text(outer)
+                .flag(isLoose)
+                .text(counts)
+                .text(error)
+                .toBytes();
+    }
+
+    /** Returns the stored name in the id of a use. */
+    public static String nameIn(String use) {
+        return use.substring(use.indexOf(' ') + 1);
+    }
+}

@@ -1,0 +1,78 @@
+package io.unibus.client.internal.run;
+
+import io.unibus.client.job.ChildJob;
+import io.unibus.client.job.ChildOutcome;
+import io.unibus.client.job.JobAnswer;
+import io.unibus.client.job.JobQuestion;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobSignal;
+import io.unibus.client.job.SignalWait;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The queue, or a fake of it, as one run of a handler uses it. Names are the stored ones. Thread-safe. */
+public interface RunHost {
+    /** A job whose waits can be pending. */
+    interface Provider {
+        RunHost host();
+    }
+
+    /** The states of a run that waits. */
+    enum State {
+        BUSY,
+        /** It lends its slot. */
+        IDLE,
+        /** It needs its slot back. */
+        RESUMING
+    }
+
+    /** The answer to a watch. Unless the run is asked to park, it has its slot. */
+    record Wake(List<String> ready, boolean asksToPark) {
+        public static final Wake PARK = new Wake(List.of(), true);
+    }
+
+    /** The outcome of a look, with the time at which its wait ended. A look without one is pending. */
+    record Ended<T>(T value, long time) {}
+
+    /** Returns the events of earlier runs. */
+    List<RunEvent> past();
+
+    /** Returns the names of the job's steps from an index on, in the order in which they were stored. */
+    List<String> steps(int from);
+
+    /** Adds events to those that the next step stores. Never blocks. */
+    void note(List<RunEvent> events);
+
+    /** Withdraws cancelled waits, and stores the noted events. */
+    void save(List<String> withdrawn);
+
+    /** Replaces the last watch. Never blocks. */
+    CompletableFuture<Wake> watch(List<String> waits, State state);
+
+    /** Ends the attempt until one of these waits can end. */
+    void park(List<String> waits);
+
+    Optional<Ended<Boolean>> sleep(String name, Duration duration);
+
+    Optional<Ended<List<ChildJob>>> spawn(String name, Map<String, JobRequest> children);
+
+    Optional<Ended<List<ChildOutcome>>> join(String name, List<String> children, Optional<Duration> timeout);
+
+    Optional<Ended<Optional<JobSignal>>> signal(String name, SignalWait wait);
+
+    /** @param inTurn whether its time-out counts from the end of the earlier questions */
+    Optional<Ended<Optional<JobAnswer>>> ask(String name, JobQuestion question, boolean inTurn);
+
+    /** Lets the run keep its slot and park soon, since it takes too much memory to be idle. */
+    default void keepSlot() {}
+
+    /** Lets the run park whenever it is idle, since its program stops. */
+    default void drain() {}
+
+    default RunThreads threads() {
+        return new SystemThreads();
+    }
+}

@@ -1,0 +1,614 @@
+package io.unibus.client.internal.run;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.CallException;
+import io.unibus.client.ClientException;
+import io.unibus.client.internal.run.StepUse.Kind;
+import io.unibus.client.internal.run.StepUse.State;
+import io.unibus.client.internal.runtime.BoundedWaits;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobSleepException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Decides when the uses of one run start, and when the handler gets their outcomes. Each use works on the thread that has begun it, and
+ * waits here for its turns. Thread-safe.
+ */
+final class RunOrder {
+    private static final Duration FINISH_TIME = Duration.ofSeconds(60);
+    private static final long PATIENCE_MILLIS = 5_000;
+
+    /** The time that a branch of a race gets to begin its next use, or to win. */
+    private static final long BRANCH_MILLIS = 250;
+
+    private record Watch(List<String> waits, RunHost.State state, CompletableFuture<RunHost.Wake> wake) {}
+
+    private final IncomingJob job;
+    private final RunHost host;
+    private final RunThreads threads;
+    private final Thread handler = Thread.currentThread();
+    private final CompletableFuture<Boolean> parked = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
+    private volatile boolean isLoaded;
+
+    @GuardedBy("this")
+    private final OpenUses open = new OpenUses();
+
+    @GuardedBy("this")
+    private final RunPast past = new RunPast();
+
+    @GuardedBy("this")
+    private final RunRecorder events;
+
+    /** The cancelled questions that the host has not withdrawn yet. */
+    @GuardedBy("this")
+    private final List<String> withdrawn = new ArrayList<>();
+
+    /** The threads that know that the job has parked. What they begin now is their reaction to that, such as an undo. */
+    @GuardedBy("this")
+    private final Set<Thread> sleepers = new HashSet<>();
+
+    @GuardedBy("this")
+    private final Set<Thread> branches = new HashSet<>();
+
+    @GuardedBy("this")
+    private int unstartedBranches;
+
+    @GuardedBy("this")
+    private Optional<Watch> watch = Optional.empty();
+
+    /** The error that fails the whole run, whoever catches it. */
+    @GuardedBy("this")
+    private Optional<RuntimeException> fatal = Optional.empty();
+
+    /** The age at which the next alarm rings. */
+    @GuardedBy("this")
+    private long alarm = Long.MAX_VALUE;
+
+    @GuardedBy("this")
+    private boolean usesThreads;
+
+    @GuardedBy("this")
+    private boolean mixesWaits;
+
+    @GuardedBy("this")
+    private boolean isSaving;
+
+    @GuardedBy("this")
+    private boolean isParking;
+
+    @GuardedBy("this")
+    private boolean isEnded;
+
+    RunOrder(IncomingJob job, RunHost host) {
+        this.job = job;
+        this.host = host;
+        this.threads = host.threads();
+        this.events = new RunRecorder(host, past, open);
+    }
+
+    /** Reads the past, unless that is done. */
+    void load() {
+        if (!isLoaded) {
+            List<String> steps = host.steps(0);
+            List<RunEvent> noted = host.past();
+            synchronized (this) {
+                if (!isLoaded) {
+                    past.load(steps, noted);
+                    isLoaded = true;
+                }
+            }
+        }
+    }
+
+    StepUse begin(String name, Kind kind, List<StepUse> outer) {
+        load();
+        synchronized (this) {
+            if (!isParking) {
+                requireRunning(outer);
+                StepUse use = open.add(job.service(), name, kind, outer);
+                use.id = past.nextId(use.stored);
+                usesThreads |= !use.thread.equals(handler) && !branches.contains(use.thread);
+                mixesWaits |= kind.isWait() && open.all().anyMatch(other -> other.kind.isWait() && other.kind != kind);
+                events.begin(use, handler);
+                changed();
+                return use;
+            }
+            if (sleepers.add(Thread.currentThread())) {
+                StepLog.late(job.id(), name);
+            }
+        }
+        awaitParked();
+        throw kind.isWait() || !job.isCancelled()
+                ? asleep(name)
+                : job.cancellation().orElseThrow();
+    }
+
+    @GuardedBy("this")
+    private void requireRunning(List<StepUse> outer) {
+        requireSound();
+        if (job.isCancelled() || (isEnded && outer.isEmpty())) {
+            throw ended();
+        }
+        if (outer.stream().anyMatch(step -> step.isSealed)) {
+            throw lost();
+        }
+    }
+
+    /** Waits until a use may start, may look again, or may return its outcome. An interrupt cancels it. */
+    void awaitTurn(StepUse use) {
+        try {
+            if (!use.turn.isDone()) {
+                boolean unused = threads.await(use.turn, BoundedWaits.FOR_EVER);
+            }
+        } catch (ClientException e) {
+            cancel(use, job.isCancelled() ? ended() : e);
+        }
+        if (use.refusal.orElse(null) instanceof JobSleepException) {
+            awaitParked();
+        }
+        if (use.refusal.isPresent()) {
+            throw use.refusal.get();
+        }
+    }
+
+    synchronized void pending(StepUse use) {
+        pause(use, State.PENDING);
+    }
+
+    synchronized void done(StepUse use, long time, Optional<Throwable> failure) {
+        use.time = time;
+        use.failure = failure;
+        if (failure.orElse(null) instanceof JobSleepException && !isParking) { // the job itself has ended the attempt
+            parked.complete(true);
+            fallAsleep();
+        }
+        pause(use, State.DONE);
+    }
+
+    @GuardedBy("this")
+    private void pause(StepUse use, State state) {
+        if (use.state != State.CLOSED) {
+            use.state = state;
+            use.turn = new CompletableFuture<>();
+            changed();
+        }
+    }
+
+    /** Closes a use, and those inside it, with an error for its thread. Returns false if it is closed already. */
+    synchronized boolean cancel(StepUse use, RuntimeException error) {
+        boolean wasOpen = drop(use, error);
+        changed();
+        return wasOpen;
+    }
+
+    /** Cancels the uses inside a step, and refuses further ones. */
+    synchronized void seal(StepUse step) {
+        dropInner(step);
+        changed();
+    }
+
+    @GuardedBy("this")
+    private void dropInner(StepUse step) {
+        step.isSealed = true;
+        for (StepUse inner : open.inside(step)) {
+            boolean unused = drop(inner, lost());
+        }
+    }
+
+    @GuardedBy("this")
+    private boolean drop(StepUse use, RuntimeException error) {
+        if (use.state == State.CLOSED) {
+            return false;
+        }
+        dropInner(use);
+        boolean isWithdrawal = error instanceof JobFailureException;
+        boolean isChosen = !job.isCancelled() && !isEnded && (isWithdrawal || !events.followsFailure());
+        if (isChosen) {
+            if (use.thread.equals(handler) && past.isClosedBy(use.id, RunEvent.Kind.END)) {
+                fatal = Optional.of(
+                        fatal.orElse(
+                                new CallException(
+                                        "replay-diverged",
+                                        "'" + use.name
+                                                + "' was cancelled, although an earlier run got its outcome: let a sleep of the job decide races")));
+            }
+            open.skipInner(use, past.closingOf(use.id).map(RunEvent::counts).orElse(""));
+            events.cancel(use);
+            if (use.kind == Kind.QUESTION && !isWithdrawal) {
+                withdrawn.add(use.stored);
+            }
+        }
+        refuse(use, error, isChosen && use.kind.isWait());
+        return true;
+    }
+
+    @GuardedBy("this")
+    private void refuse(StepUse use, RuntimeException error, boolean isCounted) {
+        if (use.state != State.CLOSED) {
+            open.remove(use, isCounted);
+            use.refusal = Optional.of(error);
+            use.release(State.CLOSED);
+        }
+    }
+
+    @GuardedBy("this")
+    private void changed() {
+        if (isWatched(RunHost.State.IDLE) && !isParking) {
+            watch(RunHost.State.RESUMING);
+        }
+        advance();
+    }
+
+    /** Applies the rules until the run must wait. */
+    private synchronized void advance() {
+        if (isEnded || fatal.isPresent() || job.isCancelled()) {
+            windDown();
+            return;
+        }
+        boolean goesOn = true;
+        while (goesOn && !isSaving && !isParking && (watch.isEmpty() || isWatched(RunHost.State.BUSY))) {
+            goesOn = applyRule();
+        }
+    }
+
+    /** Applies the first rule that fits, and returns whether another may follow at once. */
+    @GuardedBy("this")
+    private boolean applyRule() {
+        if (!withdrawn.isEmpty() && open.all().findAny().isPresent()) {
+            save();
+            return false;
+        }
+        open.in(State.NEW).filter(past::repeats).forEach(use -> use.release(State.STARTED));
+        if (hasRunningBranch() && !isQuietFor(BRANCH_MILLIS)) {
+            return false;
+        }
+        Optional<StepUse> head = past.headOf(open);
+        if (head.isPresent()) {
+            return serveHead(head.get());
+        }
+        RunPast ledger = past;
+        Optional<StepUse> stored =
+                open.all().filter(ledger::isStored).min(Comparator.comparingInt(use -> ledger.indexOf(use.stored)));
+        if (stored.isPresent()) {
+            return stored.get().state == State.DONE && handOver(stored.get());
+        }
+        if (!start(use -> use.kind != Kind.STEP) || open.all().anyMatch(StepUse::isLooking)) {
+            return false;
+        }
+        Optional<StepUse> first = open.in(State.DONE).min(Comparator.comparingLong(use -> use.time));
+        if (first.isPresent()) {
+            return handOver(first.get());
+        }
+        if (start(use -> use.kind == Kind.STEP)) {
+            rest();
+        }
+        return false;
+    }
+
+    @GuardedBy("this")
+    private boolean serveHead(StepUse head) {
+        List<RunEvent> missed = past.missedBy(head);
+        if (!missed.isEmpty()) {
+            if (!isQuietFor(missed.get(0).age() + PATIENCE_MILLIS)) {
+                return false;
+            }
+            StepLog.changed(job.id(), RunEvent.nameIn(missed.get(0).use()));
+            missed.stream().map(RunEvent::use).distinct().forEach(this::skip);
+            return true;
+        }
+        if (head.state == State.DONE) {
+            return handOver(head);
+        }
+        if (head.state == State.PENDING) {
+            rest();
+        } else if (head.kind == Kind.STEP
+                && !past.isStored(head)
+                && (!open.inside(head).isEmpty()
+                        || isQuietFor(past.closingOf(head.id).orElseThrow().age() + PATIENCE_MILLIS))) {
+            skip(head.id);
+            return true;
+        }
+        return false;
+    }
+
+    private synchronized void skip(String id) {
+        events.skip(id);
+        for (StepUse use : open.all().filter(one -> one.id.equals(id)).toList()) {
+            events.begin(use, handler);
+        }
+    }
+
+    /** Starts new uses, and returns false if a decision must be saved first. */
+    @GuardedBy("this")
+    private boolean start(Predicate<StepUse> chosen) {
+        for (StepUse use : open.in(State.NEW).filter(chosen).toList()) {
+            if (!use.kind.isWait() && events.hasUnsavedDecision()) {
+                save();
+                return false;
+            }
+            if (use.kind != Kind.QUESTION || open.in(State.STARTED).noneMatch(other -> other.kind == Kind.QUESTION)) {
+                use.release(State.STARTED);
+            }
+        }
+        return true;
+    }
+
+    @GuardedBy("this")
+    @CanIgnoreReturnValue
+    private boolean handOver(StepUse use) {
+        events.handOver(use);
+        open.remove(use, use.failure.isEmpty());
+        use.release(State.CLOSED);
+        return true;
+    }
+
+    @GuardedBy("this")
+    private void rest() {
+        List<String> waits = pendingNames();
+        boolean isIdle = !waits.isEmpty()
+                && !open.hasWork()
+                && (!usesThreads || isQuietFor(threads.turn().toMillis()));
+        if (isIdle || !waits.equals(watch.map(Watch::waits).orElse(List.of()))) {
+            watch(isIdle ? RunHost.State.IDLE : RunHost.State.BUSY);
+        }
+    }
+
+    @GuardedBy("this")
+    private List<String> pendingNames() {
+        return open.in(State.PENDING).map(use -> use.stored).toList();
+    }
+
+    @GuardedBy("this")
+    private boolean isWatched(RunHost.State state) {
+        return watch.filter(last -> last.state() == state).isPresent();
+    }
+
+    @GuardedBy("this")
+    private void watch(RunHost.State state) {
+        List<String> waits = pendingNames();
+        Watch next = new Watch(waits, state, host.watch(waits, state));
+        watch = Optional.of(next);
+        var unused = next.wake().thenAccept(wake -> inBackground(() -> wake(next, wake)));
+    }
+
+    private void wake(Watch answered, RunHost.Wake wake) {
+        synchronized (this) {
+            if (!watch.equals(Optional.of(answered))) {
+                return;
+            }
+            watch = Optional.empty();
+            if (!wake.asksToPark() || isEnded) {
+                open.in(State.PENDING)
+                        .filter(use -> wake.ready().contains(use.stored))
+                        .forEach(use -> use.release(State.STARTED));
+                advance();
+                return;
+            }
+            int unused = events.send();
+            fallAsleep();
+        }
+        try {
+            host.park(answered.waits());
+        } finally {
+            parked.complete(true);
+        }
+    }
+
+    @GuardedBy("this")
+    private void fallAsleep() {
+        isParking = true;
+        for (StepUse use : open.all().toList()) {
+            sleepers.add(use.thread);
+            refuse(use, asleep(use.name), false);
+        }
+    }
+
+    /** Holds a thread until the attempt has ended, so that its end counts neither as a result nor as a failure. */
+    private void awaitParked() {
+        boolean unused = awaitQuietly(parked, BoundedWaits.FOR_EVER);
+    }
+
+    /** Returns false if the limit passes before an event, an interrupt and the end of the attempt. */
+    private boolean awaitQuietly(CompletableFuture<?> event, Duration limit) {
+        try {
+            return event.isDone() || threads.await(event, limit);
+        } catch (ClientException e) {
+            return true;
+        }
+    }
+
+    @GuardedBy("this")
+    private void save() {
+        List<String> questions = List.copyOf(withdrawn);
+        withdrawn.clear();
+        isSaving = true;
+        inBackground(() -> {
+            save(questions);
+            synchronized (this) {
+                isSaving = false;
+                advance();
+            }
+        });
+    }
+
+    void save(List<String> questions) {
+        int receipt = send();
+        host.save(questions);
+        stored(receipt);
+    }
+
+    private void inBackground(Runnable task) {
+        threads.start(() -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                RuntimeException unused = fail(e);
+            }
+        });
+    }
+
+    /** Returns whether nothing has happened for a time. If not, the rules apply again by then. */
+    @GuardedBy("this")
+    private boolean isQuietFor(long millis) {
+        long end = events.ageOfLastEvent() + millis;
+        long left = end - events.age();
+        if (left > 0 && end < alarm) {
+            alarm = end;
+            threads.schedule(Duration.ofMillis(left), this::ring);
+        }
+        return left <= 0;
+    }
+
+    private synchronized void ring() {
+        alarm = Long.MAX_VALUE;
+        advance();
+    }
+
+    synchronized void expectBranches(int count) {
+        unstartedBranches += count;
+    }
+
+    synchronized void enterBranch() {
+        unstartedBranches--;
+        branches.add(Thread.currentThread());
+    }
+
+    synchronized void leaveBranch() {
+        branches.remove(Thread.currentThread());
+        advance();
+    }
+
+    @GuardedBy("this")
+    private boolean hasRunningBranch() {
+        return unstartedBranches > 0
+                || (!branches.isEmpty()
+                        && !open.all()
+                                .map(use -> use.thread)
+                                .collect(Collectors.toSet())
+                                .containsAll(branches));
+    }
+
+    /** Gives the new events to the host, and returns a receipt for {@link #stored}. */
+    synchronized int send() {
+        return events.send();
+    }
+
+    /** Takes note that a step was stored, and with it the events up to a receipt. */
+    void stored(int receipt) {
+        int known;
+        synchronized (this) {
+            events.saved(receipt);
+            known = past.stepCount();
+        }
+        List<String> names = host.steps(known);
+        synchronized (this) {
+            past.addSteps(known, names);
+        }
+    }
+
+    /** Returns the kept error with a delay that a step gets in place of its work. */
+    synchronized Optional<JobFailureException> keptRetryOf(StepUse step) {
+        Optional<RunEvent> keep = past.keepOf(step.id);
+        open.skipInner(step, keep.map(RunEvent::counts).orElse(""));
+        return keep.map(event -> StepFailures.retryOf(event.error()));
+    }
+
+    synchronized <T> T query(Function<OpenUses, T> query) {
+        return query.apply(open);
+    }
+
+    synchronized void skipInner(StepUse step, String note) {
+        open.skipInner(step, note);
+    }
+
+    /** Returns whether a question and a wait of another kind have been open together. */
+    synchronized boolean mixesWaits() {
+        return mixesWaits;
+    }
+
+    synchronized boolean skipCausesOf(Throwable thrown) {
+        return events.skipCausesOf(thrown);
+    }
+
+    /** Refuses all further uses, and returns the first error that has caused this. */
+    synchronized RuntimeException fail(RuntimeException error) {
+        fatal = Optional.of(fatal.orElse(error));
+        advance();
+        return fatal.orElseThrow();
+    }
+
+    synchronized void requireSound() {
+        if (fatal.isPresent()) {
+            throw fatal.get();
+        }
+    }
+
+    void finish() {
+        boolean hasParked;
+        synchronized (this) {
+            isEnded = true;
+            hasParked = isParking;
+            events.stop();
+            advance();
+        }
+        if (hasParked) {
+            awaitParked();
+        } else if (!job.isCancelled() && !awaitQuietly(finished, FINISH_TIME)) {
+            StepLog.unfinished(job.id(), FINISH_TIME.toSeconds());
+        }
+    }
+
+    /** Lets the steps of a run that is over finish in any order, and drops its waits together with the steps around them. */
+    @GuardedBy("this")
+    private void windDown() {
+        for (StepUse use : open.all().toList()) {
+            boolean mayStart = fatal.isEmpty()
+                    && !past.isClosedBy(use.id, RunEvent.Kind.CANCEL)
+                    && (!use.kind.isWait() || !use.outer.isEmpty());
+            if (use.state == State.DONE) {
+                handOver(use);
+            } else if (use.state == State.NEW && mayStart) {
+                use.release(State.STARTED);
+            } else if (use.state == State.NEW || use.state == State.PENDING) {
+                RuntimeException error = fatal.orElseGet(this::ended);
+                for (StepUse step : use.outer) {
+                    refuse(step, error, false);
+                }
+                refuse(use, error, false);
+            }
+        }
+        if (watch.isPresent()) {
+            watch = Optional.empty();
+            var unused = host.watch(List.of(), RunHost.State.BUSY);
+        }
+        if (isEnded && !open.hasWork()) {
+            finished.complete(true);
+        }
+    }
+
+    private CallException ended() {
+        return job.cancellation()
+                .orElseGet(() -> new CallException(CallException.ENDED, "the handler of the job has returned"));
+    }
+
+    private static CallException lost() {
+        return new CallException(CallException.CANCELLED, "the step around this one has ended without it");
+    }
+
+    private static JobSleepException asleep(String name) {
+        return new JobSleepException("'" + name + "'");
+    }
+}

@@ -1,0 +1,213 @@
+package io.unibus.client.internal.run;
+
+import io.unibus.client.internal.run.RunEvent.Kind;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The steps and events of a job's earlier runs, and which of the events have happened again. Guarded by its {@link RunOrder}. */
+final class RunPast {
+    /** The place of a closing that is not noted, and the index of a step that is not stored. */
+    static final int NONE = Integer.MAX_VALUE;
+
+    /** The events of one id. */
+    private static final class Span {
+        final RunEvent beginning;
+        final int from;
+        final Set<String> outer = new HashSet<>();
+        int to = NONE;
+        Optional<RunEvent> closing = Optional.empty();
+        Optional<RunEvent> keep = Optional.empty();
+
+        Span(RunEvent beginning, int from) {
+            this.beginning = beginning;
+            this.from = from;
+        }
+    }
+
+    private final Map<String, Integer> steps = new HashMap<>();
+    private final Map<String, Span> spans = new HashMap<>();
+
+    /** The steps with noted uses inside. */
+    private final Set<String> outers = new HashSet<>();
+
+    /** The ids that are void, or that this run has used. */
+    private final Set<String> taken = new HashSet<>();
+
+    /** The beginnings and closings that have not happened again, by their places. */
+    private final NavigableMap<Integer, Span> awaited = new TreeMap<>();
+
+    void load(List<String> stored, List<RunEvent> events) {
+        addSteps(0, stored);
+        for (int place = 0; place < events.size(); place++) {
+            add(events.get(place), place);
+        }
+        for (Span span : spans.values()) {
+            String outer = span.beginning.outer();
+            while (!outer.isEmpty() && span.outer.add(outer)) {
+                outer = spanOf(outer).map(next -> next.beginning.outer()).orElse("");
+            }
+        }
+        spans.forEach((id, span) -> {
+            if (isReplaced(id) || span.outer.stream().anyMatch(this::skipsWork)) {
+                taken.add(id);
+            }
+        });
+        spans.keySet().removeAll(taken);
+        for (Span span : spans.values()) {
+            outers.addAll(span.outer);
+            if (!span.beginning.isLoose()) {
+                awaited.put(span.from, span);
+                span.closing.ifPresent(closing -> awaited.put(span.to, span));
+            }
+        }
+    }
+
+    private void add(RunEvent event, int place) {
+        switch (event.kind()) {
+            case BEGIN -> spans.putIfAbsent(event.use(), new Span(event, place));
+            case SKIP -> spans.remove(event.use());
+            case KEEP -> spanOf(event.use()).ifPresent(span -> span.keep = Optional.of(event));
+            case END, FAIL, CANCEL ->
+                spanOf(event.use()).filter(span -> span.to == NONE).ifPresent(span -> {
+                    span.to = place;
+                    span.closing = Optional.of(event);
+                });
+        }
+    }
+
+    private boolean skipsWork(String id) {
+        return indexOf(RunEvent.nameIn(id)) != NONE
+                || isClosedBy(id, Kind.CANCEL)
+                || keepOf(id).isPresent();
+    }
+
+    /** Returns whether a later try has stored the step that this one has failed to. */
+    private boolean isReplaced(String id) {
+        String name = RunEvent.nameIn(id);
+        return isClosedBy(id, Kind.FAIL)
+                && keepOf(id).isEmpty()
+                && indexOf(name) != NONE
+                && spans.containsKey((Integer.parseInt(id.substring(0, id.indexOf(' '))) + 1) + " " + name);
+    }
+
+    private Optional<Span> spanOf(String id) {
+        return Optional.ofNullable(spans.get(id));
+    }
+
+    int stepCount() {
+        return steps.size();
+    }
+
+    void addSteps(int from, List<String> names) {
+        for (int i = 0; i < names.size(); i++) {
+            steps.put(names.get(i), from + i);
+        }
+    }
+
+    /** Returns the index of a step's value or kept failure in the ledger. */
+    int indexOf(String stored) {
+        Integer value = steps.get(stored);
+        return value != null ? value : steps.getOrDefault(StepNames.ofFailure(stored), NONE);
+    }
+
+    String nextId(String stored) {
+        int number = 1;
+        while (!taken.add(number + " " + stored)) {
+            number++;
+        }
+        return number + " " + stored;
+    }
+
+    /** Takes an event of this run, and returns whether it is new. */
+    boolean happen(RunEvent event) {
+        Span span = spans.get(event.use());
+        if (span == null) {
+            return true;
+        }
+        return switch (event.kind()) {
+            case BEGIN -> {
+                awaited.remove(span.from);
+                yield false;
+            }
+            case SKIP -> {
+                awaited.remove(span.from);
+                awaited.remove(span.to);
+                spans.remove(event.use());
+                yield true;
+            }
+            case KEEP -> span.keep.isEmpty();
+            case END, FAIL, CANCEL -> {
+                awaited.remove(span.to);
+                giveUpInner(event);
+                yield span.to == NONE;
+            }
+        };
+    }
+
+    /** Stops waiting for the uses inside a step that closes, and for the later tries of one that has succeeded at last. */
+    private void giveUpInner(RunEvent closing) {
+        String id = closing.use();
+        if (closing.kind() == Kind.END && isClosedBy(id, Kind.FAIL)) {
+            awaited.values()
+                    .removeIf(span -> Stream.concat(Stream.of(span.beginning.use()), span.outer.stream())
+                            .anyMatch(other -> RunEvent.nameIn(other).equals(RunEvent.nameIn(id))));
+        } else if (outers.contains(id)) {
+            awaited.values().removeIf(span -> span.outer.contains(id));
+        }
+    }
+
+    Optional<RunEvent> closingOf(String id) {
+        return spanOf(id).flatMap(span -> span.closing);
+    }
+
+    boolean isClosedBy(String id, Kind kind) {
+        return closingOf(id).filter(closing -> closing.kind() == kind).isPresent();
+    }
+
+    Optional<RunEvent> keepOf(String id) {
+        return spanOf(id).flatMap(span -> span.keep);
+    }
+
+    /** Returns whether a use may start at once, since it only repeats the past. */
+    boolean repeats(StepUse use) {
+        return !isClosedBy(use.id, Kind.CANCEL)
+                && (isStored(use)
+                        || outers.contains(use.id)
+                        || closingOf(use.id).isPresent());
+    }
+
+    boolean isStored(StepUse use) {
+        return use.kind == StepUse.Kind.STEP && indexOf(use.stored) != NONE;
+    }
+
+    /** Returns the use behind which all others are held. */
+    Optional<StepUse> headOf(OpenUses open) {
+        return open.all()
+                .filter(use -> closingOf(use.id).isPresent())
+                .min(Comparator.comparingInt(use -> spanOf(use.id).orElseThrow().to))
+                .or(() -> open.all().filter(use -> !missedBy(use).isEmpty()).findFirst());
+    }
+
+    /** Returns what happened while a use was open, and has not happened again. */
+    List<RunEvent> missedBy(StepUse use) {
+        List<RunEvent> missed = new ArrayList<>();
+        spanOf(use.id).ifPresent(own -> {
+            awaited.subMap(own.from, own.to).forEach((place, span) -> {
+                if (!span.outer.contains(use.id)) {
+                    missed.add(place == span.from ? span.beginning : span.closing.orElseThrow());
+                }
+            });
+            own.closing.filter(closing -> closing.kind() == Kind.CANCEL).ifPresent(missed::add);
+        });
+        return missed;
+    }
+}

@@ -1,0 +1,176 @@
+package io.unibus.client.internal.run;
+
+import io.unibus.client.internal.run.RunEvent.Kind;
+import io.unibus.client.job.JobFailureException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Notes what one run does and sees, and knows whether that must be stored before new work. Guarded by its {@link RunOrder}. */
+final class RunRecorder {
+    /** The quiet after which a beginning beside a lone step is taken for the effect of a timer. */
+    private static final long TIMER_MILLIS = 50;
+
+    private record Retry(StepUse step, JobFailureException error, String counts) {}
+
+    private final RunHost host;
+    private final RunPast past;
+    private final OpenUses open;
+    private final long begunAt;
+    private final ArrayDeque<RunEvent> unsent = new ArrayDeque<>();
+
+    /** The errors with a delay that the handler has got, until it goes on; and then those that are kept. */
+    private final List<Retry> caught = new ArrayList<>();
+
+    private final List<Retry> kept = new ArrayList<>();
+    private final Set<Throwable> thrownByUses = Collections.newSetFromMap(new WeakHashMap<>());
+    private Optional<RunEvent> last = Optional.empty();
+
+    /** The last step that a native time-out has left, and that a replay would hold. */
+    private Optional<StepUse> timedOut = Optional.empty();
+
+    private int decisions;
+    private int savedDecisions;
+    private boolean isStopped;
+
+    RunRecorder(RunHost host, RunPast past, OpenUses open) {
+        this.host = host;
+        this.past = past;
+        this.open = open;
+        this.begunAt = host.threads().nanoTime();
+    }
+
+    /** Returns the age of the run in milliseconds. */
+    long age() {
+        return TimeUnit.NANOSECONDS.toMillis(host.threads().nanoTime() - begunAt);
+    }
+
+    long ageOfLastEvent() {
+        return last.map(RunEvent::age).orElse(0L);
+    }
+
+    boolean followsFailure() {
+        return last.filter(event -> event.kind() == Kind.FAIL).isPresent();
+    }
+
+    void begin(StepUse use, Thread handler) {
+        List<StepUse> rivals = open.rivalsOf(use);
+        boolean followsTimer = rivals.size() == 1 && hasRunAlone(rivals.get(0));
+        boolean isLoose = !use.thread.equals(handler)
+                && !(followsTimer && !rivals.get(0).thread.equals(handler));
+        if (followsTimer && !isLoose) {
+            timedOut = Optional.of(rivals.get(0));
+        }
+        if (!use.kind.isWait()) {
+            caught.stream().filter(retry -> !retry.step.name.equals(use.name)).forEach(this::keep);
+            caught.clear();
+        }
+        String outer = use.outer.isEmpty() ? "" : use.outer.get(0).id;
+        note(new RunEvent(Kind.BEGIN, use.id, age(), outer, isLoose, "", ""), followsTimer && !isLoose);
+    }
+
+    private boolean hasRunAlone(StepUse step) {
+        return step.kind == StepUse.Kind.STEP
+                && last.filter(event -> event.kind() == Kind.BEGIN
+                                && event.use().equals(step.id)
+                                && age() - event.age() >= TIMER_MILLIS)
+                        .isPresent();
+    }
+
+    private void keep(Retry retry) {
+        kept.add(retry);
+        note(
+                new RunEvent(
+                        Kind.KEEP,
+                        retry.step.id,
+                        age(),
+                        "",
+                        false,
+                        retry.counts,
+                        StepFailures.textOfRetry(retry.error)),
+                true);
+    }
+
+    void handOver(StepUse use) {
+        use.failure.ifPresent(thrownByUses::add);
+        use.failure
+                .filter(any -> use.keepsFailure)
+                .flatMap(StepFailures::retryIn)
+                .ifPresent(error -> (past.keepOf(use.id).isPresent() ? kept : caught)
+                        .add(new Retry(use, error, open.innerCounts(use))));
+        boolean decides = (use.kind.isWait() || use.failure.isPresent())
+                && !open.rivalsOf(use).isEmpty();
+        note(new RunEvent(use.failure.isPresent() ? Kind.FAIL : Kind.END, use.id, age(), "", false, "", ""), decides);
+    }
+
+    void cancel(StepUse use) {
+        if (use.kind == StepUse.Kind.STEP) {
+            timedOut = Optional.of(use);
+        }
+        note(new RunEvent(Kind.CANCEL, use.id, age(), "", false, open.innerCounts(use), ""), true);
+    }
+
+    void skip(String id) {
+        note(new RunEvent(Kind.SKIP, id, age(), "", false, "", ""), false);
+    }
+
+    private void note(RunEvent event, boolean decides) {
+        last = Optional.of(event);
+        if (past.happen(event) && !isStopped) {
+            unsent.add(event);
+            decisions += decides ? 1 : 0;
+        }
+    }
+
+    /** Gives the new events to the host, and returns a receipt for {@link #saved}. */
+    int send() {
+        if (!unsent.isEmpty()) {
+            host.note(List.copyOf(unsent));
+            unsent.clear();
+        }
+        return decisions;
+    }
+
+    void saved(int receipt) {
+        savedDecisions = Math.max(savedDecisions, receipt);
+    }
+
+    boolean hasUnsavedDecision() {
+        return savedDecisions < decisions;
+    }
+
+    /** Notes nothing further. The failures and cancels that have ended the handler bind no later attempt. */
+    void stop() {
+        isStopped = true;
+        while (!unsent.isEmpty()
+                && (unsent.getLast().kind() == Kind.FAIL || unsent.getLast().kind() == Kind.CANCEL)) {
+            String id = unsent.removeLast().use();
+            timedOut = timedOut.filter(step -> !step.id.equals(id));
+        }
+        if (last.filter(event -> event.kind() == Kind.BEGIN).isPresent()) {
+            timedOut = Optional.empty(); // a time-out concerns the use that has just begun
+        }
+    }
+
+    /** Skips the steps whose error or time-out ends the attempt after all, so that the next one runs them. Returns whether there are any. */
+    boolean skipCausesOf(Throwable thrown) {
+        List<Throwable> causes = StepFailures.causesOf(thrown);
+        List<StepUse> steps = new ArrayList<>();
+        kept.stream().filter(retry -> causes.contains(retry.error)).forEach(retry -> steps.add(retry.step));
+        if (causes.stream().noneMatch(thrownByUses::contains)) {
+            if (!kept.isEmpty() && StepFailures.retryIn(thrown).isPresent()) {
+                steps.add(kept.get(kept.size() - 1).step);
+            }
+            timedOut.filter(step -> causes.stream().anyMatch(TimeoutException.class::isInstance))
+                    .ifPresent(steps::add);
+        }
+        steps.forEach(step -> unsent.add(new RunEvent(Kind.SKIP, step.id, age(), "", false, "", "")));
+        return !steps.isEmpty();
+    }
+}

@@ -1,0 +1,378 @@
+package io.unibus.client.internal.run;
+
+import io.unibus.client.CallException;
+import io.unibus.client.call.CallPart;
+import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.client.internal.run.StepUse.Kind;
+import io.unibus.client.job.ChildJob;
+import io.unibus.client.job.ChildOutcome;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobAnswer;
+import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobHandler;
+import io.unibus.client.job.JobQuestion;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobSignal;
+import io.unibus.client.job.SignalWait;
+import io.unibus.client.job.StepOption;
+import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.frame.MessageType;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The steps, spawns and waits of one run of a handler. It finds or stores their values when the {@link RunOrder} lets it. Thread-safe. */
+public final class RunSteps {
+    private static final String INVALID_VALUE = "invalid-value";
+
+    /** The errors that no handler may catch, since a replay may not repeat them. Both the fallback and the work would then run. */
+    private static final Set<String> FATAL = Set.of("child-changed", "question-changed", "invalid-question");
+
+    private final IncomingJob job;
+    private final RunHost host;
+    private final RunOrder order;
+    private final StepBranches branches;
+    private final StepFailures failures;
+
+    /** Leaves the work of a step that has returned null. */
+    private static final class NoValueException extends Exception {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** Leaves the work of a step that has passed its own time-out. */
+    private static final class TimeOutException extends Exception {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** The value of a step, or its kept failure. */
+    private interface StepOutcome {
+        CallPart get();
+    }
+
+    /** False while a test calls the steps of a fake directly, so that there is no run that could keep a failure. */
+    private volatile boolean hasHandler;
+
+    /** Creates a run on the handler's thread. */
+    public RunSteps(IncomingJob job, RunHost host) {
+        this.job = job;
+        this.host = host;
+        this.order = new RunOrder(job, host);
+        this.branches = new StepBranches(order, host.threads());
+        this.failures = new StepFailures(job);
+    }
+
+    /** Reads the job's past now, so that no timer of the handler runs meanwhile. */
+    public void load() {
+        order.load();
+    }
+
+    /** Runs a handler, and then calls {@link #finish}. A changed child or question is thrown even if the handler has caught it. */
+    public void run(JobHandler handler) throws Exception {
+        hasHandler = true;
+        try {
+            handleAndFinish(handler);
+        } catch (Exception e) {
+            order.requireSound();
+            if (!job.isCancelled() && order.skipCausesOf(e)) {
+                order.save(List.of());
+            }
+            throw failures.verdictOn(e);
+        }
+        order.requireSound();
+    }
+
+    private void handleAndFinish(JobHandler handler) throws Exception {
+        try {
+            handler.handle(job);
+        } finally {
+            finish();
+        }
+    }
+
+    /** Implements {@link IncomingJob#step(String, Callable)}. */
+    public String step(String name, Callable<String> work) throws Exception {
+        return step(name, MessageType.TEXT, () -> bytesOf(work.call())).text();
+    }
+
+    /** Implements {@link IncomingJob#step(String, StepOption, Callable)}. */
+    public String step(String name, StepOption option, Callable<String> work) throws Exception {
+        return step(name, option, MessageType.TEXT, () -> bytesOf(work.call())).text();
+    }
+
+    /** Runs a step whose value is bytes. */
+    public CallPart step(String name, MessageType type, Callable<byte[]> work) throws Exception {
+        return runStep(name, /* keepsFailure= */ false, () -> new CallPart(type, work.call()));
+    }
+
+    /** Runs a step whose value is bytes, with an option. */
+    public CallPart step(String name, StepOption option, MessageType type, Callable<byte[]> work) throws Exception {
+        return runStep(name, option == StepOption.KEEP_FAILURE, () -> new CallPart(type, work.call()));
+    }
+
+    /** Runs a step with a time-out of its own. */
+    public String step(String name, Optional<StepOption> option, Duration timeout, Callable<String> work)
+            throws Exception {
+        QueueLimits.requireDelay(timeout);
+        Callable<CallPart> timed = () -> new CallPart(
+                MessageType.TEXT,
+                branches.within(timeout, () -> bytesOf(work.call())).orElseThrow(TimeOutException::new));
+        return runStep(name, option.isPresent(), timed).text();
+    }
+
+    /** Implements {@link IncomingJob#first}. */
+    public String first(String name, List<Callable<String>> rivals) throws Exception {
+        if (rivals.isEmpty()) {
+            throw new MalformedException("branches", "the race '" + name + "' could never end: give it at least one");
+        }
+        return step(name, () -> branches.first(rivals));
+    }
+
+    private static byte[] bytesOf(@Nullable String text) throws NoValueException {
+        if (text == null) {
+            throw new NoValueException();
+        }
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private CallPart runStep(String name, boolean keepsFailure, Callable<CallPart> work) throws Exception {
+        StepUse use = order.begin(name, Kind.STEP, branches.enclosingSteps());
+        use.keepsFailure = keepsFailure;
+        order.awaitTurn(use);
+        StepOutcome outcome;
+        try {
+            outcome = outcomeOf(use, work);
+        } catch (Exception | Error e) {
+            awaitTurnToThrow(use, e);
+            throw e;
+        }
+        order.done(use, 0, Optional.empty());
+        order.awaitTurn(use);
+        return outcome.get();
+    }
+
+    private void awaitTurnToThrow(StepUse use, Throwable thrown) {
+        if (use.refusal.isEmpty() && StepFailures.isInterrupt(thrown)) {
+            boolean unused =
+                    order.cancel(use, new CallException(CallException.CANCELLED, "'" + use.name + "' was interrupted"));
+        } else {
+            order.done(use, 0, Optional.of(thrown));
+            order.awaitTurn(use);
+        }
+    }
+
+    private StepOutcome outcomeOf(StepUse use, Callable<CallPart> work) throws Exception {
+        Optional<StepUse> repeated = repeatedBeside(use);
+        failures.store();
+        Optional<JobFailureException> retry = order.keptRetryOf(use);
+        if (retry.isPresent()) {
+            throw retry.get();
+        }
+        Optional<CallPart> value = replay(use, use.stored, repeated);
+        if (value.isPresent()) {
+            return value::get;
+        }
+        Optional<CallPart> failure = replay(use, StepNames.ofFailure(use.stored), repeated);
+        return failure.isPresent() ? thrown(use, failures.errorOf(failure.get())) : perform(use, work);
+    }
+
+    /**
+     * Returns a step of the handler's thread that is not the first of its name. A step of another thread may be inside it, and may
+     * have been inside the earlier ones, which a replay has skipped without counting it.
+     */
+    private Optional<StepUse> repeatedBeside(StepUse use) {
+        List<StepUse> beside = use.outer.isEmpty() ? branches.stepsOfHandler() : List.of();
+        if (!beside.isEmpty()) {
+            StepLog.otherThread(job.service(), use.name, beside.get(0).name);
+        }
+        return beside.stream()
+                .filter(step -> order.query(open -> open.countOf(step.name) > 0))
+                .findFirst();
+    }
+
+    /** Returns what is stored under a name, and then counts the uses inside that step. */
+    private Optional<CallPart> replay(StepUse use, String stored, Optional<StepUse> repeated) {
+        Optional<CallPart> found = job.findStep(stored);
+        if (found.isPresent() && repeated.isPresent()) {
+            throw JobFailureException.permanent(
+                    "step-overlap",
+                    "the step '" + use.name + "' runs on another thread during the repeated step '"
+                            + repeated.get().name
+                            + "', so its stored value may be that of an earlier use: give each use of both its own name");
+        }
+        if (found.isPresent()) {
+            job.findStep(StepNames.ofInnerCounts(stored)).ifPresent(note -> order.skipInner(use, note.text()));
+        }
+        return found;
+    }
+
+    private StepOutcome perform(StepUse use, Callable<CallPart> work) throws Exception {
+        CallPart value;
+        try {
+            value = branches.inside(use, work);
+        } catch (NoValueException e) {
+            JobFailureException invalid = JobFailureException.permanent(
+                    INVALID_VALUE, "the step '" + use.name + "' has returned null: return a text");
+            if (!hasHandler) {
+                throw invalid;
+            }
+            return refused(use, invalid);
+        } catch (TimeOutException e) {
+            return keep(
+                    use,
+                    JobFailureException.permanent(
+                            "step-timeout", "the step '" + use.name + "' has not ended within its time-out"));
+        } catch (Exception e) {
+            if (!use.keepsFailure || !failures.mayKeep(e) || use.refusal.isPresent()) {
+                throw e;
+            }
+            return keep(use, e);
+        }
+        return store(use, value);
+    }
+
+    /** Returns a kept failure, which is thrown as the class that the step documents for it. */
+    private static StepOutcome thrown(StepUse use, CallException kept) {
+        return () -> {
+            throw !use.keepsFailure && kept.code().equals(INVALID_VALUE)
+                    ? JobFailureException.permanent(INVALID_VALUE, String.valueOf(kept.getMessage()))
+                    : kept;
+        };
+    }
+
+    private StepOutcome store(StepUse use, CallPart value) {
+        if (use.refusal.isPresent()) { // its work may have caught the error of a use inside it
+            throw use.refusal.get();
+        }
+        try {
+            int receipt = order.send();
+            CallPart stored = failures.store(use.stored, value, innerCounts(use));
+            order.stored(receipt);
+            return () -> stored;
+        } catch (CallException e) {
+            if (!StepFailures.isRefusal(e)) {
+                throw e;
+            }
+            return refused(use, e);
+        }
+    }
+
+    private StepOutcome refused(StepUse use, Exception refusal) {
+        StepLog.notStored(job.id(), use.stored, refusal);
+        return thrown(use, failures.add(use, refusal, innerCounts(use)));
+    }
+
+    private StepOutcome keep(StepUse use, Exception thrown) {
+        order.requireSound();
+        CallException kept = failures.add(use, thrown, innerCounts(use));
+        int receipt = order.send();
+        failures.store();
+        order.stored(receipt);
+        return thrown(use, kept);
+    }
+
+    private String innerCounts(StepUse step) {
+        return order.query(open -> open.innerCounts(step));
+    }
+
+    /** Runs code as a part of a running step. If no such step runs, it just runs the code. */
+    public <T> T inside(String name, Callable<T> code) throws Exception {
+        Optional<StepUse> step = order.query(open -> open.named(name));
+        return step.isPresent() ? branches.inside(step.get(), code) : code.call();
+    }
+
+    /**
+     * Passes a part to {@link IncomingJob#emitInStep}. A thread outside all steps, such as that of a callback for tokens, emits for
+     * the step of the handler's thread.
+     */
+    public void emit(MessageType type, byte[] bytes) {
+        Stream.concat(branches.enclosingSteps().stream(), branches.stepsOfHandler().stream())
+                .findFirst()
+                .ifPresentOrElse(
+                        step -> job.emitInStep(step.stored, step.number, type, bytes),
+                        () -> job.emitInStep("", 0, type, bytes));
+    }
+
+    /** Implements {@link IncomingJob#sleep}. */
+    public void sleep(String name, Duration duration) {
+        boolean unused = await(name, Kind.WAIT, stored -> host.sleep(stored, duration));
+    }
+
+    /** Implements {@link IncomingJob#spawn}. */
+    public ChildJob spawn(String name, JobRequest request) {
+        return await(name, Kind.SPAWN, stored -> host.spawn(stored, Map.of(stored, request)))
+                .get(0);
+    }
+
+    /** Implements {@link IncomingJob#spawnAll(String, List)}. */
+    public List<ChildJob> spawnAll(String name, List<JobRequest> requests) {
+        return await(name, Kind.SPAWN, stored -> host.spawn(stored, StepNames.numbered(stored, requests)));
+    }
+
+    /** Implements {@link IncomingJob#spawnAll(String, Map)}. */
+    public List<ChildJob> spawnAll(String name, Map<String, JobRequest> requests) {
+        return await(name, Kind.SPAWN, stored -> host.spawn(stored, StepNames.keyed(stored, requests)));
+    }
+
+    /** Implements {@link IncomingJob#joinOutcomes}, for the children with these names. */
+    public List<ChildOutcome> join(List<String> children, Optional<Duration> timeout) {
+        return children.isEmpty()
+                ? List.of()
+                : await("join " + children.get(0), Kind.WAIT, stored -> host.join(stored, children, timeout));
+    }
+
+    /** Implements {@link IncomingJob#waitForSignal(SignalWait)}. */
+    public Optional<JobSignal> waitForSignal(SignalWait wait) {
+        return await("signal " + wait.name(), Kind.WAIT, stored -> host.signal(stored, wait));
+    }
+
+    /** Implements {@link IncomingJob#ask}. */
+    public Optional<JobAnswer> ask(JobQuestion question) {
+        return await(
+                "ask " + question.name(), Kind.QUESTION, stored -> host.ask(stored, question, !order.mixesWaits()));
+    }
+
+    /** Implements {@link IncomingJob#withdraw}. */
+    public boolean withdraw(String name) {
+        JobFailureException error = JobFailureException.permanent(
+                "question-withdrawn", "the handler has withdrawn the question '" + name + "'");
+        Optional<StepUse> question = order.query(open -> open.named("ask " + name))
+                .filter(use -> use.kind == Kind.QUESTION && order.cancel(use, error));
+        question.ifPresent(use -> order.save(List.of(use.stored)));
+        return question.isPresent();
+    }
+
+    /** Runs a wait or a spawn. The look gets the name to store. */
+    private <T> T await(String name, Kind kind, Function<String, Optional<RunHost.Ended<T>>> look) {
+        StepUse use = order.begin(name, kind, branches.enclosingSteps());
+        Optional<RunHost.Ended<T>> ended = Optional.empty();
+        order.awaitTurn(use);
+        while (ended.isEmpty()) {
+            try {
+                int unused = order.send();
+                failures.store();
+                ended = look.apply(use.stored);
+            } catch (RuntimeException e) {
+                RuntimeException thrown =
+                        e instanceof JobFailureException chosen && FATAL.contains(chosen.code()) ? order.fail(e) : e;
+                awaitTurnToThrow(use, thrown);
+                throw thrown;
+            }
+            ended.ifPresentOrElse(
+                    outcome -> order.done(use, outcome.time(), Optional.empty()), () -> order.pending(use));
+            order.awaitTurn(use);
+        }
+        return ended.get().value();
+    }
+
+    /** Refuses further steps, and waits up to 60 s for those that have begun. An interrupt ends the wait. A cancelled job does not wait. */
+    public void finish() {
+        order.finish();
+    }
+}

@@ -1,0 +1,58 @@
+package io.unibus.gateway.operation;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.internal.run.RunHost;
+import io.unibus.gateway.service.ServiceSlot;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** The watch of one run in a program. To go on, the run needs a slot of the client's service, and one of its own program. Thread-safe. */
+final class ProgramRun {
+    private final RunHost host;
+    private final ServiceSlot slot;
+    private final Executor threads;
+
+    @GuardedBy("this")
+    private CompletableFuture<RunHost.Wake> answer = new CompletableFuture<>();
+
+    ProgramRun(RunHost host, ServiceSlot slot, Executor threads) {
+        this.host = host;
+        this.slot = slot;
+        this.threads = threads;
+    }
+
+    RunHost host() {
+        return host;
+    }
+
+    synchronized CompletableFuture<RunHost.Wake> watch(List<String> waits, RunHost.State state) {
+        endWatch();
+        CompletableFuture<RunHost.Wake> next = new CompletableFuture<>();
+        answer = next;
+        if (state != RunHost.State.RESUMING) { // first, or the next job could find no seat
+            slot.setLent(state == RunHost.State.IDLE);
+        }
+        if (state == RunHost.State.IDLE) {
+            slot.onWithdrawal(host::drain);
+        }
+        var unused = host.watch(waits, state).thenAcceptAsync(wake -> pass(wake, state, next), threads);
+        return next;
+    }
+
+    private synchronized void pass(RunHost.Wake wake, RunHost.State state, CompletableFuture<RunHost.Wake> to) {
+        if (to.isDone()) {
+            return;
+        }
+        if (wake.asksToPark() || slot.reclaim(() -> threads.execute(() -> pass(wake, state, to)))) {
+            to.complete(wake);
+        } else if (state == RunHost.State.IDLE) { // the free slot is another program's
+            to.complete(RunHost.Wake.PARK);
+        }
+    }
+
+    /** Answers the open watch with nothing. */
+    synchronized void endWatch() {
+        answer.complete(new RunHost.Wake(List.of(), false));
+    }
+}
