@@ -13,6 +13,7 @@ import { Inbox } from './inbox.js';
 import type { JobRoom } from './jobs.js';
 import type { WithJson } from './json.js';
 import { GatewayHost } from './run/gatewayhost.js';
+import type { RunHost } from './run/host.js';
 import { type PartSource, StepRun } from './run/run.js';
 import { SerialHost } from './run/serialhost.js';
 import { RunWarnings } from './run/warnings.js';
@@ -164,10 +165,7 @@ export class IncomingStream {
   async work(handler: (job: BranchingJob) => unknown, room: JobRoom, errorDetails: boolean): Promise<Answer> {
     const { contents } = room;
     this.#hasErrorDetails = errorDetails;
-    const host =
-      this.#storedSteps === undefined
-        ? new SerialHost()
-        : new GatewayHost(this.#gateway, this.#inbox.id, this.#abort.signal, this.#storedSteps);
+    const host = this.#hostIn(room);
     const queue = stepStoreOf((method, params) => this.#request(method, params));
     const warnings = new RunWarnings(String(this.#fields.service), this.#gateway.log);
     const steps = new StepRun(this.#abort, host, await host.past(), queue, warnings);
@@ -179,6 +177,12 @@ export class IncomingStream {
     const result = resultOf(await steps.around(() => handler(loaded)));
     if (contents.isInline(result)) return result;
     await withCopies(async (copies) => this.#request('reply', await contents.encode(result, copies)));
+  }
+
+  #hostIn(room: JobRoom): RunHost {
+    const { signal } = this.#abort;
+    if (this.#storedSteps !== undefined) return new GatewayHost(this.#gateway, this.#inbox.id, signal, this.#storedSteps);
+    return new SerialHost(() => this.#gateway.request('jobs.get', { room: room.id, id: this.#fields.id, signal }, 'part'));
   }
 
   #asJob(steps: StepRun, queue: StepStore, room: JobRoom): BranchingJob {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type FlowJob, type Job, json, PermanentError, type QueueJob, type Values } from 'unibus';
 import { FakeJob, FakeValues } from 'unibus/testing';
-import { alice, bob, next, sharedRoom, test, texts, until } from './fixture.js';
+import { alice, bob, next, sharedRoom, test, texts } from './fixture.js';
 
 // Programs may implement the released interfaces, so these must not get the new methods.
 true satisfies Extract<keyof Job, 'signal' | 'output'> | Extract<keyof QueueJob, 'emit' | 'spawn' | 'join'> extends never ? true : false;
@@ -122,7 +122,6 @@ test('flows: output needs no upgrade, and a signal does', async () => {
   await queue.upgrade();
   assert.deepEqual([queue.flows, (await alice.room(queue.roomId)).flows], [true, true]);
   await job.retry();
-  await until(async () => (await ofBob.job(job.id)).awaitedSignal === 'approve');
   assert.deepEqual([await job.signal('other'), await job.signal('other'), await job.signal('approve')], [true, false, true]);
   assert.equal((await job.result()).text, 'bob');
 });

@@ -61,11 +61,10 @@ test('the hook', async (t) => {
       const [result] = await join([await spawn('a', 'part', '', { headers: Object.freeze({ own: '1' }) })]);
       return result.text;
     });
-    const job = await queue.submit('split');
-    await assertEnded('submit part ok', 'submit split ok', 'work split ok');
     await queue.work('part', ({ headers }) => JSON.stringify(headers));
+    const job = await queue.submit('split');
     assert.deepEqual((await job.result()).json(), { own: '1', trace: 'submit' });
-    await assertEnded('submit part ok', 'work part ok', 'work split ok');
+    await assertEnded('submit part ok', 'submit split ok', 'work part ok', 'work split ok');
   });
 
   await t.test('fails an operation only before its start', async () => {

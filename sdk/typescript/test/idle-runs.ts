@@ -24,7 +24,7 @@ test('idle runs: one parks after its late step, and says what comes too late', a
   const [job] = await Promise.all([queue.submit('order'), queue.submit('slow')]);
 
   await until(async () => (await queue.job(job.id)).phase === 'delayed');
-  assert.equal(mails, 1);
+  assert.deepEqual([mails, (await queue.job(job.id)).awaitedSignal], [1, 'go']);
   await job.signal('go', 'yes');
   assert.equal((await job.result()).text, 'yes 1');
   await until(() => lines.some((line) => /'slow' has returned its result/.test(line)));

@@ -56,12 +56,13 @@ test('a job sleeps even if its handler catches that, and frees its slot', async 
     await job.sleep('nap', Number(job.text)).catch(() => {});
     await job.step('wake', () => awake.push(job.text));
   };
-  await using _ = await mine.work('sleep', handler, { concurrency: 1 });
+  const service = await mine.work('sleep', handler, { concurrency: 1 });
   const long = await theirs.submit('sleep', `${HOUR}`);
   await (await theirs.submit('sleep', '300', { attempts: 1 })).result();
 
-  const { phase, steps, progress } = await theirs.job(long.id);
-  assert.deepEqual([phase, steps, progress, awake, reported.length], ['delayed', ['nap'], 'tired', ['300'], errors]);
+  await service.close(); // parks the idle run
+  const { steps, progress } = await theirs.job(long.id);
+  assert.deepEqual([steps, progress, awake, reported.length], [['nap'], 'tired', ['300'], errors]);
 });
 
 test('a group waits until a cancelled handler has ended, and a time limit aborts the signal', async () => {

@@ -9,7 +9,12 @@ const WAIT_MS = 3_600_000;
 /** A room whose gateway has no pending waits. It keeps no events, and a look parks the job, so waits are ready in turn when the run is idle. */
 export class SerialHost implements RunHost {
   readonly defersLooks = true;
+  readonly #getJob: () => Promise<{ steps?: string[] }>;
   #timer: NodeJS.Timeout | undefined;
+
+  constructor(getJob: () => Promise<{ steps?: string[] }>) {
+    this.#getJob = getJob;
+  }
 
   past(): History {
     return { events: [] };
@@ -29,11 +34,19 @@ export class SerialHost implements RunHost {
         this.#timer = setTimeout(resolve, first.isWait ? WAIT_MS : SPAWN_MS);
       });
     }
-    const ready = first.kind === 'question' ? [first] : uses.filter(({ kind }) => kind === first.kind);
+    const ready = first.kind === 'question' ? [(await this.#askedBefore(uses)) ?? first] : uses.filter(({ kind }) => kind === first.kind);
     return { ready: ready.map(({ stored }) => stored) };
   }
 
   async park(): Promise<void> {}
+
+  /** Finds a question that may have its answer, since a replay can reach its questions in another order. */
+  async #askedBefore(questions: readonly Use[]): Promise<Use | undefined> {
+    if (questions.length < 2) return undefined;
+    const { steps = [] } = await this.#getJob().catch(() => ({ steps: [] }));
+    const asked = new Set(steps.map((step) => /^(.*) ↻[0-9a-f]{32}$/s.exec(step)?.[1]));
+    return questions.find(({ stored }) => asked.has(stored));
+  }
 }
 
 /** Only sleeps or only questions can be side by side. Any other race would silently get the wrong winner. */
