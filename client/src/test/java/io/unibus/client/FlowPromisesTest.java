@@ -3,6 +3,7 @@ package io.unibus.client;
 import static io.unibus.client.QueueScene.JOB;
 import static io.unibus.client.QueueScene.LONG;
 import static io.unibus.client.QueueScene.MOMENT;
+import static io.unibus.client.QueueScene.PARKED;
 import static io.unibus.client.QueueScene.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -253,7 +254,7 @@ final class FlowPromisesTest {
 
         assertThat(child.signal("go", "bob")).isTrue();
         assertThat(child.signal("go", "again")).isFalse();
-        world.time.pass(MOMENT);
+        world.time.pass(PARKED);
         assertThat(child.details().awaitedSignal()).contains("go");
         assertThat(child.details().due()).isEmpty();
         seenBy(world.carol, child.id()).signal("go", "carol");
@@ -306,7 +307,7 @@ final class FlowPromisesTest {
 
         assertRefused(
                 "queue-full", () -> IntStream.range(0, 20).forEach(i -> seen.signal("n" + i, "x".repeat(60_000))));
-        world.time.pass(MOMENT);
+        world.time.pass(PARKED);
 
         assertThat(seen.signal("n0", "x".repeat(60_000))).as("a repetition").isFalse();
         assertThat(seen.signal("go", "x".repeat(60_000)))

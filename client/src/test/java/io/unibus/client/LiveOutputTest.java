@@ -3,6 +3,7 @@ package io.unibus.client;
 import static io.unibus.client.QueueScene.JOB;
 import static io.unibus.client.QueueScene.LONG;
 import static io.unibus.client.QueueScene.MOMENT;
+import static io.unibus.client.QueueScene.PARKED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -171,7 +172,7 @@ final class LiveOutputTest {
             });
             job.step("second", () -> {
                 job.emit("b" + tries.incrementAndGet());
-                job.sleep("nap", MOMENT);
+                job.sleep("nap", PARKED);
                 return "";
             });
         });

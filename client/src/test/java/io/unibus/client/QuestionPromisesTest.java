@@ -2,6 +2,7 @@ package io.unibus.client;
 
 import static io.unibus.client.QueueScene.JOB;
 import static io.unibus.client.QueueScene.MOMENT;
+import static io.unibus.client.QueueScene.PARKED;
 import static io.unibus.client.QueueScene.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -16,6 +17,7 @@ import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQuestion;
 import io.unibus.client.job.OpenQuestion;
+import io.unibus.client.job.SignalWait;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +53,7 @@ final class QuestionPromisesTest {
         world.alice.in(scene.room).upgrade();
         scene.work(world.bob, handler);
         JobHandle job = scene.jobs(world.carol).submit(JOB);
-        world.time.pass(MOMENT);
+        world.time.pass(PARKED);
         return seenBy(world.alice, job);
     }
 
@@ -67,13 +69,13 @@ final class QuestionPromisesTest {
 
     private void answer(JobHandle job, String text) {
         assertThat(job.answer(text)).isTrue();
-        world.time.pass(MOMENT);
+        world.time.pass(PARKED);
     }
 
     private void signal(SimulatedPeer peer, JobHandle job, String text) {
         assertThat(seenBy(peer, job).signal(job.details().awaitedSignal().orElseThrow(), text))
                 .isTrue();
-        world.time.pass(MOMENT);
+        world.time.pass(PARKED);
     }
 
     private void rename(SimulatedPeer peer, String name) {
@@ -140,7 +142,7 @@ final class QuestionPromisesTest {
         assertFails("question-changed", job);
 
         job.retry();
-        world.time.pass(MOMENT);
+        world.time.pass(PARKED);
         answer(job, "decline");
 
         assertThat(job.await(MOMENT).text()).isEqualTo("Decline");
@@ -164,7 +166,7 @@ final class QuestionPromisesTest {
     void questionNeedsNoWorkerToStayOrToClose() {
         JobHandle late = startAsking(() -> refund().timeout(MINUTE));
         JobHandle job = scene.submit(JOB);
-        world.time.pass(MOMENT);
+        world.time.pass(PARKED);
         world.bob.stop();
 
         signal(world.alice, job, "perhaps");
@@ -180,12 +182,15 @@ final class QuestionPromisesTest {
         assertThat(late.await(MOMENT).text()).isEqualTo("none");
     }
 
+    /** The libraries of 0.5.0 ask in this way. */
     @Test
     void anotherOrderOfTurnsKeepsTheOpenQuestion() {
         List<String> names = new ArrayList<>(List.of("a", "b"));
         JobHandle job = start(run -> run.reply(names.stream()
                 .map(name -> name
-                        + run.ask(JobQuestion.of(name, "Why?")).orElseThrow().text())
+                        + run.storeQuestion("ask " + name, JobQuestion.of(name, "Why?"))
+                                .orElseThrow()
+                                .text())
                 .collect(Collectors.joining())));
         Collections.reverse(names);
 
@@ -213,7 +218,7 @@ final class QuestionPromisesTest {
         assertFails("unanswered", job);
 
         job.retry();
-        world.time.pass(MOMENT);
+        world.time.pass(PARKED);
 
         if (!acts) {
             answer(job, "refund");
@@ -236,7 +241,7 @@ final class QuestionPromisesTest {
         assertThat(job.details().errors()).last().asString().contains("2 members have");
         rename(erin, "erin");
         job.retry();
-        world.time.pass(MOMENT);
+        world.time.pass(PARKED);
 
         rename(dave, "dave");
         rename(erin, "boss");
@@ -256,11 +261,11 @@ final class QuestionPromisesTest {
                     BinaryId.parse(run.id()), "ask refund", 1, 1, 0, refund(), List.of(), 0, QueueRecord.Wait.ENDLESS);
             String id = run.text().isEmpty() ? "a".repeat(32) : shown.id();
             run.storeStep("ask refund ↻" + id, StoredQuestion.TYPE, shown.toBytes());
-            run.waitForSignal(run.text().equals("other") ? "other" : "answer " + id);
+            run.storeSignalWait("wait", SignalWait.named(run.text().equals("other") ? "other" : "answer " + id));
         });
         scene.submit(JOB.text("other"));
         JobHandle sound = scene.submit(JOB.text("sound"));
-        world.time.pass(MOMENT);
+        world.time.pass(PARKED);
 
         assertThat(scene.jobs(world.alice).questions()).map(OpenQuestion::job).containsExactly(sound.id());
         assertRefused("question-closed", () -> job.answer("refund"));

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -122,18 +123,16 @@ final class QueuePromisesTest {
         bob.stop();
         scene.trim();
         SimulatedPeer dave = scene.started(world.invite(scene.room, "dave"));
-        List<String> errors = new ArrayList<>();
-        scene.work(dave, running -> {
-            endBeforeItsFrameIsShown(job, dave);
-            try {
-                running.sleep("nap", LONG);
-            } catch (CallException e) {
-                errors.add(e.code());
-            }
-        });
+        endBeforeItsFrameIsShown(job, dave);
+        var endsJob = scene.storage.shown;
+        AtomicInteger frames = new AtomicInteger();
+        scene.storage.shown = frame -> frames.incrementAndGet() == 1 ? Optional.of(frame) : endsJob.apply(frame);
+        scene.work(dave, running -> running.sleep("nap", LONG));
         time.pass(LONG.multipliedBy(2));
 
-        assertThat(errors).containsExactly(CallException.CANCELLED);
+        assertThat(frames).as("the job's record, and then its step").hasValueGreaterThan(1);
+        assertFails(CallException.CANCELLED, job);
+        assertThat(dave.faults).isEmpty();
     }
 
     /** Holds up a worker's request for a frame until the job has ended behind its back, so that the frame is rightly gone. */

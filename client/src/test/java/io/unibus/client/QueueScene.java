@@ -14,6 +14,10 @@ import java.util.List;
 /** A queue in simulated time whose three members are started. Closed by the test, which fails if a client had a fault. */
 final class QueueScene implements AutoCloseable {
     static final Duration MOMENT = Duration.ofSeconds(3);
+
+    /** The time after which a run that waits has parked. */
+    static final Duration PARKED = MOMENT.plusSeconds(5);
+
     static final Duration LONG = Duration.ofMinutes(10);
     static final Duration MAX_AGE = Duration.ofMinutes(20);
     static final JobRequest JOB = JobRequest.to("work").lease(Duration.ofSeconds(30));

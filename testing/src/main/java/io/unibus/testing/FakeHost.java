@@ -31,8 +31,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** What a queue would store for a fake job. A run parks as soon as it is idle. Thread-safe; its job never calls it with a lock. */
+/** The state that a queue would store for a fake job. A run parks as soon as it is idle. Thread-safe; its job never calls it with a lock. */
 final class FakeHost implements RunHost {
+    /** The time after which a wait ends beside a step, which may be blocked by a lock that the waiting branch holds. */
+    private static final long LONGEST_WAIT_MILLIS = 5_000;
+
+    private static final long SHORTEST_WAIT_MILLIS = 1_000;
+
     private final IncomingJob job;
     private final FakeChildren children;
     private final Consumer<Optional<String>> fallAsleep;
@@ -139,7 +144,10 @@ final class FakeHost implements RunHost {
             case BUSY -> {
                 CompletableFuture<Boolean> next = new CompletableFuture<>();
                 alarm = waits.timeUntilFirstOf(names)
-                        .map(millis -> next.completeOnTimeout(true, millis, TimeUnit.MILLISECONDS))
+                        .map(millis -> next.completeOnTimeout(
+                                true,
+                                Math.min(LONGEST_WAIT_MILLIS, Math.max(SHORTEST_WAIT_MILLIS, millis)),
+                                TimeUnit.MILLISECONDS))
                         .orElse(next);
                 yield alarm.thenApply(rung -> endFirstOf(names));
             }

@@ -106,6 +106,10 @@ final class GuidesIT {
         run("job-output.md", "job.emit", "high tide ");
         client.room("team.jobs").upgrade();
         run("job-flows.md", "job.spawn", "HIGH TIDE\n");
+        run("job-flows.md", "job.first", "");
+        JobHandle discount = client.room("team.jobs").jobs().submit("discount", "");
+        discount.signal("override", "yes");
+        assertThat(discount.await(HangLimit.DURATION).text()).isEqualTo("yes");
         run("values.md", "values.put", "large\n");
     }
 

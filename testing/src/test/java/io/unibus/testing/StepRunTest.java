@@ -3,8 +3,11 @@ package io.unibus.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.client.call.CallPart;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobQuestion;
+import io.unibus.client.job.StepRun;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -13,6 +16,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the rules for steps, which the fake shares with a queue. */
 final class StepRunTest {
@@ -137,6 +142,43 @@ final class StepRunTest {
         });
 
         assertThat(runs).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void raceIsWonByWhatTheTestHasProvidedOrElseByTheShortestSleep(boolean answers) throws Exception {
+        if (answers) {
+            fake.answer("refund", "yes");
+        }
+
+        CallPart result = fake.run(job -> {
+            Callable<String> ask = () ->
+                    job.ask(JobQuestion.of("refund", "Refund?")).orElseThrow().text();
+            job.reply(job.first("race", List.of(() -> sleep(job, 7), ask, () -> sleep(job, 2))));
+            sleep(job, 30);
+        });
+
+        assertThat(result.text()).isEqualTo(answers ? "yes" : "2 days");
+    }
+
+    @Test
+    void runOverAnyJobSendsItsWaitWhenItsStepsHaveEnded() throws Exception {
+        fake.run(job -> {
+            StepRun steps = new StepRun(job);
+            steps.run(same -> {
+                steps.step("pay", () -> "run " + runs.incrementAndGet());
+                steps.sleep("nap", Duration.ofHours(1));
+                steps.step("pay", () -> "run " + runs.incrementAndGet());
+            });
+        });
+
+        assertThat(runs).hasValue(2);
+        assertThat(fake.sleeps()).containsOnlyKeys("nap");
+    }
+
+    private static String sleep(IncomingJob job, int days) {
+        job.sleep(days + " days", Duration.ofDays(days));
+        return days + " days";
     }
 
     private String sendOnAnotherThread(IncomingJob job, String name) throws Exception {

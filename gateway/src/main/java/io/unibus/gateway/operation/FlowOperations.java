@@ -39,6 +39,7 @@ final class FlowOperations {
 
     static void spawn(OpenRequest request, JsonMap params) {
         Params.requireArray(params, "children");
+        Optional<String> name = params.text("name");
         Map<String, JobRequest> children = new LinkedHashMap<>();
         for (Json child : params.array("children")) {
             if (!(child instanceof JsonMap fields)) {
@@ -55,7 +56,10 @@ final class FlowOperations {
                 () -> RunOperations.await(
                         stream,
                         params,
-                        host -> host.spawn(params.requiredText("name"), children),
+                        host -> host.spawn(
+                                name.orElseThrow(
+                                        () -> GatewayException.invalidParams("a pending spawn needs the field name")),
+                                children),
                         job -> job.storeChildren(children),
                         spawned -> Json.object().with("children", JsonViews.list(spawned, FlowViews::child))));
     }

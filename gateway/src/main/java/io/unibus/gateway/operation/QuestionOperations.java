@@ -22,10 +22,11 @@ final class QuestionOperations {
     static void ask(OpenRequest request, JsonMap params) {
         String name = params.requiredText("name");
         JobQuestion question = questionOf(AROUND_NAME.matcher(name).replaceAll(""), params);
+        boolean inTurn = params.bool("in_turn").orElse(false);
         request.succeed(RunOperations.await(
                 WorkOperations.streamOf(request, params),
                 params,
-                host -> host.ask(name, question, params.bool("in_turn").orElse(false)),
+                host -> host.ask(name, question, inTurn),
                 job -> job.storeQuestion(name, question),
                 given -> given.map(answer -> Json.object().with("answer", FlowViews.answer(answer)))
                         .orElse(Json.object())));

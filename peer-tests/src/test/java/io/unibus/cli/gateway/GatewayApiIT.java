@@ -30,6 +30,7 @@ import io.unibus.testsupport.Polling;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -314,7 +315,47 @@ final class GatewayApiIT {
         assertThat(alice.ask("questions.ask", stream + ask).object("answer")).isPresent();
         assertThat(alice.ask("jobs.step", job + ",'name':'ask pay ↻2'").object("value"))
                 .isPresent();
+        alice.ask("finish", waitSideBySide(alice, stream, parents, job));
+    }
+
+    /** Parks a job with a wait of each kind, and returns the stream of its next run. */
+    private static String waitSideBySide(DescribedProgram alice, String stream, Json work, String job)
+            throws Exception {
+        String look = stream + ",'pending':true";
+        String event = "{'kind':'begin','use':'1 a','age_ms':0,'outer':'1 b','loose':true,'counts':'61 1','error':'e'}";
+        alice.ask("runs.past", stream);
+        alice.ask("runs.note", stream + ",'events':[" + event + "]");
+        assertThat(alice.ask("steps.store", stream + ",'name':'s','text':'','ordered':true")
+                        .texts("steps"))
+                .containsExactly("s");
+        alice.ask("children.spawn", look + ",'name':'c','children':[{'name':'c','service':'nobody'}]");
+        Map<String, String> waits = Map.of(
+                "sleep", ",'duration_ms':",
+                "children.join", ",'children':['c'],'timeout_ms':",
+                "signals.wait", ",'signal':'stop','timeout_ms':",
+                "questions.ask", ",'text':'Why?','in_turn':true,'timeout_ms':");
+        for (Map.Entry<String, String> wait : waits.entrySet()) {
+            String params = look + wait.getValue() + "%d,'name':'%s'";
+            assertThat(alice.ask(wait.getKey(), params.formatted(0, "short " + wait.getKey()))
+                            .integer("ended_ms"))
+                    .isPresent();
+            assertThat(alice.ask(wait.getKey(), params.formatted(3_600_000, wait.getKey()))
+                            .bool("pending"))
+                    .contains(true);
+        }
+        alice.ask("runs.save", stream + ",'withdraw':['questions.ask']");
+        assertThat(alice.ask("questions.list", QUEUE).array("questions")).isEmpty();
+
+        String pending = stream + ",'waits':['sleep','children.join','signals.wait']";
+        alice.ask("jobs.signal", job + ",'name':'stop'");
+        assertThat(alice.ask("runs.watch", pending + ",'state':'idle'").texts("ready"))
+                .containsExactly("signals.wait");
+        alice.ask("runs.park", pending);
         alice.ask("finish", stream);
+        String next = nextJob(alice, work);
+        assertThat(alice.ask("runs.past", next).array("events"))
+                .containsExactly(Json.parse(event.replace('\'', '"').getBytes(StandardCharsets.UTF_8)));
+        return next;
     }
 
     /** Fills more than one response with few questions, since JSON needs six bytes for a control character. */

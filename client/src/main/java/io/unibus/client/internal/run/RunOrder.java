@@ -215,7 +215,7 @@ final class RunOrder {
         }
         dropInner(use);
         boolean isWithdrawal = error instanceof JobFailureException;
-        boolean isChosen = !job.isCancelled() && !isEnded && (isWithdrawal || !events.followsFailure());
+        boolean isChosen = !job.isCancelled() && !isEnded && (isWithdrawal || !events.follows(RunEvent.Kind.FAIL));
         if (isChosen) {
             if (use.thread.equals(handler) && past.isClosedBy(use.id, RunEvent.Kind.END)) {
                 fatal = Optional.of(

@@ -39,6 +39,9 @@ final class RunPast {
     /** The steps with noted uses inside. */
     private final Set<String> outers = new HashSet<>();
 
+    /** The uses with a noted cancel, also the void ones. */
+    private final List<Span> cancelled = new ArrayList<>();
+
     /** The ids that are void, or that this run has used. */
     private final Set<String> taken = new HashSet<>();
 
@@ -57,6 +60,9 @@ final class RunPast {
             }
         }
         spans.forEach((id, span) -> {
+            if (isClosedBy(id, Kind.CANCEL)) {
+                cancelled.add(span);
+            }
             if (isReplaced(id) || span.outer.stream().anyMatch(this::skipsWork)) {
                 taken.add(id);
             }
@@ -171,6 +177,10 @@ final class RunPast {
 
     boolean isClosedBy(String id, Kind kind) {
         return closingOf(id).filter(closing -> closing.kind() == kind).isPresent();
+    }
+
+    Stream<String> cancelledInside(String id) {
+        return cancelled.stream().filter(span -> span.outer.contains(id)).map(span -> span.beginning.use());
     }
 
     Optional<RunEvent> keepOf(String id) {

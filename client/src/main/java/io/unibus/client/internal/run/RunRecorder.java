@@ -32,8 +32,11 @@ final class RunRecorder {
     private final Set<Throwable> thrownByUses = Collections.newSetFromMap(new WeakHashMap<>());
     private Optional<RunEvent> last = Optional.empty();
 
-    /** The last step that a native time-out has left, and that a replay would hold. */
-    private Optional<StepUse> timedOut = Optional.empty();
+    /** The ids of the last unbroken series of cancels. */
+    private List<String> cancels = new ArrayList<>();
+
+    /** The ids of the uses that the last native time-out around steps has left, and that a replay would hold. */
+    private List<String> timedOut = List.of();
 
     private int decisions;
     private int savedDecisions;
@@ -55,8 +58,8 @@ final class RunRecorder {
         return last.map(RunEvent::age).orElse(0L);
     }
 
-    boolean followsFailure() {
-        return last.filter(event -> event.kind() == Kind.FAIL).isPresent();
+    boolean follows(Kind kind) {
+        return last.filter(event -> event.kind() == kind).isPresent();
     }
 
     void begin(StepUse use, Thread handler) {
@@ -65,7 +68,7 @@ final class RunRecorder {
         boolean isLoose = !use.thread.equals(handler)
                 && !(followsTimer && !rivals.get(0).thread.equals(handler));
         if (followsTimer && !isLoose) {
-            timedOut = Optional.of(rivals.get(0));
+            timedOut = List.of(rivals.get(0).id);
         }
         if (!use.kind.isWait()) {
             caught.stream().filter(retry -> !retry.step.name.equals(use.name)).forEach(this::keep);
@@ -110,8 +113,12 @@ final class RunRecorder {
     }
 
     void cancel(StepUse use) {
+        if (!follows(Kind.CANCEL)) {
+            cancels = new ArrayList<>();
+        }
+        cancels.add(use.id);
         if (use.kind == StepUse.Kind.STEP) {
-            timedOut = Optional.of(use);
+            timedOut = cancels;
         }
         note(new RunEvent(Kind.CANCEL, use.id, age(), "", false, open.innerCounts(use), ""), true);
     }
@@ -151,26 +158,28 @@ final class RunRecorder {
         while (!unsent.isEmpty()
                 && (unsent.getLast().kind() == Kind.FAIL || unsent.getLast().kind() == Kind.CANCEL)) {
             String id = unsent.removeLast().use();
-            timedOut = timedOut.filter(step -> !step.id.equals(id));
+            timedOut = timedOut.stream().filter(other -> !other.equals(id)).toList();
         }
-        if (last.filter(event -> event.kind() == Kind.BEGIN).isPresent()) {
-            timedOut = Optional.empty(); // a time-out concerns the use that has just begun
+        if (follows(Kind.BEGIN)) {
+            timedOut = List.of(); // a time-out concerns the use that has just begun
         }
     }
 
     /** Skips the steps whose error or time-out ends the attempt after all, so that the next one runs them. Returns whether there are any. */
     boolean skipCausesOf(Throwable thrown) {
         List<Throwable> causes = StepFailures.causesOf(thrown);
-        List<StepUse> steps = new ArrayList<>();
-        kept.stream().filter(retry -> causes.contains(retry.error)).forEach(retry -> steps.add(retry.step));
+        List<String> ids = new ArrayList<>();
+        kept.stream().filter(retry -> causes.contains(retry.error)).forEach(retry -> ids.add(retry.step.id));
         if (causes.stream().noneMatch(thrownByUses::contains)) {
             if (!kept.isEmpty() && StepFailures.retryIn(thrown).isPresent()) {
-                steps.add(kept.get(kept.size() - 1).step);
+                ids.add(kept.get(kept.size() - 1).step.id);
             }
-            timedOut.filter(step -> causes.stream().anyMatch(TimeoutException.class::isInstance))
-                    .ifPresent(steps::add);
+            if (causes.stream().anyMatch(TimeoutException.class::isInstance)) {
+                ids.addAll(timedOut);
+                timedOut.stream().flatMap(past::cancelledInside).forEach(ids::add);
+            }
         }
-        steps.forEach(step -> unsent.add(new RunEvent(Kind.SKIP, step.id, age(), "", false, "", "")));
-        return !steps.isEmpty();
+        ids.forEach(id -> unsent.add(new RunEvent(Kind.SKIP, id, age(), "", false, "", "")));
+        return !ids.isEmpty();
     }
 }

@@ -20,6 +20,9 @@ import java.util.function.ToIntFunction;
 record PendingWait(String awaited, long due, ToIntFunction<LedgerJob> lacking, String label, String question) {
     static final int NO_ARRIVAL = Integer.MAX_VALUE;
 
+    /** A due time that has passed. Followers take 0 for a run that was cut off, and 1 marks one that has died. */
+    private static final long LONG_AGO = 2;
+
     /** Leaves a look at a wait that is pending. */
     static final class PendingException extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -57,7 +60,7 @@ record PendingWait(String awaited, long due, ToIntFunction<LedgerJob> lacking, S
                 .map(PendingWait::label)
                 .orElse("");
         return label.isEmpty()
-                ? new QueueRecord.Release(job.id(), job.token(), due)
+                ? new QueueRecord.Release(job.id(), job.token(), Math.max(LONG_AGO, due))
                 : new QueueRecord.Wait(
                         job.id(),
                         job.token(),

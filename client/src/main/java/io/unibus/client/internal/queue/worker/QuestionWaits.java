@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 final class QuestionWaits {
     private static final int MAX_CHANGES = 3;
 
-    /** What waits until the job's earlier questions have ended. */
+    /** The parts of a question that wait until the job's earlier questions have ended. */
     enum Turn {
         NONE,
         FOR_TIME_OUT,

@@ -99,7 +99,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
         this.output = output;
         this.log = log;
         this.live = log.live();
-        this.steps = new StepSpace(log, this::slotsFor);
+        this.steps = new StepSpace(log, this::slotsFor, this::hasIdleRun);
         this.children = new ChildSpace(live);
         this.idle = new IdleRuns(log, attempt -> worksOn(attempt.job.source()), this::freeSlotsFor);
     }
@@ -144,6 +144,13 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
     /** Returns the number of jobs like this one that this client runs at once. */
     private int slotsFor(JobSource job) {
         return serviceFor(job).map(service -> service.offer.concurrency()).orElse(0);
+    }
+
+    private boolean hasIdleRun(LedgerJob job) {
+        synchronized (live) {
+            QueueAttempt attempt = attempts.get(new AttemptKey(job.id(), job.token()));
+            return attempt != null && attempt.watch.lendsSlot();
+        }
     }
 
     private int freeSlotsFor(QueueAttempt attempt) {

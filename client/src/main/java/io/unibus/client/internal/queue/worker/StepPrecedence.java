@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  */
 record StepPrecedence(LedgerJob leader, Optional<LedgerJob> due) {
     /** @param waiter a job of the service, which leads if none has a step */
-    static StepPrecedence of(LedgerState state, LedgerJob waiter, Predicate<LedgerJob> mayTake) {
+    static StepPrecedence of(
+            LedgerState state, LedgerJob waiter, Predicate<LedgerJob> mayTake, Predicate<LedgerJob> isIdle) {
         String name = waiter.terms().service();
         LedgerService service = Objects.requireNonNull(state.services().get(name));
         List<LedgerJob> open = state.jobs().stream()
@@ -29,8 +30,9 @@ record StepPrecedence(LedgerJob leader, Optional<LedgerJob> due) {
                 open.stream().filter(job -> !job.steps().isEmpty()).toList();
         return new StepPrecedence(
                 begun.stream()
-                        .filter(job ->
-                                job.status() == LedgerJob.Status.RUNNING || (service.offers(job) && !job.isInWait()))
+                        .filter(job -> job.status() == LedgerJob.Status.RUNNING
+                                ? !isIdle.test(job)
+                                : service.offers(job) && !job.isInWait())
                         .findFirst()
                         .orElse(waiter),
                 Stream.concat(begun.stream(), open.stream())

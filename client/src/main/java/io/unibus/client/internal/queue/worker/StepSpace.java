@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
@@ -88,6 +89,7 @@ final class StepSpace {
     private final QueueLog log;
     private final LiveLedger live;
     private final ToIntFunction<JobSource> slots;
+    private final Predicate<LedgerJob> isIdle;
     private final long budget;
 
     @GuardedBy("live")
@@ -110,7 +112,8 @@ final class StepSpace {
     private long warnAt;
 
     /** @param slots returns how many such jobs this client runs at once; 0 if it would take none */
-    StepSpace(QueueLog log, ToIntFunction<JobSource> slots) {
+    StepSpace(QueueLog log, ToIntFunction<JobSource> slots, Predicate<LedgerJob> isIdle) {
+        this.isIdle = isIdle;
         this.log = log;
         this.live = log.live();
         this.slots = slots;
@@ -232,7 +235,10 @@ final class StepSpace {
     private void reviewService(List<Pending> steps) {
         long now = log.host().runtime().millis();
         StepPrecedence order = StepPrecedence.of(
-                live.state(), jobOf(steps.get(0)), job -> job.due() <= now && slots.applyAsInt(job.source()) > 0);
+                live.state(),
+                jobOf(steps.get(0)),
+                job -> job.due() <= now && slots.applyAsInt(job.source()) > 0,
+                isIdle);
         List<Pending> waiting = new ArrayList<>();
         for (Pending one : steps) {
             boolean isOverdue = order.leader().due() <= now && live.clock().now() - one.since > LEADER_TIMEOUT;

@@ -2,7 +2,7 @@ package io.unibus.client.internal.queue.worker;
 
 import io.unibus.client.internal.queue.output.QueueOutput;
 
-/** What the attempts of one service share. */
+/** The parts that the attempts of one service share. */
 record WorkerStores(
         StepSpace steps,
         ChildSpace children,

@@ -1,0 +1,302 @@
+package io.unibus.client;
+
+import static io.unibus.client.QueueScene.JOB;
+import static io.unibus.client.QueueScene.LONG;
+import static io.unibus.client.QueueScene.MOMENT;
+import static io.unibus.client.QueueScene.PARKED;
+import static io.unibus.client.QueueScene.assertFails;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobAnswer;
+import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobHandler;
+import io.unibus.client.job.JobQuestion;
+import io.unibus.client.job.JobSignal;
+import io.unibus.client.job.OpenQuestion;
+import io.unibus.client.job.StepOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests handlers with several branches in simulated time. Bob works, and each handler is replayed once more at its end. */
+final class BranchPromisesTest {
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+
+    private final QueueScene scene = new QueueScene();
+    private final SimulatedWorld world = scene.world;
+    private final List<String> effects = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        scene.close();
+    }
+
+    private JobHandle start(JobHandler handler) {
+        world.alice.in(scene.room).upgrade();
+        scene.work(world.bob, job -> {
+            handler.handle(job);
+            job.sleep("replay", PARKED);
+        });
+        JobHandle job = scene.submit(JOB);
+        world.time.pass(MOMENT);
+        return job;
+    }
+
+    private <T> FutureTask<T> fork(Callable<T> branch) {
+        FutureTask<T> task = new FutureTask<>(branch);
+        world.bob.process().executor(ClientRuntime.Work.CALLS).execute(task);
+        pause(Duration.ofMillis(5));
+        return task;
+    }
+
+    private <T> T get(FutureTask<T> task, Duration limit) throws Exception {
+        if (!world.bob.process().await(task::isDone, limit)) {
+            throw new TimeoutException();
+        }
+        return task.get();
+    }
+
+    private void pause(Duration time) {
+        boolean unused = world.bob.process().await(() -> false, time);
+    }
+
+    private Callable<String> effect(String name, Duration time) {
+        return () -> {
+            pause(time);
+            effects.add(name);
+            return name;
+        };
+    }
+
+    private String act(IncomingJob job, String name) throws Exception {
+        return job.step(name, effect(name, Duration.ZERO));
+    }
+
+    private static Callable<String> asking(IncomingJob job, JobQuestion question) {
+        return () -> job.ask(question).map(JobAnswer::text).orElse("none");
+    }
+
+    private static Callable<String> sleeping(IncomingJob job, String name, Duration time) {
+        return () -> {
+            job.sleep(name, time);
+            return name;
+        };
+    }
+
+    private static JobQuestion question(String name) {
+        return JobQuestion.of(name, "Why?");
+    }
+
+    @Test
+    void reminderGoesOutBesideAnOpenQuestion() {
+        JobHandle job = start(run -> {
+            var unused = fork(() -> act(run, sleeping(run, "patience", MINUTE).call() + " is over"));
+            run.reply(asking(run, question("refund")).call());
+        });
+        OpenQuestion asked = job.question().orElseThrow();
+        world.time.pass(LONG);
+
+        assertThat(effects).containsExactly("patience is over");
+        assertThat(job.questions()).containsExactly(asked);
+        job.answer("yes");
+        assertThat(job.await(LONG).text()).isEqualTo("yes");
+        assertThat(effects).hasSize(1);
+    }
+
+    @Test
+    void firstAnswerWinsAndWithdrawsTheOtherQuestion() {
+        JobHandle job = start(run ->
+                act(run, run.first("either", List.of(asking(run, question("a")), asking(run, question("b"))))));
+        world.time.pass(LONG);
+
+        job.answer(
+                "second", Optional.empty(), Optional.of(job.questions().get(1).id()));
+        world.time.pass(MOMENT);
+
+        assertThat(job.questions()).isEmpty();
+        job.await(LONG);
+        assertThat(effects).containsExactly("second");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, paid", "90, late"})
+    void earlierWaitWinsAlthoughBothEndWithoutAWorker(int seconds, String winner) {
+        JobHandler handler = run -> run.reply(run.first(
+                "race",
+                List.of(
+                        sleeping(run, "late", MINUTE),
+                        () -> run.waitForSignal("paid").name())));
+        JobHandle job = start(handler);
+        world.bob.stop();
+        world.time.pass(Duration.ofSeconds(seconds));
+        job.signal("paid", "");
+        world.time.pass(MINUTE);
+
+        scene.work(world.carol, handler);
+
+        assertThat(job.await(MOMENT).text()).isEqualTo(winner);
+    }
+
+    @Test
+    void withdrawnQuestionFailsItsAskInEachRun() {
+        JobHandle job = start(run -> {
+            FutureTask<String> answer = fork(asking(run, question("refund")));
+            run.waitForSignal("stop");
+            run.withdraw("refund");
+            try {
+                act(run, get(answer, LONG));
+            } catch (ExecutionException e) {
+                effects.add(((JobFailureException) Objects.requireNonNull(e.getCause())).code());
+            }
+        });
+        job.signal("stop", "");
+        world.time.pass(MOMENT);
+
+        assertThat(job.questions()).isEmpty();
+        job.await(LONG);
+        assertThat(effects).containsExactly("question-withdrawn", "question-withdrawn");
+    }
+
+    @Test
+    void timeOutOfAQuestionCountsFromTheEndOfTheOneBefore() {
+        JobHandle job = start(run -> {
+            FutureTask<String> first = fork(asking(run, question("a")));
+            run.reply(asking(run, question("b").timeout(MINUTE)).call() + " " + get(first, LONG));
+        });
+        world.time.pass(LONG);
+        assertThat(job.questions()).map(OpenQuestion::name).containsExactly("a", "b");
+
+        job.answer("yes");
+        Instant end = world.time.instant().plus(MINUTE);
+        world.time.pass(PARKED);
+
+        assertThat(job.question().orElseThrow().deadline().orElseThrow()).isBetween(end, end.plus(MOMENT));
+        assertThat(job.await(LONG).text()).isEqualTo("none yes");
+    }
+
+    @Test
+    void questionThatNewCodeNoLongerAsksIsClosed() {
+        JobHandle job = start(run -> run.ask(question("old")));
+        world.bob.stop();
+        assertThat(job.questions()).hasSize(1);
+
+        scene.work(world.carol, run -> run.sleep("nap", LONG));
+        world.time.pass(PARKED);
+
+        assertThat(job.questions()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nativeTimeOutHasOneOutcome(boolean cancels) {
+        JobHandle job = start(run -> {
+            FutureTask<String> stock =
+                    fork(() -> run.step("stock", effect("stock", effects.isEmpty() ? MINUTE : Duration.ZERO)));
+            try {
+                act(run, "ship from " + get(stock, MOMENT));
+            } catch (TimeoutException e) {
+                stock.cancel(cancels);
+                act(run, "refund");
+            }
+            run.sleep("survey", MINUTE.multipliedBy(2));
+        });
+
+        job.await(LONG);
+        assertThat(effects).isEqualTo(cancels ? List.of("refund") : List.of("refund", "stock"));
+    }
+
+    @Test
+    void timeOutThatEndsTheAttemptLetsTheNextOneWork() {
+        JobHandle job = start(run -> {
+            FutureTask<String> card =
+                    fork(() -> run.step("card", effect("card", run.attempt() == 1 ? MINUTE : Duration.ZERO)));
+            try {
+                get(card, MOMENT);
+            } catch (TimeoutException e) {
+                card.cancel(true);
+                act(run, "log");
+                throw (Exception) JobFailureException.retryAfter(MOMENT, "slow", "the bank is slow")
+                        .initCause(e);
+            }
+        });
+
+        assertThat(job.await(LONG).attempt()).isEqualTo(2);
+        assertThat(effects).containsExactly("log", "card");
+    }
+
+    @Test
+    void stepKeepsItsOwnTimeOut() {
+        JobHandle job = start(run -> {
+            try {
+                run.step("card", MOMENT, effect("card", effects.isEmpty() ? MINUTE : Duration.ZERO));
+            } catch (CallException e) {
+                act(run, e.code());
+            }
+        });
+
+        job.await(LONG);
+        assertThat(effects).containsExactly("step-timeout");
+    }
+
+    @Test
+    void stepWithATimeOutRefusesAWait() {
+        assertFails("step-overlap", start(run -> run.step("card", MINUTE, sleeping(run, "nap", LONG))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"other", "same", "rethrow"})
+    void caughtErrorWithADelayPaysOnce(String reaction) {
+        Callable<String> pay = () -> {
+            effects.add(effects.isEmpty() ? "busy" : "paid");
+            if (effects.size() == 1) {
+                throw JobFailureException.retryAfter(MINUTE, "busy", "the bank is busy");
+            }
+            return "";
+        };
+        JobHandle job = start(run -> {
+            try {
+                run.step("same", StepOption.KEEP_FAILURE, pay);
+            } catch (JobFailureException e) {
+                act(run, e.delay().orElseThrow().toString());
+                if (reaction.equals("rethrow")) {
+                    throw e;
+                }
+                run.step(reaction, StepOption.KEEP_FAILURE, pay);
+            }
+        });
+
+        job.await(LONG);
+        assertThat(effects).containsExactly("busy", "PT1M", "paid");
+    }
+
+    @Test
+    void branchThatNewCodeLacksHoldsTheJobOnlyForAWhile() {
+        JobHandle job = start(run -> {
+            FutureTask<JobSignal> go = fork(() -> run.waitForSignal("go"));
+            if (effects.isEmpty()) {
+                act(run, "old");
+            }
+            act(run, get(go, LONG).name());
+        });
+        world.time.pass(PARKED);
+        job.signal("go", "");
+
+        job.await(MINUTE);
+        assertThat(effects).containsExactly("old", "go");
+    }
+}

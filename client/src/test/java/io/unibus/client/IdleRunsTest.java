@@ -1,0 +1,153 @@
+package io.unibus.client;
+
+import static io.unibus.client.QueueScene.JOB;
+import static io.unibus.client.QueueScene.LONG;
+import static io.unibus.client.QueueScene.MOMENT;
+import static io.unibus.client.QueueScene.PARKED;
+import static io.unibus.client.QueueScene.assertFails;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobHandler;
+import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests what a wait costs a worker with one slot, in simulated time. */
+final class IdleRunsTest {
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final ServiceOffer ONE_SLOT = ServiceOffer.named("work").concurrency(1);
+
+    private final QueueScene scene = new QueueScene();
+    private final SimulatedWorld world = scene.world;
+    private final List<IncomingJob> runs = new ArrayList<>();
+    private int working;
+
+    @AfterEach
+    void close() {
+        scene.close();
+    }
+
+    private void work(ServiceOffer offer, JobHandler handler) {
+        scene.jobs(world.bob).work(offer, job -> {
+            runs.add(job);
+            handler.handle(job);
+        });
+        world.time.pass(MOMENT);
+    }
+
+    private void occupySlot(Duration time) {
+        assertThat(++working).isEqualTo(1);
+        try {
+            boolean unused = world.bob.process().await(() -> false, time);
+        } finally {
+            working--;
+        }
+    }
+
+    @Test
+    void shortWaitsShareOneSlotWithoutAReplay() {
+        work(ONE_SLOT, job -> {
+            for (int i = 0; i < 3; i++) {
+                occupySlot(Duration.ofMillis(30));
+                job.sleep("nap " + i, Duration.ofMillis(500));
+            }
+        });
+        List<JobHandle> jobs = scene.jobs(world.alice).submitAll(Collections.nCopies(20, JOB));
+        world.time.pass(PARKED);
+
+        assertThat(jobs).allMatch(job -> job.details().phase() == JobPhase.DONE);
+        assertThat(runs).hasSize(20);
+    }
+
+    @Test
+    void runWithoutASlotGoesOnAtAnotherWorker() {
+        JobHandler napping = job -> job.sleep("nap", MOMENT);
+        work(ONE_SLOT, job -> {
+            occupySlot(job.text().isEmpty() ? Duration.ZERO : Duration.ofMinutes(1));
+            napping.handle(job);
+        });
+        JobHandle job = scene.submit(JOB);
+        JobHandle slow = scene.submit(JOB.text("slow"));
+        world.time.pass(SECOND);
+        scene.work(world.carol, napping);
+
+        assertThat(job.await(MOMENT).worker()).isEqualTo(world.carol.endpoint());
+        slow.await(LONG);
+    }
+
+    @Test
+    void timeLimitStartsAnewAfterAWait() {
+        work(ONE_SLOT, job -> {
+            occupySlot(MOMENT);
+            job.sleep("nap", MOMENT);
+            occupySlot(MOMENT.multipliedBy(Integer.parseInt(job.text())));
+        });
+        JobRequest limited = JOB.attempts(1).timeLimit(MOMENT.plus(SECOND));
+
+        scene.submit(limited.text("1")).await(LONG);
+        assertFails("time-limit", scene.submit(limited.text("2")));
+    }
+
+    @Test
+    void rateLimitCountsTheContinuation() {
+        work(ONE_SLOT.rateLimit(1, Duration.ofMinutes(1)), job -> job.sleep("nap", SECOND));
+        JobHandle job = scene.submit(JOB);
+        world.time.pass(Duration.ofSeconds(55));
+
+        assertThat(job.details().phase()).isEqualTo(JobPhase.WAITING);
+        assertThat(job.await(LONG).attempt()).isEqualTo(1);
+    }
+
+    @Test
+    void stoppingWorkerReleasesAnIdleRunAsDue() {
+        work(ONE_SLOT, job -> job.sleep("nap", LONG));
+        JobHandle job = scene.submit(JOB);
+        world.time.pass(SECOND);
+
+        world.bob.stop();
+
+        assertThat(job.details().phase()).isEqualTo(JobPhase.WAITING);
+        scene.work(world.carol, Duration.ZERO);
+        assertThat(job.await(MOMENT).attempt()).isEqualTo(1);
+    }
+
+    @Test
+    void idleRunThatDiesIsSparedOnlyOnceInARow() {
+        work(ONE_SLOT, job -> job.sleep("nap", LONG));
+        JobHandle job = scene.submit(JOB.attempts(2));
+        for (int death = 0; death < 3; death++) {
+            world.time.pass(SECOND);
+            runs.get(death).giveUp();
+        }
+
+        assertFails(CallException.ABANDONED, job);
+        assertThat(runs).map(IncomingJob::attempt).containsExactly(1, 1, 2);
+    }
+
+    @Test
+    void crowdedWorkerParksEarlyButNotBeforeTwoSeconds() {
+        List<Duration> idleTimes = new ArrayList<>();
+        scene.jobs(world.alice).submitAll(Collections.nCopies(1_300, JOB));
+        work(ONE_SLOT.concurrency(100), job -> {
+            assertThat(runs.size() - idleTimes.size()).isLessThanOrEqualTo(1_200);
+            long start = world.time.nanos();
+            try {
+                job.sleep("nap", LONG);
+            } finally {
+                idleTimes.add(Duration.ofNanos(world.time.nanos() - start));
+            }
+        });
+        world.time.pass(PARKED);
+
+        assertThat(idleTimes).hasSize(1_300);
+        assertThat(Collections.min(idleTimes)).isBetween(Duration.ofSeconds(2), MOMENT);
+    }
+}
