@@ -89,7 +89,7 @@ async def open_question(job: unibus.Job) -> unibus.JobQuestion:
 
 class QuestionsTest(BusTest):
     @asynchronous
-    async def test_people_see_and_answer_questions_in_turn(self) -> None:
+    async def test_people_see_and_answer_questions_side_by_side(self) -> None:
         names = ["a", "b"]
 
         async def handler(job: unibus.IncomingJob) -> object:
@@ -107,13 +107,17 @@ class QuestionsTest(BusTest):
             self.assertEqual(
                 (first.job, first.name, first.choices, first.allow, first.may_answer), (job.id, "a", ("Yes", "No"), ("bob",), True)
             )
-            self.assertEqual([(each.id, each.may_answer) for each in await queue.questions()], [(first.id, False)])
+            while len(listed := await queue.questions()) < 2:  # noqa: ASYNC110
+                await asyncio.sleep(0.02)
+            self.assertEqual([(each.name, each.may_answer) for each in listed], [("a", False), ("b", False)])
             with self.fails("invalid-answer"):
                 await job.answer("maybe")
             names.reverse()
             self.assertTrue(await job.answer("yes", "gladly", first.id))
             self.assertEqual((await open_question(job)).name, "b")
             self.assertFalse(await job.answer("yes", question=first.id))
+            while "pay a" not in (await job.info()).steps:  # noqa: ASYNC110
+                await asyncio.sleep(0.02)
             self.assertEqual([await job.step_value("pay a"), await job.step_value("pay b")], [["Yes", "gladly", "bob"], None])
             await job.answer("no")
             self.assertEqual((await job.result()).json(), [None])

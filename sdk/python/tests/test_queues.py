@@ -114,7 +114,8 @@ class QueueTest(BusTest):
         async with self.theirs.work("sleep", handler, concurrency=1):
             long, short = [await self.mine.submit("sleep", str(seconds), attempts=1) for seconds in (HOUR, 0.3)]
             self.assertEqual((await short.result()).attempt, 1)
-        info = await long.info()
+            while (info := await long.info()).phase == "running":  # noqa: ASYNC110
+                await asyncio.sleep(0.05)
         self.assertEqual((info.phase, info.steps, info.progress, caught), ("delayed", ("nap",), "tired", []))
 
     @asynchronous

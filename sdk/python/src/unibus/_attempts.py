@@ -13,6 +13,7 @@ from datetime import datetime
 from typing import Any, Literal, Protocol, TypeVar, overload
 
 from . import _typed, _wire
+from ._contents import Downloads
 from ._errors import CallError, JobSleep, PermanentError
 from ._exchange import Exchange
 from ._failures import checking_arguments, is_cancelling
@@ -374,9 +375,9 @@ def until_asleep(job: _JobFields) -> Iterator[None]:
             raise
 
 
-async def open_host(gateway: Gateway, exchange: Exchange, item: Json) -> RunHost:
+async def open_host(gateway: Gateway, exchange: Exchange, downloads: Downloads, item: Json) -> RunHost:
     if "stored_steps" not in item:
-        return OneWaitHost(gateway, exchange)
+        return OneWaitHost(gateway, exchange, lambda: downloads.request("jobs.get", {"id": item["id"]}))
     host = GatewayHost(gateway, exchange)
     if item["stored_steps"]:
         await host.load_past()

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import re
+from collections.abc import Awaitable, Callable
 
 from . import _wire
 from ._errors import PermanentError, UnibusError
@@ -15,7 +17,9 @@ from ._run_past import RunEvent, RunPast
 from ._side_tasks import BranchPause, has_branches
 from ._uses import Ended, StepUse
 from ._values import Content
+from ._wire import Json
 
+_QUESTION_STEP = re.compile(r"(?s)(.*) ↻[0-9a-f]{32}")
 _BRANCH_SECONDS = 2.0
 _WORK_SECONDS = 3600.0  # that a wait gives the steps beside it, whose work a replay would repeat
 _SHORT_WORK_SECONDS = 60.0  # the same for a spawn or another thread, for which those steps may be waiting
@@ -24,10 +28,12 @@ _SHORT_WORK_SECONDS = 60.0  # the same for a spawn or another thread, for which 
 class OneWaitHost:
     """Keeps no events. Each request of a wait can end the run, so it holds them back until the run is idle."""
 
-    def __init__(self, gateway: Gateway, job: Exchange) -> None:
+    def __init__(self, gateway: Gateway, job: Exchange, job_info: Callable[[], Awaitable[Json]]) -> None:
         self.past = RunPast()
         self._gateway = gateway
         self._job = job
+        self._job_info = job_info
+        self._asked: set[str] | None = None
         self._pause = BranchPause(_BRANCH_SECONDS)
         self._ready: set[str] = set()
         self._also_absent: str | None = None
@@ -64,16 +70,24 @@ class OneWaitHost:
             return WatchAnswer()
         _refuse_overlap([use for use in waits if use.is_wait])
         spawns = [use.stored for use in waits if use.kind == "spawn"]
+        first = waits[0] if spawns else await self._first(waits)
         if state == "busy":
-            await asyncio.sleep(_SHORT_WORK_SECONDS if spawns or waits[0].is_loose else _WORK_SECONDS)
-        elif not spawns and has_branches(waits) and await self._may_be_new(waits[0]):
+            await asyncio.sleep(_SHORT_WORK_SECONDS if spawns or first.is_loose else _WORK_SECONDS)
+        elif not spawns and has_branches(waits) and await self._may_be_new(first):
             await self._pause.wait(waits)
-        ready = spawns or [waits[0].stored]
+        ready = spawns or [first.stored]
         self._ready = set(ready)
         return WatchAnswer(ready)
 
     async def park(self, waits: list[StepUse]) -> None:
         pass
+
+    async def _first(self, waits: list[StepUse]) -> StepUse:
+        """Prefers the questions of earlier runs, which may have their answers: a replay can reach them in another order."""
+        if self._asked is None and len(waits) > 1 and waits[0].kind == "question":
+            with contextlib.suppress(UnibusError):  # only the order depends on it
+                self._asked = {match[1] for step in (await self._job_info()).get("steps", []) if (match := _QUESTION_STEP.fullmatch(step))}
+        return next((use for use in waits if use.stored in (self._asked or ())), waits[0])
 
     async def _may_be_new(self, wait: StepUse) -> bool:
         with contextlib.suppress(UnibusError):  # the wait itself gets that error

@@ -389,7 +389,7 @@ class Room:
         async def handle(gateway: Gateway, exchange: Exchange, item: Json) -> Json:
             downloads = self._downloads_of(gateway)
             flows = GatewayFlows(gateway, exchange.id, downloads, self._submitting, "stored_steps" in item)
-            host = await open_host(gateway, exchange, item)
+            host = await open_host(gateway, exchange, downloads, item)
             job = await downloads.load(item, lambda wire: incoming_job(gateway, exchange, host, flows, wire))
             async with turn:  # the last handler may have held the loop for so long that this job was handed back
                 for _ in range(_TURNS_TO_READ):

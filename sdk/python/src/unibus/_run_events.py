@@ -12,10 +12,10 @@ _TIMER_SECONDS = 0.05  # a use that begins this long after a lone step may follo
 
 
 class RunEvents:
-    def __init__(self, host: RunHost) -> None:
+    def __init__(self, host: RunHost, start: float) -> None:
         self.has_decided = False
         """The run must save before it starts a new step or spawn."""
-        self.start = self.last_time = time.monotonic()
+        self._start = self.last_time = start
         self.last_kind: EventKind | None = None
         self._last_use: StepUse | None = None
         self._host = host
@@ -92,4 +92,4 @@ class RunEvents:
         self.last_kind, self._last_use, self.last_time = kind, use, time.monotonic()
 
     def _age(self) -> int:
-        return int((time.monotonic() - self.start) * 1000)
+        return int((time.monotonic() - self._start) * 1000)

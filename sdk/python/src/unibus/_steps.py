@@ -57,9 +57,8 @@ class StepRun:
         self.is_blocking = False
         self.asks_in_turn = True
         self._advises = advises
-        self._events = RunEvents(host)
-        self._order = RunOrder(self, host, self._events)
-        self._retries = KeptRetries(self._events)
+        self._start = time.monotonic()
+        self._has_uses = False  # most handlers have none, and need no order
         self._repeatable: dict[str, StepUse] = {}  # the steps that threw and that a replay would run again, by their stored names
         self._handler: asyncio.Task[object] | None = None
         self._stopper: asyncio.TimerHandle | None = None
@@ -68,12 +67,24 @@ class StepRun:
 
     @property
     def asleep(self) -> bool:
-        return self._order.asleep
+        return self._has_uses and self._order.asleep
+
+    @functools.cached_property
+    def _events(self) -> RunEvents:
+        return RunEvents(self.host, self._start)
+
+    @functools.cached_property
+    def _order(self) -> RunOrder:
+        return RunOrder(self, self.host, self._events)
+
+    @functools.cached_property
+    def _retries(self) -> KeptRetries:
+        return KeptRetries(self._events)
 
     def enter(self) -> None:
         """Marks the current task as the handler's."""
         self._handler = asyncio.current_task()
-        self._events.start = time.monotonic()
+        self._start = time.monotonic()
         self.failures.has_handler = True
         current_run.set(self)
 
@@ -170,9 +181,10 @@ class StepRun:
         if self._stopper:
             self._stopper.cancel()
         try:
-            await self._order.finish(0 if cancelled else FINISH_SECONDS)
+            if self._has_uses:
+                await self._order.finish(0 if cancelled else FINISH_SECONDS)
         finally:
-            self._is_over = True
+            self._is_over, self._handler = True, None
 
     async def prepare_retry(self, error: Exception) -> None:
         """Stores what the next attempt needs after the handler has ended with an error."""
@@ -223,6 +235,7 @@ class StepRun:
             step.has_uses_inside = True
         if self.names.is_repeated(use.name):
             _log_once(self.service, use.name)
+        self._has_uses = True
         self._order.begin(use)
 
     def _close(self, use: StepUse, outcome: Ended[object] | BaseException) -> None:
