@@ -393,15 +393,18 @@ class QueueTest(BusTest):
     @asynchronous
     async def test_idle_run_loses_no_attempt_when_it_is_killed(self) -> None:
         async def handler(job: IncomingJob) -> object:
+            taken.append(job.id)
             answer, _ = await asyncio.gather(job.ask("ok", "Refund?"), job.wait_for_signal("go"))
             return [answer.text, job.attempt]
 
+        taken: list[str] = []
         job = await self.queue.submit("killed")
         async with program("-c", ASKING_WORKER, self.queue.id) as worker:
             await self.asked(job, "ok")
             await self.asked(await self.queue.submit("killed"), "ok")  # has the only slot, so the first run is idle
             worker.kill()
             async with self.queue.work("killed", handler):
+                await eventually(lambda: job.id in taken)  # an earlier signal could wake the dying run
                 await job.signal("go")
                 await job.answer("yes")
                 self.assertEqual(((await job.result()).json(), (await job.info()).errors), (["yes", 1], ()))
