@@ -172,6 +172,21 @@ class GuidesTest(BusTest):
         job = FakeJob("tea")
         result = await job.run(await Guide("job-steps.md", ask_model=str).handler("article"))
         self.assertEqual((result.text, job.sleeps), ("Improve: Write about tea", {"cool-off": 3600}))
+        quote = await Guide("job-steps.md", ask_supplier=lambda: "12 EUR").handler("quote")
+        self.assertEqual((await FakeJob("").run(quote)).text, "12 EUR")
+
+    @asynchronous
+    async def test_reminder_and_first_of_two(self) -> None:
+        remind = AsyncMock(return_value=None)
+        guide, job = Guide("job-flows.md", send_reminder=remind), FakeJob("the report")
+        review = await guide.handler("review")
+        with self.assertRaises(AssertionError):
+            await job.run(review)
+        job.answer("review", "yes")
+        self.assertEqual(((await job.run(review)).text, remind.call_count), ("yes", 1))
+        job = FakeJob("")
+        job.answer("support", "agreed")
+        self.assertEqual((await job.run(await guide.handler("discount"))).text, "agreed")
 
 
 class FlowGuidesTest(BusTest):

@@ -11,7 +11,7 @@ type Request = <T>(method: string, params: Fields) => Promise<T>;
 
 /** Looks at a wait or a spawn, whose value is one field of the answer. A gateway without pending waits ignores the flag. */
 async function look<T>(request: Request, method: string, params: Fields, field = ''): Promise<Look<T>> {
-  const answer = await request<Fields & { endedMs?: number }>(method, { ...params, pending: true });
+  const answer = await request<Fields & { asleep?: boolean; endedMs?: number }>(method, { ...params, pending: true });
   if (answer.pending) return 'pending';
   return answer.asleep ? 'asleep' : { value: answer[field] as T, endedMs: answer.endedMs };
 }

@@ -233,3 +233,16 @@ test('branches: only a foreign unhandled rejection ends the process', async () =
   const running = promisify(execFile)(process.execPath, ['--input-type=module', '-e', program], { cwd: packageRoot });
   await assert.rejects(running, { code: 1, stdout: 'alive\n', stderr: /Error: foreign/ });
 });
+
+test('branches: a failed attempt frees the lock of a step that waits, and stores nothing for it', async () => {
+  const fake = new FakeJob('');
+  const running = fake.run(async ({ step, sleep }) => {
+    let lock: Promise<unknown> = Promise.resolve();
+    const locked = (work: () => unknown) => () => (lock = lock.then(work).catch(String));
+    const [nap, next] = [locked(() => sleep('nap', DAY)), locked(() => 'next')];
+    await Promise.all([step('a', nap, KEEP), step('b', next), step('c', () => pause(20).then(() => assert.fail('down')))]);
+  });
+
+  await assert.rejects(running, /down/);
+  assert.deepEqual(Object.keys(fake.steps), ['b']);
+});

@@ -63,6 +63,14 @@ test('the guides to flows, output and values', async () => {
   const room = await alice.createRoom('guide.flows', { flows: true });
 
   assert.equal(await run('job-flows.md', 'job.spawn', { room }), 'HIGH TIDE');
+  const effects: string[] = [];
+  await run('job-flows.md', "'stop'", { room, reserveGoods: () => effects.push('reserve'), releaseGoods: () => effects.push('release') });
+  await run('job-flows.md', 'job.withdraw', { room });
+  const [order, discount] = [await room.submit('order', 'tea'), await room.submit('discount', '')];
+  await order.signal('stop', '');
+  await until(async () => (await room.questions()).length === 1);
+  await discount.answer('yes');
+  assert.deepEqual([(await order.result()).text, (await discount.result()).text, ...effects], ['stopped', 'yes', 'reserve', 'release']);
   assert.equal(await run('job-output.md', 'job.emit', { room }), 'high tide ');
   assert.equal(await run('values.md', 'values.put', { room }), 'large');
 });

@@ -339,6 +339,7 @@ async def run_handler(handler: Callable[..., object], job: IncomingJob, scope: S
         raise verdict from error
     if run.failures.fatal and not run.asleep:
         raise run.failures.fatal
+    run.warn_of_unused_step()
     return result
 
 

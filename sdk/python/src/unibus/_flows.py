@@ -86,7 +86,7 @@ class GatewayFlows:
                 for (child_name, child), own in zip(children.items(), options, strict=True)
             ]
             for batch in batches(encoded):
-                ended = await self._look("children.spawn", {"children": batch}, name=name)
+                ended = await self._look("children.spawn", {"name": name, "children": batch})
                 if ended is None:
                     return None
                 spawned += map(_wire.child, ended.value["children"])
@@ -114,8 +114,8 @@ class GatewayFlows:
         return Ended(_wire.signal(ended.value["signal"]) if "signal" in ended.value else None, ended.time_ms) if ended else None
 
     async def ask(self, name: str, question: AskedQuestion, in_turn: bool) -> Ended[JobAnswer | None] | None:
-        params = {"name": name, "text": question.text, "choices": question.choices, "allow": question.allow or None}
-        ended = await self._look("questions.ask", {**params, "timeout_ms": _wire.millis(question.timeout)}, in_turn=in_turn)
+        params = {"name": name, "text": question.text, "choices": question.choices, "allow": question.allow or None, "in_turn": in_turn}
+        ended = await self._look("questions.ask", {**params, "timeout_ms": _wire.millis(question.timeout)})
         return Ended(_wire.answer(ended.value["answer"]) if "answer" in ended.value else None, ended.time_ms) if ended else None
 
     async def _load(self, outcome: Json, turns: asyncio.Semaphore) -> JobResult | CallError:
@@ -125,9 +125,9 @@ class GatewayFlows:
         async with turns:
             return await self.downloads.load(outcome["result"], _wire.job_result)
 
-    async def _look(self, method: str, params: Json, **if_pending: object) -> Ended[Json] | None:
+    async def _look(self, method: str, params: Json) -> Ended[Json] | None:
         if self.has_pending_waits:
-            params = {**params, **if_pending, "pending": True}
+            params = {**params, "pending": True}
         answer = await attempt_request(self.gateway, self.stream, method, params)
         if answer.get("pending"):
             return None

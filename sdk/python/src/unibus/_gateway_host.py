@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import dataclasses
 from collections.abc import Callable
 
 from . import _wire
@@ -16,7 +15,7 @@ from ._values import Content
 from ._wire import Json
 
 _EVENTS_IN_A_LINE = 200
-_FIELDS = [field.name for field in dataclasses.fields(RunEvent)]
+_FIELDS = ("kind", "use", "age_ms", "outer", "loose", "counts", "error")
 
 
 class GatewayHost:

@@ -80,6 +80,13 @@ class RunPast:
     def awaits_events(self) -> bool:
         return bool(self._awaited)
 
+    def unused_step(self) -> str | None:
+        """Returns a stored step that this run has not used, unless a failure explains another path."""
+        if any(event.kind in ("fail", "skip") for event in self._events):
+            return None
+        names = (event.use.partition(" ")[2] for place in self._awaited if (event := self._events[place]).kind == "begin")
+        return next((name for name in names if name in self.steps), None)
+
     def missed_by(self, id: str) -> Iterator[RunEvent]:
         """Yields the events in the span of an open use that have not happened again."""
         if id in self._begins:

@@ -46,6 +46,12 @@ def _log_once(service: str, name: str) -> None:
     _log.warning("the handler of %r uses the name %r again: each use is a new step, so keep their order in all attempts", service, name)
 
 
+@functools.lru_cache(1000)
+def _log_unused(service: str, name: str) -> None:
+    cause = "unless the code has changed, a timer or an unstored value has chosen another path"
+    _log.warning("a replay of %r has ended without its stored step %r: %s", service, name, cause)
+
+
 class StepRun:
     """The uses of one run. It lives on the event loop."""
 
@@ -268,6 +274,10 @@ class StepRun:
         if (beginning := past.beginning(id)) and beginning.loose and past.closed_as(id, "cancel"):
             while name not in self.names.holders and time.monotonic() < end:  # noqa: ASYNC110 - too rare for an event at each use
                 await asyncio.sleep(0.005)
+
+    def warn_of_unused_step(self) -> None:
+        if self._advises and not self.asleep and (name := self.host.past.unused_step()):
+            _log_unused(self.service, name)
 
     def _stop_handler(self, handler: asyncio.Task[object]) -> None:
         message = "a job of %r waits, but its handler has not ended, so it is cancelled: beside a wait, put slow work into steps"

@@ -1,4 +1,6 @@
 // The numbers of the rules are those of docs/internals/job-runs.md.
+import { CallError } from '../errors.js';
+import { excuse } from './rejections.js';
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 import { type Deferred, deferred } from '../waiting.js';
 import type { RunEvent, RunHost } from './host.js';
@@ -249,6 +251,12 @@ export class RunOrder {
   /** Runs the steps that are left, with the spawns inside them. Waits stay as they are. */
   #windDown(): void {
     this.#watch.end();
+    for (const wait of this.#open.filter((use) => use.isWait && use.enclosing.length > 0)) {
+      const error = excuse(new CallError('ended', 'The handler of the job has returned')); // its steps may hold locks
+      for (const step of wait.enclosing) step.refusal = error;
+      wait.result.reject(error);
+      this.drop(wait);
+    }
     const left = this.#open.filter((use) => use.kind === 'step' || (use.kind === 'spawn' && use.enclosing.length > 0));
     for (const use of left) this.#handOver(use);
     if (!this.#startNew(left.filter(({ id, state }) => state === 'new' && !this.#past.isCancelled(id)))) return;

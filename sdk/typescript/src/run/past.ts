@@ -146,6 +146,13 @@ export class RunPast {
     return awaited.map(({ event }) => event).filter(({ use }) => !inside.has(use));
   }
 
+  /** Returns a stored step that this run has not used, unless a failure explains another path. */
+  unusedStep(): string | undefined {
+    if (this.#entries.some(({ event }) => event.kind === 'fail' || event.kind === 'skip')) return undefined;
+    const unused = this.#entries.filter(({ isAwaited, event }) => isAwaited && event.kind === 'begin');
+    return unused.map(({ event }) => nameIn(event.use)).find((name) => this.#steps.has(name));
+  }
+
   #allInside(id: string): Set<string> {
     const all = new Set(this.#inside.get(id));
     for (const each of all) for (const inner of this.#inside.get(each) ?? []) all.add(inner);

@@ -139,6 +139,7 @@ export class StepRun {
       else this.#order.drop(wait);
     }
     step.isOver = true;
+    if (step.refusal) throw step.refusal;
     if (isFinal && this.#isLate) this.#warnings.lateResult(`the value of '${step.stored}'`);
   }
 
@@ -238,6 +239,8 @@ export class StepRun {
     try {
       const result = await handler();
       if (this.#isLate) this.#warnings.lateResult('its result');
+      const unused = !this.abort.signal.aborted && this.#past.unusedStep();
+      if (unused) this.#warnings.unusedStep(unused);
       return result;
     } finally {
       this.#isEnded = true;
@@ -260,6 +263,7 @@ export class StepRun {
   #checkRunning(outer: readonly Use[]): void {
     if (this.abort.signal.aborted) throw this.#excused(this.abort.signal.reason);
     if (this.failures.fatal) throw this.failures.fatal;
+    for (const { refusal } of outer) if (refusal) throw refusal;
     const expired = outer.find(({ timeout }) => timeout?.aborted);
     if (expired) throw this.#excused(expired.timeout?.reason);
     if (this.#isEnded && outer.every(({ isOver }) => isOver)) throw excuse(new CallError('ended', 'The handler of the job has returned'));

@@ -26,6 +26,8 @@ export class Use {
   /** Is true once the work of a step has ended, though branches of it may go on. */
   isOver = false;
   keepsFailure = false;
+  /** Is set once a wait inside a step was dropped, so that the step neither stores nor begins anything. */
+  refusal: unknown;
   /** Is set for a step with a time-out, and aborts at that time. */
   timeout: AbortSignal | undefined;
   /** Does the work of a step, or looks at a wait or a spawn. */

@@ -50,6 +50,14 @@ export class RunWarnings {
     this.tell(`has not repeated '${ids[0]?.replace(/^\d+ /, '')}'${others} as in an earlier run, so a race may get another winner`);
   }
 
+  unusedStep(name: string): void {
+    if (!this.#advises) return;
+    this.#tellOnce(
+      `\n${this.#service}`,
+      `has ended a replay without its stored step '${name}': unless the code has changed, a timer or an unstored value has chosen another path`,
+    );
+  }
+
   lateUse(name: string): void {
     this.#log(`A job of '${this.#service}' already waits, so '${name}' cannot begin: if the wait depends on it, await it before the wait`);
   }

@@ -7,6 +7,7 @@ import static io.unibus.client.QueueScene.PARKED;
 import static io.unibus.client.QueueScene.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobAnswer;
@@ -20,6 +21,7 @@ import io.unibus.client.job.StepOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -155,7 +157,10 @@ final class BranchPromisesTest {
     @Test
     void withdrawnQuestionFailsItsAskInEachRun() {
         JobHandle job = start(run -> {
-            FutureTask<String> answer = fork(asking(run, question("refund")));
+            FutureTask<String> answer = fork(() -> {
+                pause(Duration.ofSeconds(effects.size())); // the replay is slower
+                return asking(run, question("refund")).call();
+            });
             run.waitForSignal("stop");
             run.withdraw("refund");
             try {
@@ -298,5 +303,67 @@ final class BranchPromisesTest {
 
         job.await(MINUTE);
         assertThat(effects).containsExactly("old", "go");
+    }
+
+    @Test
+    void failedAttemptThatInterruptsItsThreadsWithdrawsNoQuestion() {
+        JobHandle job = start(run -> {
+            List<FutureTask<String>> asks = List.of(fork(asking(run, question("a"))), fork(asking(run, question("b"))));
+            pause(MOMENT);
+            for (FutureTask<String> ask : asks) {
+                ask.cancel(true);
+                pause(Duration.ofSeconds(1));
+            }
+            throw JobFailureException.retryAfter(LONG, "down", "the bank is down");
+        });
+        world.time.pass(MINUTE);
+
+        assertThat(job.questions()).hasSize(2);
+    }
+
+    @Test
+    void refusedValueIsKeptWhenAnotherBranchParksTheJob() {
+        JobHandle job = start(run -> {
+            FutureTask<String> nap = fork(sleeping(run, "nap", MINUTE));
+            try {
+                run.step("render", () -> effect("render", MOMENT).call().repeat(200_000));
+            } catch (CallException e) {
+                run.reply(e.code() + " " + get(nap, LONG));
+            }
+        });
+
+        assertThat(job.await(LONG).text()).isEqualTo("too-large nap");
+        assertThat(effects).hasSize(1);
+    }
+
+    @Test
+    void waitThatAStepHandsToAnotherThreadOutlastsTheTimeLimit() {
+        scene.work(
+                world.bob,
+                run -> run.reply(run.step("outer", () -> get(fork(sleeping(run, "nap", LONG)), LONG.plus(MINUTE)))));
+
+        JobHandle job = scene.submit(JOB.attempts(1).timeLimit(MINUTE.multipliedBy(5)));
+
+        assertThat(job.await(LONG.plus(MINUTE)).text()).isEqualTo("nap");
+    }
+
+    @Test
+    void stepAfterAPauseRunsAlthoughEachOtherJobKeepsTheSlotForLong() {
+        world.alice.in(scene.room).upgrade();
+        scene.submit(JOB.text("order"));
+        scene.jobs(world.alice).submitAll(Collections.nCopies(5, JOB));
+        scene.jobs(world.bob).work(ServiceOffer.named("work").concurrency(1), run -> {
+            if (run.text().isEmpty()) {
+                effect("other", MINUTE).call();
+            } else {
+                FutureTask<JobSignal> approval = fork(() -> run.waitForSignal("approve"));
+                pause(MOMENT);
+                act(run, "mail");
+                get(approval, LONG);
+            }
+        });
+        world.time.pass(LONG);
+
+        assertThat(effects).startsWith("other", "mail");
     }
 }

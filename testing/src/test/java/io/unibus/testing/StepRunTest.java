@@ -16,6 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -174,6 +175,18 @@ final class StepRunTest {
 
         assertThat(runs).hasValue(2);
         assertThat(fake.sleeps()).containsOnlyKeys("nap");
+    }
+
+    @Test
+    @Timeout(30)
+    void runThatAStepEndsDoesNotWaitForThatStep() throws Exception {
+        StepRun steps = new StepRun(fake);
+
+        assertThat(steps.step("pay", () -> {
+                    steps.finish();
+                    return "paid";
+                }))
+                .isEqualTo("paid");
     }
 
     private static String sleep(IncomingJob job, int days) {

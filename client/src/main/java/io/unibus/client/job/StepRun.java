@@ -1,8 +1,6 @@
 package io.unibus.client.job;
 
 import io.unibus.client.call.CallPart;
-import io.unibus.client.internal.run.DeferringHost;
-import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.internal.run.RunSteps;
 import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
@@ -23,9 +21,7 @@ public final class StepRun {
      * keeps its slot while it waits, and parks after a quarter of a second.
      */
     public StepRun(IncomingJob job) {
-        RunHost host = job instanceof RunHost.Provider provider ? provider.host() : new DeferringHost(job);
-        host.keepSlot();
-        this.steps = new RunSteps(job, host);
+        this.steps = RunSteps.forProcess(job);
     }
 
     /** Runs a handler, and then calls {@link #finish}. A changed child or question is thrown even if the handler has caught it. */

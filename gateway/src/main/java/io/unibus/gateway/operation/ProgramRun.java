@@ -6,9 +6,12 @@ import io.unibus.gateway.service.ServiceSlot;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /** The watch of one run in a program. To go on, the run needs a slot of the client's service, and one of its own program. Thread-safe. */
 final class ProgramRun {
+    private static final long SEAT_SECONDS = 1;
+
     private final RunHost host;
     private final ServiceSlot slot;
     private final Executor threads;
@@ -36,17 +39,29 @@ final class ProgramRun {
         if (state == RunHost.State.IDLE) {
             slot.onWithdrawal(host::drain);
         }
-        var unused = host.watch(waits, state).thenAcceptAsync(wake -> pass(wake, state, next), threads);
+        var unused = host.watch(waits, state)
+                .thenAcceptAsync(
+                        wake -> {
+                            pass(wake, next);
+                            if (!next.isDone()) {
+                                CompletableFuture.delayedExecutor(SEAT_SECONDS, TimeUnit.SECONDS, threads)
+                                        .execute(() -> giveWay(next));
+                            }
+                        },
+                        threads);
         return next;
     }
 
-    private synchronized void pass(RunHost.Wake wake, RunHost.State state, CompletableFuture<RunHost.Wake> to) {
-        if (to.isDone()) {
-            return;
-        }
-        if (wake.asksToPark() || slot.reclaim(() -> threads.execute(() -> pass(wake, state, to)))) {
+    private synchronized void pass(RunHost.Wake wake, CompletableFuture<RunHost.Wake> to) {
+        if (!to.isDone() && (wake.asksToPark() || slot.reclaim(() -> threads.execute(() -> pass(wake, to))))) {
             to.complete(wake);
-        } else if (state == RunHost.State.IDLE) { // the free slot is another program's
+        }
+    }
+
+    /** Lets the job go on at the program that has the free slot. */
+    private synchronized void giveWay(CompletableFuture<RunHost.Wake> to) {
+        if (!to.isDone()) {
+            host.drain();
             to.complete(RunHost.Wake.PARK);
         }
     }

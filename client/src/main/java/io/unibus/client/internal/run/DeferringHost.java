@@ -18,11 +18,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** The host for a job that has only the {@code store} methods. Each of its waits may end the run, so it is sent when the run is idle. Thread-safe. */
-public final class DeferringHost implements RunHost {
+final class DeferringHost implements RunHost {
     private final IncomingJob job;
     private final Set<String> due = ConcurrentHashMap.newKeySet();
 
-    public DeferringHost(IncomingJob job) {
+    DeferringHost(IncomingJob job) {
         this.job = job;
     }
 

@@ -44,7 +44,10 @@ final class OpenUses {
         if (earlier != null) {
             counts.putAll(earlier.inner);
         }
-        StepUse use = new StepUse(name, StepNames.stored(service, name, countOf(name) + 1), kind, ++begun, outer);
+        if (countOf(name) > 0) {
+            StepLog.repeatedName(service, name);
+        }
+        StepUse use = new StepUse(name, StepNames.stored(name, countOf(name) + 1), kind, ++begun, outer);
         open.put(name, use);
         return use;
     }
@@ -90,7 +93,8 @@ final class OpenUses {
 
     /** Returns whether a look is under way, or a step runs without a wait or a spawn inside it. */
     boolean hasWork() {
-        return in(State.STARTED).anyMatch(use -> inside(use).stream().allMatch(inner -> inner.kind == Kind.STEP));
+        return in(State.STARTED)
+                .anyMatch(use -> !use.endsRun && inside(use).stream().allMatch(inner -> inner.kind == Kind.STEP));
     }
 
     /** Returns the note for a replay, which skips the inner uses of a step, and needs their counts to name later ones. */

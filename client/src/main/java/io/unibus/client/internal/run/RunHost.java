@@ -69,7 +69,7 @@ public interface RunHost {
     /** Lets the run keep its slot and park soon, since it takes too much memory to be idle. */
     default void keepSlot() {}
 
-    /** Lets the run park whenever it is idle, since its program stops. */
+    /** Lets the run park whenever it is idle, with its job due at once. */
     default void drain() {}
 
     default RunThreads threads() {

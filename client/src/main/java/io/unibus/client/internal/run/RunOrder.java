@@ -30,6 +30,9 @@ final class RunOrder {
     private static final Duration FINISH_TIME = Duration.ofSeconds(60);
     private static final long PATIENCE_MILLIS = 5_000;
 
+    /** The patience among threads, to which a pool may deal the steps out differently in each run. */
+    private static final long THREAD_PATIENCE_MILLIS = 1_000;
+
     /** The time that a branch of a race gets to begin its next use, or to win. */
     private static final long BRANCH_MILLIS = 250;
 
@@ -37,6 +40,7 @@ final class RunOrder {
 
     private final IncomingJob job;
     private final RunHost host;
+    private final StepFailures failures;
     private final RunThreads threads;
     private final Thread handler = Thread.currentThread();
     private final CompletableFuture<Boolean> parked = new CompletableFuture<>();
@@ -92,7 +96,8 @@ final class RunOrder {
     @GuardedBy("this")
     private boolean isEnded;
 
-    RunOrder(IncomingJob job, RunHost host) {
+    RunOrder(IncomingJob job, RunHost host, StepFailures failures) {
+        this.failures = failures;
         this.job = job;
         this.host = host;
         this.threads = host.threads();
@@ -119,7 +124,7 @@ final class RunOrder {
             if (!isParking) {
                 requireRunning(outer);
                 StepUse use = open.add(job.service(), name, kind, outer);
-                use.id = past.nextId(use.stored);
+                use.id = past.takeId(use.stored);
                 usesThreads |= !use.thread.equals(handler) && !branches.contains(use.thread);
                 mixesWaits |= kind.isWait() && open.all().anyMatch(other -> other.kind.isWait() && other.kind != kind);
                 events.begin(use, handler);
@@ -165,6 +170,10 @@ final class RunOrder {
     }
 
     synchronized void pending(StepUse use) {
+        if (use.isWithdrawn) { // during the look that has stored it
+            withdrawn.add(use.stored);
+            changed();
+        }
         pause(use, State.PENDING);
     }
 
@@ -189,33 +198,32 @@ final class RunOrder {
 
     /** Closes a use, and those inside it, with an error for its thread. Returns false if it is closed already. */
     synchronized boolean cancel(StepUse use, RuntimeException error) {
-        boolean wasOpen = drop(use, error);
+        boolean wasOpen = drop(use, error, error instanceof JobFailureException);
         changed();
         return wasOpen;
     }
 
-    /** Cancels the uses inside a step, and refuses further ones. */
-    synchronized void seal(StepUse step) {
-        dropInner(step);
+    /** Cancels the uses inside a step, and refuses further ones. After its success, that is never a part of a failure. */
+    synchronized void seal(StepUse step, boolean hasSucceeded) {
+        dropInner(step, hasSucceeded);
         changed();
     }
 
     @GuardedBy("this")
-    private void dropInner(StepUse step) {
+    private void dropInner(StepUse step, boolean isExplicit) {
         step.isSealed = true;
         for (StepUse inner : open.inside(step)) {
-            boolean unused = drop(inner, lost());
+            boolean unused = drop(inner, lost(), isExplicit);
         }
     }
 
     @GuardedBy("this")
-    private boolean drop(StepUse use, RuntimeException error) {
+    private boolean drop(StepUse use, RuntimeException error, boolean isExplicit) {
         if (use.state == State.CLOSED) {
             return false;
         }
-        dropInner(use);
-        boolean isWithdrawal = error instanceof JobFailureException;
-        boolean isChosen = !job.isCancelled() && !isEnded && (isWithdrawal || !events.follows(RunEvent.Kind.FAIL));
+        dropInner(use, isExplicit);
+        boolean isChosen = !job.isCancelled() && !isEnded && (isExplicit || !events.follows(RunEvent.Kind.FAIL));
         if (isChosen) {
             if (use.thread.equals(handler) && past.isClosedBy(use.id, RunEvent.Kind.END)) {
                 fatal = Optional.of(
@@ -227,7 +235,8 @@ final class RunOrder {
             }
             open.skipInner(use, past.closingOf(use.id).map(RunEvent::counts).orElse(""));
             events.cancel(use);
-            if (use.kind == Kind.QUESTION && !isWithdrawal) {
+            if (use.kind == Kind.QUESTION) {
+                use.isWithdrawn = true;
                 withdrawn.add(use.stored);
             }
         }
@@ -267,11 +276,14 @@ final class RunOrder {
     /** Applies the first rule that fits, and returns whether another may follow at once. */
     @GuardedBy("this")
     private boolean applyRule() {
-        if (!withdrawn.isEmpty() && open.all().findAny().isPresent()) {
+        // Right after an interrupt, the handler may be about to fail, which withdraws nothing.
+        if (!withdrawn.isEmpty()
+                && (!events.follows(RunEvent.Kind.CANCEL) || open.all().anyMatch(step -> step.isSealed))) {
             save();
             return false;
         }
-        open.in(State.NEW).filter(past::repeats).forEach(use -> use.release(State.STARTED));
+        RunPast known = past;
+        open.in(State.NEW).filter(known::repeats).forEach(use -> use.release(State.STARTED));
         if (hasRunningBranch() && !isQuietFor(BRANCH_MILLIS)) {
             return false;
         }
@@ -279,9 +291,8 @@ final class RunOrder {
         if (head.isPresent()) {
             return serveHead(head.get());
         }
-        RunPast ledger = past;
         Optional<StepUse> stored =
-                open.all().filter(ledger::isStored).min(Comparator.comparingInt(use -> ledger.indexOf(use.stored)));
+                open.all().filter(known::isStored).min(Comparator.comparingInt(use -> known.indexOf(use.stored)));
         if (stored.isPresent()) {
             return stored.get().state == State.DONE && handOver(stored.get());
         }
@@ -302,10 +313,14 @@ final class RunOrder {
     private boolean serveHead(StepUse head) {
         List<RunEvent> missed = past.missedBy(head);
         if (!missed.isEmpty()) {
-            if (!isQuietFor(missed.get(0).age() + PATIENCE_MILLIS)) {
+            RunEvent first = missed.get(0);
+            if (!isQuietFor(
+                    usesThreads && !past.mayFollowTimer(first)
+                            ? THREAD_PATIENCE_MILLIS
+                            : first.age() + PATIENCE_MILLIS)) {
                 return false;
             }
-            StepLog.changed(job.id(), RunEvent.nameIn(missed.get(0).use()));
+            StepLog.changed(job.id(), RunEvent.nameIn(first.use()));
             missed.stream().map(RunEvent::use).distinct().forEach(this::skip);
             return true;
         }
@@ -385,6 +400,7 @@ final class RunOrder {
     }
 
     private void wake(Watch answered, RunHost.Wake wake) {
+        List<String> questions;
         synchronized (this) {
             if (!watch.equals(Optional.of(answered))) {
                 return;
@@ -398,9 +414,14 @@ final class RunOrder {
                 return;
             }
             int unused = events.send();
+            questions = List.copyOf(withdrawn);
             fallAsleep();
         }
         try {
+            failures.store();
+            if (!questions.isEmpty()) {
+                save(questions);
+            }
             host.park(answered.waits());
         } finally {
             parked.complete(true);
@@ -445,6 +466,9 @@ final class RunOrder {
     }
 
     void save(List<String> questions) {
+        synchronized (this) {
+            withdrawn.removeAll(questions);
+        }
         int receipt = send();
         host.save(questions);
         stored(receipt);
@@ -526,6 +550,28 @@ final class RunOrder {
         return keep.map(event -> StepFailures.retryOf(event.error()));
     }
 
+    /** Returns the open question of a name. If an earlier run has withdrawn it, its thread gets the time to begin it. */
+    Optional<StepUse> questionNamed(String name) {
+        load();
+        for (long waited = 0;
+                waited < PATIENCE_MILLIS && isExpected(name);
+                waited += threads.turn().toMillis()) {
+            boolean unused = threads.await(new CompletableFuture<>(), threads.turn());
+        }
+        return query(uses -> uses.named(name)).filter(use -> use.kind == Kind.QUESTION);
+    }
+
+    private synchronized boolean isExpected(String name) {
+        String id = past.nextId(StepNames.stored(name, open.countOf(name) + 1));
+        return open.named(name).isEmpty() && past.isClosedBy(id, RunEvent.Kind.CANCEL) && past.isNext(id);
+    }
+
+    synchronized void warnOfUnusedStep() {
+        if (!events.isEmpty() && !job.isCancelled()) {
+            past.unusedStep().ifPresent(name -> StepLog.unused(job.service(), name));
+        }
+    }
+
     synchronized <T> T query(Function<OpenUses, T> query) {
         return query.apply(open);
     }
@@ -556,9 +602,11 @@ final class RunOrder {
         }
     }
 
-    void finish() {
+    /** @param around the steps within which the caller runs, for which it must not wait */
+    void finish(List<StepUse> around) {
         boolean hasParked;
         synchronized (this) {
+            around.forEach(step -> step.endsRun = true);
             isEnded = true;
             hasParked = isParking;
             events.stop();

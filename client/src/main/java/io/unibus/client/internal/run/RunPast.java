@@ -18,6 +18,9 @@ final class RunPast {
     /** The place of a closing that is not noted, and the index of a step that is not stored. */
     static final int NONE = Integer.MAX_VALUE;
 
+    /** The quiet after which a beginning may be the effect of a timer. */
+    static final long TIMER_MILLIS = 50;
+
     /** The events of one id. */
     private static final class Span {
         final RunEvent beginning;
@@ -26,6 +29,9 @@ final class RunPast {
         int to = NONE;
         Optional<RunEvent> closing = Optional.empty();
         Optional<RunEvent> keep = Optional.empty();
+
+        /** The milliseconds between the event before it and its beginning. */
+        long quiet;
 
         Span(RunEvent beginning, int from) {
             this.beginning = beginning;
@@ -54,6 +60,9 @@ final class RunPast {
             add(events.get(place), place);
         }
         for (Span span : spans.values()) {
+            span.quiet = span.from == 0
+                    ? 0
+                    : span.beginning.age() - events.get(span.from - 1).age();
             String outer = span.beginning.outer();
             while (!outer.isEmpty() && span.outer.add(outer)) {
                 outer = spanOf(outer).map(next -> next.beginning.outer()).orElse("");
@@ -125,9 +134,15 @@ final class RunPast {
         return value != null ? value : steps.getOrDefault(StepNames.ofFailure(stored), NONE);
     }
 
+    String takeId(String stored) {
+        String id = nextId(stored);
+        taken.add(id);
+        return id;
+    }
+
     String nextId(String stored) {
         int number = 1;
-        while (!taken.add(number + " " + stored)) {
+        while (taken.contains(number + " " + stored)) {
             number++;
         }
         return number + " " + stored;
@@ -219,5 +234,29 @@ final class RunPast {
             own.closing.filter(closing -> closing.kind() == Kind.CANCEL).ifPresent(missed::add);
         });
         return missed;
+    }
+
+    boolean mayFollowTimer(RunEvent event) {
+        return event.kind() == Kind.CANCEL
+                || spanOf(event.use())
+                        .filter(span -> span.quiet >= TIMER_MILLIS)
+                        .isPresent();
+    }
+
+    /** Returns a stored step that this run has not used, unless a failure explains another path. */
+    Optional<String> unusedStep() {
+        return spans.keySet().stream().anyMatch(id -> isClosedBy(id, Kind.FAIL))
+                ? Optional.empty()
+                : awaited.values().stream()
+                        .map(span -> span.beginning.use())
+                        .filter(id -> !taken.contains(id))
+                        .map(RunEvent::nameIn)
+                        .filter(steps::containsKey)
+                        .findFirst();
+    }
+
+    /** Returns whether all that the handler did before the closing of a use has happened again. */
+    boolean isNext(String id) {
+        return spanOf(id).filter(span -> awaited.headMap(span.to).isEmpty()).isPresent();
     }
 }

@@ -14,9 +14,6 @@ import java.util.concurrent.TimeoutException;
 
 /** Notes what one run does and sees, and knows whether that must be stored before new work. Guarded by its {@link RunOrder}. */
 final class RunRecorder {
-    /** The quiet after which a beginning beside a lone step is taken for the effect of a timer. */
-    private static final long TIMER_MILLIS = 50;
-
     private record Retry(StepUse step, JobFailureException error, String counts) {}
 
     private final RunHost host;
@@ -54,6 +51,10 @@ final class RunRecorder {
         return TimeUnit.NANOSECONDS.toMillis(host.threads().nanoTime() - begunAt);
     }
 
+    boolean isEmpty() {
+        return last.isEmpty();
+    }
+
     long ageOfLastEvent() {
         return last.map(RunEvent::age).orElse(0L);
     }
@@ -82,7 +83,7 @@ final class RunRecorder {
         return step.kind == StepUse.Kind.STEP
                 && last.filter(event -> event.kind() == Kind.BEGIN
                                 && event.use().equals(step.id)
-                                && age() - event.age() >= TIMER_MILLIS)
+                                && age() - event.age() >= RunPast.TIMER_MILLIS)
                         .isPresent();
     }
 

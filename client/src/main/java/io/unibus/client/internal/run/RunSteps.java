@@ -40,6 +40,7 @@ public final class RunSteps {
     private final RunOrder order;
     private final StepBranches branches;
     private final StepFailures failures;
+    private final boolean interruptsCancel;
 
     /** Leaves the work of a step that has returned null. */
     private static final class NoValueException extends Exception {
@@ -61,11 +62,23 @@ public final class RunSteps {
 
     /** Creates a run on the handler's thread. */
     public RunSteps(IncomingJob job, RunHost host) {
+        this(job, host, /* interruptsCancel= */ true);
+    }
+
+    private RunSteps(IncomingJob job, RunHost host, boolean interruptsCancel) {
+        this.interruptsCancel = interruptsCancel;
         this.job = job;
         this.host = host;
-        this.order = new RunOrder(job, host);
-        this.branches = new StepBranches(order, host.threads());
         this.failures = new StepFailures(job);
+        this.order = new RunOrder(job, host, failures);
+        this.branches = new StepBranches(order, host.threads());
+    }
+
+    /** Returns a run whose handler may be another process. That is too large to be idle, and cancels nothing by interrupts. */
+    public static RunSteps forProcess(IncomingJob job) {
+        RunHost host = job instanceof RunHost.Provider provider ? provider.host() : new DeferringHost(job);
+        host.keepSlot();
+        return new RunSteps(job, host, /* interruptsCancel= */ false);
     }
 
     /** Reads the job's past now, so that no timer of the handler runs meanwhile. */
@@ -91,6 +104,9 @@ public final class RunSteps {
     private void handleAndFinish(JobHandler handler) throws Exception {
         try {
             handler.handle(job);
+            if (job.attempt() == 1) {
+                order.warnOfUnusedStep();
+            }
         } finally {
             finish();
         }
@@ -158,7 +174,7 @@ public final class RunSteps {
     }
 
     private void awaitTurnToThrow(StepUse use, Throwable thrown) {
-        if (use.refusal.isEmpty() && StepFailures.isInterrupt(thrown)) {
+        if (interruptsCancel && use.refusal.isEmpty() && StepFailures.isInterrupt(thrown)) {
             boolean unused =
                     order.cancel(use, new CallException(CallException.CANCELLED, "'" + use.name + "' was interrupted"));
         } else {
@@ -342,8 +358,7 @@ public final class RunSteps {
     public boolean withdraw(String name) {
         JobFailureException error = JobFailureException.permanent(
                 "question-withdrawn", "the handler has withdrawn the question '" + name + "'");
-        Optional<StepUse> question = order.query(open -> open.named("ask " + name))
-                .filter(use -> use.kind == Kind.QUESTION && order.cancel(use, error));
+        Optional<StepUse> question = order.questionNamed("ask " + name).filter(use -> order.cancel(use, error));
         question.ifPresent(use -> order.save(List.of(use.stored)));
         return question.isPresent();
     }
@@ -373,6 +388,6 @@ public final class RunSteps {
 
     /** Refuses further steps, and waits up to 60 s for those that have begun. An interrupt ends the wait. A cancelled job does not wait. */
     public void finish() {
-        order.finish();
+        order.finish(branches.enclosingSteps());
     }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -55,7 +56,7 @@ final class StepBranches {
         tasks.forEach(task -> threads.start(() -> {
             order.enterBranch();
             runAndReport(task, winner);
-            order.seal(step); // before another branch gets an outcome
+            order.seal(step, hasSucceeded(winner.join())); // before another branch gets an outcome
             order.leaveBranch();
         }));
         return outcomeOf(await(step, tasks, winner, BoundedWaits.FOR_EVER).orElseThrow());
@@ -82,7 +83,7 @@ final class StepBranches {
         try {
             return threads.await(first, limit) ? Optional.of(first.join()) : Optional.empty();
         } finally {
-            order.seal(step);
+            order.seal(step, first.isDone() && hasSucceeded(first.join()));
             tasks.forEach(task -> task.cancel(true));
         }
     }
@@ -95,6 +96,15 @@ final class StepBranches {
                 throw error;
             }
             throw e.getCause() instanceof Exception cause ? cause : e;
+        }
+    }
+
+    private static boolean hasSucceeded(FutureTask<?> ended) {
+        try {
+            var unused = ended.get();
+            return true;
+        } catch (ExecutionException | CancellationException | InterruptedException e) {
+            return false; // a task that has ended does not notice an interrupt
         }
     }
 }

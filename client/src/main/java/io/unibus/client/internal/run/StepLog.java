@@ -56,6 +56,14 @@ final class StepLog {
                 name);
     }
 
+    static void unused(String service, String name) {
+        warnOnce(
+                service,
+                "a replay of {0} has ended without its stored step \"{1}\": unless the code has changed, a timer or an unstored value has chosen another path",
+                service,
+                name);
+    }
+
     static void notStored(String job, String name, Exception refusal) {
         log.log(
                 Level.WARNING,

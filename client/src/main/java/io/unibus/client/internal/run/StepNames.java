@@ -17,14 +17,12 @@ public final class StepNames {
 
     private StepNames() {}
 
-    /** Returns the name for a use, which counts from 1. Logs a repeated name once. */
-    static String stored(String service, String name, int use) {
+    /** Returns the name for a use, which counts from 1. */
+    static String stored(String name, int use) {
         if (use == 1 && !DERIVED.matcher(name).find()) {
             return name;
         }
-        if (use > 1) {
-            StepLog.repeatedName(service, name);
-        }
+
         return derived(name, Integer.toString(use));
     }
 

@@ -67,6 +67,11 @@ final class StepUse {
     /** True once no further use may begin inside it. */
     boolean isSealed;
 
+    /** True if its own work waits for the end of the run's other steps. */
+    boolean endsRun;
+
+    boolean isWithdrawn;
+
     StepUse(String name, String stored, Kind kind, int number, List<StepUse> outer) {
         this.name = name;
         this.stored = stored;

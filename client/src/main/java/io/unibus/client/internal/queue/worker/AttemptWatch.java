@@ -34,11 +34,18 @@ final class AttemptWatch {
     /** True if it was asked to park before all its branches had the time to show themselves. */
     boolean isCutShort;
 
+    /** True from the start of its idling until it looks or watches again. A run may be woken after it has died. */
+    boolean wasLastIdle;
+
     boolean needsSpace;
     boolean keepsSlot;
     boolean isDraining;
 
+    /** The use that has begun last, if it did so on another thread and outside all known steps. It needs no lock. */
+    volatile String lastLooseUse = "";
+
     private final AttemptSpace space;
+    private final boolean mayLend;
     private List<String> names = List.of();
     private Optional<CompletableFuture<RunHost.Wake>> wake = Optional.empty();
     private long due;
@@ -46,7 +53,8 @@ final class AttemptWatch {
     /** The arrivals and steps of the job when no wait was ready. */
     private int checked;
 
-    AttemptWatch(AttemptSpace space) {
+    AttemptWatch(AttemptSpace space, boolean mayLend) {
+        this.mayLend = mayLend;
         this.space = space;
     }
 
@@ -59,6 +67,7 @@ final class AttemptWatch {
         due = waits().mapToLong(PendingWait::due).min().orElse(LeaseClock.NEVER);
         needsSpace = waits().anyMatch(PendingWait::needsSpace);
         isCutShort = false;
+        wasLastIdle = next == RunHost.State.IDLE;
         checked = -1;
         since = now;
         firstIdleAt = next == RunHost.State.IDLE ? Math.min(firstIdleAt, now) : firstIdleAt;
@@ -86,7 +95,12 @@ final class AttemptWatch {
     }
 
     boolean lendsSlot() {
-        return state != RunHost.State.BUSY && !keepsSlot;
+        return state != RunHost.State.BUSY && mayLend && !keepsSlot;
+    }
+
+    /** Returns whether the steps that seem to work may only have handed a wait to another thread. */
+    boolean mayWaitInStep() {
+        return names.contains(lastLooseUse);
     }
 
     long due() {

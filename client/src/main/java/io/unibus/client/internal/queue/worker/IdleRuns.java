@@ -30,6 +30,12 @@ final class IdleRuns {
     /** The time for a step beside a wait, which may only be blocked by a lock that the waiting branch holds. */
     private static final long WORK_TIME = Duration.ofHours(1).toNanos();
 
+    /** The least time for a step that may be waiting for another thread. */
+    private static final long THREAD_WORK_TIME = Duration.ofMinutes(2).toNanos();
+
+    /** The time for which a new step waits for the slot. The job that has borrowed it may need a lock that this run holds. */
+    private static final long RESUME_TIME = Duration.ofSeconds(30).toNanos();
+
     private static final long ANSWER_TIME = Duration.ofSeconds(10).toNanos();
 
     /** Each idle run holds a thread, and its job's content. */
@@ -117,10 +123,7 @@ final class IdleRuns {
         }
         if (ready.isEmpty() && watch.state != RunHost.State.RESUMING) {
             return parkAt(
-                    isIdle ? endOfIdling(watch, job, millis) : watch.since + WORK_TIME,
-                    watch,
-                    now,
-                    /* cutsShort= */ false);
+                    isIdle ? endOfIdling(watch, job, millis) : endOfWork(attempt), watch, now, /* cutsShort= */ false);
         }
         if (isIdle && attempt.offer().rateLimit().isPresent()) { // the ledger counts only takes
             return parkAt(now, watch, now, /* cutsShort= */ true);
@@ -132,7 +135,14 @@ final class IdleRuns {
         }
         full.add(service);
         watch.readyAt = Math.min(watch.readyAt, now);
-        return parkAt(watch.readyAt + (isIdle ? SLOT_TIME : WORK_TIME), watch, now, /* cutsShort= */ true);
+        return parkAt(watch.readyAt + (isIdle ? SLOT_TIME : RESUME_TIME), watch, now, /* cutsShort= */ true);
+    }
+
+    /** Returns when a busy run parks. One that may really be waiting does so before its time limit would fail it. */
+    private static long endOfWork(QueueAttempt attempt) {
+        AttemptWatch watch = attempt.watch;
+        long limit = watch.mayWaitInStep() ? attempt.endOfTimeLimit() - ANSWER_TIME : LeaseClock.NEVER;
+        return Math.min(watch.since + WORK_TIME, Math.max(watch.since + THREAD_WORK_TIME, limit));
     }
 
     private long endOfIdling(AttemptWatch watch, Optional<LedgerJob> job, long millis) {

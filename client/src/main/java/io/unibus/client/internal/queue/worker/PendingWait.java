@@ -20,9 +20,6 @@ import java.util.function.ToIntFunction;
 record PendingWait(String awaited, long due, ToIntFunction<LedgerJob> lacking, String label, String question) {
     static final int NO_ARRIVAL = Integer.MAX_VALUE;
 
-    /** A due time that has passed. Followers take 0 for a run that was cut off, and 1 marks one that has died. */
-    private static final long LONG_AGO = 2;
-
     /** Leaves a look at a wait that is pending. */
     static final class PendingException extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -45,22 +42,20 @@ record PendingWait(String awaited, long due, ToIntFunction<LedgerJob> lacking, S
                 job.flow().signals().stream().skip(seen).map(LedgerSignal::name).anyMatch(name) ? 0 : 1;
     }
 
-    /** Returns the record that ends an attempt until the first of some waits can end. */
-    static QueueRecord recordOf(LedgerJob job, Collection<PendingWait> waits, boolean isDue) {
+    /** Returns the record that ends an attempt until the first of some waits can end, or at most until a time. */
+    static QueueRecord recordOf(LedgerJob job, Collection<PendingWait> waits, long latest) {
         int lacking = waits.stream()
                 .mapToInt(wait -> wait.lacking.applyAsInt(job))
                 .min()
                 .orElse(0);
-        long due = isDue || lacking == 0
-                ? 0
-                : waits.stream().mapToLong(PendingWait::due).min().orElse(0);
+        long due = lacking == 0 ? 0 : waits.stream().mapToLong(PendingWait::due).reduce(latest, Math::min);
         List<String> steps = job.stepNames(0);
         String label = waits.stream()
                 .min(Comparator.comparingInt(wait -> wait.rankAmong(steps)))
                 .map(PendingWait::label)
                 .orElse("");
         return label.isEmpty()
-                ? new QueueRecord.Release(job.id(), job.token(), Math.max(LONG_AGO, due))
+                ? new QueueRecord.Release(job.id(), job.token(), Math.max(PastDue.PARKED, due))
                 : new QueueRecord.Wait(
                         job.id(),
                         job.token(),

@@ -36,9 +36,6 @@ final class QueueAttempt {
 
     private static final Duration HAND_BACK_GRACE = Duration.ofMillis(500);
 
-    /** The due time that marks a job whose idle run has died with its program. It has long passed. */
-    private static final long DIED_IDLE = 1;
-
     /** The job as it was taken. Only its final values may be read without the lock. */
     final LedgerJob job;
 
@@ -130,7 +127,7 @@ final class QueueAttempt {
         this.job = job;
         this.token = job.token();
         this.space = new AttemptSpace(live, job, this::progress);
-        this.watch = new AttemptWatch(space);
+        this.watch = new AttemptWatch(space, job.due() != PastDue.LACKED_SLOT);
         this.hasPast = job.stepCount() > 0;
         this.offer = () -> ServiceOffer.named(job.terms().service());
         this.number = job.attempts();
@@ -198,6 +195,12 @@ final class QueueAttempt {
             space.forgetWaits();
             hasWaitedBesideStep = false;
             live.wake();
+        }
+    }
+
+    long endOfTimeLimit() {
+        synchronized (live) {
+            return space.extend(limitAt);
         }
     }
 
@@ -366,13 +369,13 @@ final class QueueAttempt {
     /** Ends the attempt as if this worker had died. An idle run is hardly the cause, so it is released unless its last run has died too. */
     void giveUp() {
         synchronized (live) {
-            boolean isSpared = watch.lendsSlot()
-                    && held().filter(now -> now.due() != DIED_IDLE && !now.isSuspect())
+            boolean isSpared = (watch.wasLastIdle || watch.lendsSlot())
+                    && held().filter(now -> now.due() != PastDue.DIED_IDLE && !now.isSuspect())
                             .isPresent();
             leave(
                     "the handler has given the job up",
                     isSpared
-                            ? new QueueRecord.Release(job.id(), token, DIED_IDLE)
+                            ? new QueueRecord.Release(job.id(), token, PastDue.DIED_IDLE)
                             : new QueueRecord.Evict(job.id(), token, 0));
         }
     }

@@ -73,6 +73,10 @@ final class QueueRunHost implements RunHost {
     public void note(List<RunEvent> events) {
         for (RunEvent event : events) {
             decisions.note(event);
+            if (event.kind() == RunEvent.Kind.BEGIN) {
+                attempt.watch.lastLooseUse =
+                        event.isLoose() && event.outer().isEmpty() ? RunEvent.nameIn(event.use()) : "";
+            }
             if (event.kind() == RunEvent.Kind.CANCEL) {
                 signals.cancelled(RunEvent.nameIn(event.use()));
             }
@@ -103,14 +107,17 @@ final class QueueRunHost implements RunHost {
         QueueRecord record = waits.look(now -> {
             if (watch.state == State.BUSY && watch.askedToParkAt != LeaseClock.NEVER) {
                 ClientLog.warn(
-                        "job {0} has had a step at work beside a wait for an hour, so that step runs again after the wait",
+                        "job {0} has had a step at work beside a wait for too long, so that step runs again after the wait",
                         now.id());
             }
             List<PendingWait> pending = names.stream()
                     .map(watch.pending::get)
                     .filter(Objects::nonNull)
                     .toList();
-            return PendingWait.recordOf(now, pending, watch.isCutShort || pending.size() < names.size());
+            long latest = watch.isCutShort || watch.isDraining || pending.size() < names.size()
+                    ? 0
+                    : QueueRecord.Wait.ENDLESS;
+            return PendingWait.recordOf(now, pending, watch.state == State.RESUMING ? PastDue.LACKED_SLOT : latest);
         });
         attempt.leave("the job waits", record);
     }
@@ -122,14 +129,16 @@ final class QueueRunHost implements RunHost {
                     PendingWait wait = Objects.requireNonNull(attempt.watch.pending.get(name));
                     attempt.leave(
                             "the job waits for " + wait.awaited(),
-                            PendingWait.recordOf(now, List.of(wait), /* isDue= */ false));
+                            PendingWait.recordOf(now, List.of(wait), QueueRecord.Wait.ENDLESS));
                     return new JobSleepException(wait.awaited());
                 }));
     }
 
     private <T> Optional<Ended<T>> look(String name, Supplier<Ended<T>> look) {
-        try {
-            return Optional.of(look.get());
+        synchronized (log.live()) {
+ attempt.watch.wasLastIdle = false;
+}
+ try { return Optional.of(look.get());
         } catch (PendingWait.PendingException e) {
             synchronized (log.live()) {
                 attempt.watch.pending.put(name, e.pending);
