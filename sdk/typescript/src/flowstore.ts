@@ -1,8 +1,10 @@
 // Asks the gateway for the steps, children, signals and answers of a job, in parts that fit into its lines.
+import { isDeepStrictEqual } from 'node:util';
 import { withCopies } from './files.js';
 import { type ChildOutcome, type FlowStore, type QuestionStore, refuse } from './flows.js';
 import { inBatches, type JobRoom } from './jobs.js';
 import type { Look } from './run/host.js';
+import type { StepPages } from './run/pages.js';
 import type { StepStore } from './steps.js';
 import type { ChildJob, Content } from './types.js';
 import { encodeBody, type Fields } from './wire.js';
@@ -16,18 +18,23 @@ async function look<T>(request: Request, method: string, params: Fields, field =
   return answer.asleep ? 'asleep' : { value: answer[field] as T, endedMs: answer.endedMs };
 }
 
-export function stepStoreOf(request: Request): StepStore {
+export function stepStoreOf(request: Request, pages: StepPages): StepStore {
   let alsoAbsent: string | undefined;
   return {
     progress: (text) => request('progress', { text }),
     async find(name) {
+      const past = await pages.take(name);
+      if (past?.value) return past.value;
       const isKnown = alsoAbsent !== undefined && name === alsoAbsent;
       const found: { value?: Content; alsoAbsent?: string } = isKnown ? {} : await request('steps.find', { name });
       alsoAbsent = found.alsoAbsent;
       return found.value;
     },
     store: (name, value) => request('steps.store', { name, ordered: true, ...encodeBody(value) }),
-    sleep: (name, durationMs) => look(request, 'sleep', { name, durationMs }),
+    async sleep(name, durationMs) {
+      const { endedMs, answer } = (await pages.take(name)) ?? {};
+      return endedMs !== undefined && !answer ? { value: undefined, endedMs } : await look(request, 'sleep', { name, durationMs });
+    },
   };
 }
 
@@ -67,6 +74,14 @@ export function flowStoreOf(request: Request, emit: FlowStore['emit'], { content
   };
 }
 
-export function questionStoreOf(request: Request): QuestionStore {
-  return { ask: (name, question, inTurn) => look(request, 'questions.ask', { ...question, name, inTurn }, 'answer') };
+export function questionStoreOf(request: Request, pages: StepPages): QuestionStore {
+  return {
+    async ask(name, question, inTurn) {
+      const past = await pages.take(name);
+      const terms = [question.text, question.choices ?? [], question.allow ?? []];
+      if (past?.answer && isDeepStrictEqual(terms, [past.text, past.choices, past.allow]))
+        return { value: past.answer, endedMs: past.endedMs };
+      return await look(request, 'questions.ask', { ...question, name, inTurn }, 'answer');
+    },
+  };
 }

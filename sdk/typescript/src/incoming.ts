@@ -14,6 +14,7 @@ import type { JobRoom } from './jobs.js';
 import type { WithJson } from './json.js';
 import { GatewayHost } from './run/gatewayhost.js';
 import type { RunHost } from './run/host.js';
+import { StepPages } from './run/pages.js';
 import { type PartSource, StepRun } from './run/run.js';
 import { SerialHost } from './run/serialhost.js';
 import { RunWarnings } from './run/warnings.js';
@@ -166,10 +167,12 @@ export class IncomingStream {
     const { contents } = room;
     this.#hasErrorDetails = errorDetails;
     const host = this.#hostIn(room);
-    const queue = stepStoreOf((method, params) => this.#request(method, params));
+    const past = await host.past();
+    const pages = new StepPages(this.#storedSteps ? (past.steps ?? []) : [], (offset) => this.#request('runs.read', { offset }));
+    const queue = stepStoreOf((method, params) => this.#request(method, params), pages);
     const warnings = new RunWarnings(String(this.#fields.service), this.#gateway.log);
-    const steps = new StepRun(this.#abort, host, await host.past(), queue, warnings);
-    const job = this.#asJob(steps, queue, room);
+    const steps = new StepRun(this.#abort, host, past, queue, warnings);
+    const job = this.#asJob(steps, queue, pages, room);
     const loaded = job.file ? await contents.load(job, { signal: job.signal }) : withChunks(job);
     await ownTurn();
     job.signal.throwIfAborted(); // a handler that begins later would miss the event
@@ -185,14 +188,14 @@ export class IncomingStream {
     return new SerialHost(() => this.#gateway.request('jobs.get', { room: room.id, id: this.#fields.id, signal }, 'part'));
   }
 
-  #asJob(steps: StepRun, queue: StepStore, room: JobRoom): BranchingJob {
+  #asJob(steps: StepRun, queue: StepStore, pages: StepPages, room: JobRoom): BranchingJob {
     const replyFile: QueueJob['replyFile'] = async (path, options) => {
       this.#gateway.checkFiles();
       await this.#request('reply', { path: absolute(path), type: options?.type });
     };
     const emit = async (body: Body, source: PartSource) => await this.#sayInOrder('emit', { ...source, ...encodeBody(body) });
     const flows = flowStoreOf((method, params) => this.#request(method, params), emit, room, this.#abort.signal);
-    const questions = questionStoreOf((method, params) => this.#request(method, params));
+    const questions = questionStoreOf((method, params) => this.#request(method, params), pages);
     return Object.assign(
       decode<QueueJob>({ headers: {}, ...this.#fields }),
       stepsOf(queue, () => steps),

@@ -15,6 +15,7 @@ from ._files import Copies
 from ._gateway import Gateway
 from ._hooks import Scope
 from ._jobs import batches
+from ._step_pages import StepPages
 from ._uses import Ended
 from ._values import ChildJob, JobAnswer, JobRequest, JobResult, JobSignal
 from ._wire import Json
@@ -71,9 +72,13 @@ class GatewayFlows:
     stream: int | str
     downloads: Downloads
     submitting: Callable[[list[Json]], Scope]
-    has_pending_waits: bool
+    pages: StepPages | None
+    """Is `None` at a gateway without pending waits."""
 
     async def sleep(self, name: str, duration: float) -> Ended[None] | None:
+        past = await self.pages.take(name) if self.pages else {}
+        if "ended_ms" in past and "answer" not in past:
+            return Ended(None, past["ended_ms"])
         ended = await self._look("sleep", {"name": name, "duration_ms": _wire.millis(duration)})
         return Ended(None, ended.time_ms) if ended else None
 
@@ -114,6 +119,9 @@ class GatewayFlows:
         return Ended(_wire.signal(ended.value["signal"]) if "signal" in ended.value else None, ended.time_ms) if ended else None
 
     async def ask(self, name: str, question: AskedQuestion, in_turn: bool) -> Ended[JobAnswer | None] | None:
+        past = await self.pages.take(name) if self.pages else {}
+        if "answer" in past and (past["text"], past["choices"], past["allow"]) == (question.text, [*question.choices], [*question.allow]):
+            return Ended(_wire.answer(past["answer"]), past["ended_ms"])
         params = {"name": name, "text": question.text, "choices": question.choices, "allow": question.allow or None, "in_turn": in_turn}
         ended = await self._look("questions.ask", {**params, "timeout_ms": _wire.millis(question.timeout)})
         return Ended(_wire.answer(ended.value["answer"]) if "answer" in ended.value else None, ended.time_ms) if ended else None
@@ -126,7 +134,7 @@ class GatewayFlows:
             return await self.downloads.load(outcome["result"], _wire.job_result)
 
     async def _look(self, method: str, params: Json) -> Ended[Json] | None:
-        if self.has_pending_waits:
+        if self.pages:
             params = {**params, "pending": True}
         answer = await attempt_request(self.gateway, self.stream, method, params)
         if answer.get("pending"):

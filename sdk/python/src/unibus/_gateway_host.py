@@ -10,6 +10,7 @@ from ._flows import own_errors
 from ._gateway import Gateway
 from ._run_host import Look, WatchAnswer, WatchState
 from ._run_past import RunEvent, RunPast
+from ._step_pages import StepPages
 from ._uses import Ended, StepUse, is_valid_name
 from ._values import Content
 from ._wire import Json
@@ -21,12 +22,17 @@ _FIELDS = ("kind", "use", "age_ms", "outer", "loose", "counts", "error")
 class GatewayHost:
     def __init__(self, gateway: Gateway, job: Exchange) -> None:
         self.past = RunPast()
+        self.pages = StepPages([], self._read_page)
         self._gateway = gateway
         self._job = job
 
     async def load_past(self) -> None:
         past = await self._request("runs.past", {})
         self.past = RunPast(past["steps"], [RunEvent(**{name: each[name] for name in _FIELDS if name in each}) for each in past["events"]])
+        self.pages = StepPages(past["steps"], self._read_page)
+
+    async def _read_page(self, offset: int) -> Json:
+        return await self._request("runs.read", {"offset": offset})
 
     def is_stopping(self) -> bool:
         return self._job.is_stopping
@@ -34,7 +40,9 @@ class GatewayHost:
     async def find_step(self, name: str) -> Content | None:
         if name not in self.past.steps and is_valid_name(name):  # the gateway words the refusal of another
             return None
-        found = await self._request("steps.find", {"name": name})
+        found = await self.pages.take(name)
+        if "value" not in found:
+            found = await self._request("steps.find", {"name": name})
         return _wire.content(found["value"]) if "value" in found else None
 
     async def store_step(self, name: str, value: Content) -> Content:

@@ -16,6 +16,7 @@ from ._exchange import Exchange
 from ._files import Copies, Files
 from ._flows import GatewayFlows
 from ._gateway import Gateway
+from ._gateway_host import GatewayHost
 from ._hooks import NO_SCOPE, DetachedScope, Operation, Scope, scope_of
 from ._jobs import Job, submit_all
 from ._room_values import RoomValues
@@ -388,8 +389,8 @@ class Room:
 
         async def handle(gateway: Gateway, exchange: Exchange, item: Json) -> Json:
             downloads = self._downloads_of(gateway)
-            flows = GatewayFlows(gateway, exchange.id, downloads, self._submitting, "stored_steps" in item)
             host = await open_host(gateway, exchange, downloads, item)
+            flows = GatewayFlows(gateway, exchange.id, downloads, self._submitting, host.pages if isinstance(host, GatewayHost) else None)
             job = await downloads.load(item, lambda wire: incoming_job(gateway, exchange, host, flows, wire))
             async with turn:  # the last handler may have held the loop for so long that this job was handed back
                 for _ in range(_TURNS_TO_READ):

@@ -1,11 +1,12 @@
 // The numbers of the rules are those of docs/internals/job-runs.md.
-import { CallError } from '../errors.js';
-import { excuse } from './rejections.js';
+
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
+import { CallError } from '../errors.js';
 import { type Deferred, deferred } from '../waiting.js';
 import type { RunEvent, RunHost } from './host.js';
 import type { RunNotes } from './notes.js';
 import type { RunPast } from './past.js';
+import { excuse } from './rejections.js';
 import { lowest, type Outcome, type Use } from './use.js';
 import { RunWatch } from './watch.js';
 

@@ -7,6 +7,8 @@ import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.RoomPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,8 +25,8 @@ final class QueueScene implements AutoCloseable {
     static final JobRequest JOB = JobRequest.to("work").lease(Duration.ofSeconds(30));
 
     final SimulatedWorld world = new SimulatedWorld(1);
-    final SimulatedRoom room = world.addQueue(MAX_AGE);
-    final SimulatedQueue storage = world.node.queue(room);
+    final SimulatedRoom room;
+    final SimulatedQueue storage;
 
     /** The beginnings and the interruptions of the handlers that take their time. */
     final List<String> runs = new ArrayList<>();
@@ -32,6 +34,12 @@ final class QueueScene implements AutoCloseable {
     private final SimulatedThreads threads = world.time.useThreads();
 
     QueueScene() {
+        this(HistoryPolicy.LEAST_BYTES);
+    }
+
+    QueueScene(long bytes) {
+        room = world.addRoom(RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(MAX_AGE, bytes)));
+        storage = world.node.queue(room);
         world.start(world.peers);
     }
 

@@ -41,6 +41,8 @@ final class SimulatedQueue {
     /** The answer when a single frame is requested, with which a node can lie. */
     Function<StoredFrame, Optional<StoredFrame>> shown = Optional::of;
 
+    int frameRequests;
+
     SimulatedQueue(SimulatedTime time, SimulatedRoom room) {
         this.time = time;
         this.log = room.history();
@@ -86,6 +88,7 @@ final class SimulatedQueue {
     }
 
     private NodeAnswer frames(String list) {
+        frameRequests++;
         List<Long> positions = Stream.of(list.split(",", -1)).map(Long::valueOf).toList();
         ByteArrayOutputStream records = new ByteArrayOutputStream();
         positions.forEach(position ->

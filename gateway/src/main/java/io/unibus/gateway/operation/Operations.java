@@ -74,6 +74,7 @@ public final class Operations {
             step("sleep", FlowOperations::sleep),
             step("runs.past", RunOperations::past),
             entry("runs.note", Kind.SHORT, Place.UNCOUNTED, RunOperations::note),
+            step("runs.read", StepPages::read),
             step("runs.save", RunOperations::save),
             entry("runs.watch", Kind.WAITING, Place.UNCOUNTED, RunOperations::watch),
             step("runs.park", RunOperations::park),

@@ -23,6 +23,7 @@ public final class Main {
         // The client library logs through the platform, whose own format has two lines.
         System.getProperties().putIfAbsent("java.util.logging.SimpleFormatter.format", "unibus: %5$s%6$s%n");
         WindowsConsole.useUtf8();
+        HeapKeeper.start();
         int exitCode = run(args);
         NodeLogging.flush();
         System.exit(exitCode == 0 && StandardOutput.isLost() ? ExitCode.UNEXPECTED.code() : exitCode);

@@ -355,6 +355,10 @@ final class GatewayApiIT {
         String next = nextJob(alice, work);
         assertThat(alice.ask("runs.past", next).array("events"))
                 .containsExactly(Json.parse(event.replace('\'', '"').getBytes(StandardCharsets.UTF_8)));
+        assertThat(alice.ask("runs.read", next).array("outcomes"))
+                .map(outcome -> ((JsonMap) outcome).requiredText("name"))
+                .contains("ask pay ↻2", "s", "short sleep")
+                .doesNotContain("sleep");
         return next;
     }
 

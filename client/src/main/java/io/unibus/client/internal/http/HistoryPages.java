@@ -53,10 +53,15 @@ public final class HistoryPages {
      *     would ask forever
      */
     public HistoryPage after(long position) {
+        return between(position, Long.MAX_VALUE);
+    }
+
+    /** Returns a page like {@link #after}, with no more frames than lie up to a later position. */
+    public HistoryPage between(long position, long last) {
         int size = pageSize.get();
         HistoryPage page;
         try {
-            page = read(position, size);
+            page = read(position, (int) Math.min(size, last - position));
         } catch (UnreachableException e) {
             boolean isRefusal = e.getCause() instanceof ProblemException; // smaller pages would only mean more requests
             pageSize.set(isRefusal ? size : Math.max(1, size / SHRINKING));

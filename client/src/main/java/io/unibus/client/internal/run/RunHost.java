@@ -43,6 +43,11 @@ public interface RunHost {
     /** Returns the names of the job's steps from an index on, in the order in which they were stored. */
     List<String> steps(int from);
 
+    /** Returns the outcome in a step; empty if there is none that holds without a look. */
+    default Optional<PastStep> outcomeIn(String step) {
+        return Optional.empty();
+    }
+
     /** Adds events to those that the next step stores. Never blocks. */
     void note(List<RunEvent> events);
 

@@ -5,8 +5,11 @@ import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.protocol.Endpoint;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** One job, without its content. Only the ledger changes it. Times are milliseconds since 1970, and empty text means none. */
 public final class LedgerJob {
@@ -40,6 +43,9 @@ public final class LedgerJob {
 
     final List<Step> steps = new ArrayList<>();
     final List<Failure> failures = new ArrayList<>();
+
+    /** Is made at the first step, since most jobs have none. */
+    private Map<String, RecordRef> stepsByName = Map.of();
 
     /** Rises with each job that is added or retried. Only comparisons of it are part of the state. */
     long order;
@@ -135,10 +141,19 @@ public final class LedgerJob {
     }
 
     public Optional<RecordRef> step(String name) {
-        return steps.stream()
-                .filter(step -> step.name().equals(name))
-                .findFirst()
-                .map(Step::value);
+        return Optional.ofNullable(stepsByName.get(name));
+    }
+
+    void add(Step step) {
+        stepsByName = steps.isEmpty() ? new HashMap<>() : stepsByName;
+        stepsByName.putIfAbsent(step.name(), step.value());
+        steps.add(step);
+    }
+
+    /** Returns its submission, and the steps, results and signals that it pins. */
+    public Stream<RecordRef> records() {
+        return Stream.of(Stream.of(source.record()), steps.stream().map(Step::value), flow.records().stream())
+                .flatMap(records -> records);
     }
 
     public List<Step> steps() {

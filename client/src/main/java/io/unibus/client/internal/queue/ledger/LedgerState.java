@@ -86,7 +86,7 @@ public final class LedgerState {
     }
 
     void add(LedgerJob job, LedgerJob.Step step, int charge) {
-        job.steps.add(step);
+        job.add(step);
         space.add(step.weight());
         space.pin(step.value().position(), charge);
     }

@@ -81,6 +81,11 @@ public final class QueueSpace {
         return weight;
     }
 
+    /** Returns the charge of all pinned frames. */
+    public long charge() {
+        return pinned;
+    }
+
     /** Returns the pinned positions, ascending. */
     public NavigableSet<Long> positions() {
         return Collections.unmodifiableNavigableSet(pins.navigableKeySet());

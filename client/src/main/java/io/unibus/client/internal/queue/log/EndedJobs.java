@@ -262,7 +262,7 @@ public final class EndedJobs implements LedgerObserver {
         while (state.position() < end) {
             live.requireOpen();
             long before = state.position();
-            HistoryPage page = host.pages().after(before);
+            HistoryPage page = host.pages().between(before, end);
             if (page.beginning() > before) {
                 return;
             }

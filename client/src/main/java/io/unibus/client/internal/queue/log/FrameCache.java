@@ -5,6 +5,7 @@ import io.unibus.client.ClientException;
 import io.unibus.client.internal.http.QueueStorage;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.queue.ledger.JobSource;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerService;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.ledger.RecordRef;
@@ -23,6 +24,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
@@ -50,8 +53,9 @@ public final class FrameCache implements LedgerObserver {
         }
     }
 
+    /** @param next gives the positions that will probably be needed after it, with the ledger's monitor */
     private record Request(
-            RecordRef wanted, Optional<JobSource> job, CompletableFuture<Optional<SignedRecord>> result) {}
+            RecordRef wanted, Supplier<Stream<Long>> next, CompletableFuture<Optional<SignedRecord>> result) {}
 
     private final QueueHost host;
     private final LiveLedger live;
@@ -91,22 +95,32 @@ public final class FrameCache implements LedgerObserver {
 
     /** Returns a record; empty when the node does not have it. Tries until a node answers, or the result is cancelled. */
     public CompletableFuture<Optional<SignedRecord>> read(RecordRef wanted) {
-        return read(wanted, Optional.empty());
+        return read(wanted, Stream::empty);
+    }
+
+    /** Reads a record of a job that is replayed, and so fetches its later steps, results and signals too. */
+    public CompletableFuture<Optional<SignedRecord>> readReplayed(LedgerJob job, RecordRef wanted) {
+        return read(
+                wanted,
+                () -> job.records()
+                        .map(RecordRef::position)
+                        .filter(position -> position > wanted.position())
+                        .sorted());
     }
 
     /** Reads the record of a job that this client has taken, and so fetches those of the next jobs too. */
     public CompletableFuture<Optional<SignedRecord>> readTaken(JobSource job) {
-        return read(job.record(), Optional.of(job));
+        return read(job.record(), () -> positionsAfter(job));
     }
 
-    private CompletableFuture<Optional<SignedRecord>> read(RecordRef wanted, Optional<JobSource> job) {
+    private CompletableFuture<Optional<SignedRecord>> read(RecordRef wanted, Supplier<Stream<Long>> next) {
         synchronized (live) {
             live.requireOpen();
             Optional<SignedRecord> found = cached.find(wanted.position()).flatMap(batch -> find(batch, wanted));
             if (found.isPresent()) {
                 return CompletableFuture.completedFuture(found);
             }
-            Request request = new Request(wanted, job, new CompletableFuture<>());
+            Request request = new Request(wanted, next, new CompletableFuture<>());
             requests.add(request);
             task.request();
             return request.result();
@@ -164,7 +178,12 @@ public final class FrameCache implements LedgerObserver {
             requests.removeIf(request -> request.result().isDone());
             List<Long> wanted = new ArrayList<>();
             requests.forEach(request -> wanted.add(request.wanted().position()));
-            requests.stream().findFirst().flatMap(Request::job).ifPresent(job -> wanted.addAll(positionsAfter(job)));
+            CachedBatches present = cached;
+            requests.stream()
+                    .limit(1)
+                    .flatMap(first -> first.next().get())
+                    .filter(position -> !present.contains(position))
+                    .forEach(wanted::add);
             Set<Long> positions = new TreeSet<>();
             long bytes = 0;
             for (long position : wanted) {
@@ -177,17 +196,13 @@ public final class FrameCache implements LedgerObserver {
         }
     }
 
-    @GuardedBy("live")
-    private List<Long> positionsAfter(JobSource job) {
+    private Stream<Long> positionsAfter(JobSource job) {
         LedgerService service = live.state().services().get(job.terms().service());
-        CachedBatches present = cached;
         return service == null
-                ? List.of()
+                ? Stream.empty()
                 : StreamSupport.stream(service.readyOf(job.submitter()).spliterator(), false)
                         .limit(LOOKAHEAD)
-                        .map(next -> next.source().record().position())
-                        .filter(position -> !present.contains(position))
-                        .toList();
+                        .map(next -> next.source().record().position());
     }
 
     /** Fails those who wait. Call it after the ledger was closed. */

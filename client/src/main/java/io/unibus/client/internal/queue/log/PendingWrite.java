@@ -32,6 +32,7 @@ public final class PendingWrite {
     /** The time that the handler took whose outcome this is; 0 for other writes. */
     long handlerNanos;
 
+    boolean isStep;
     boolean submits;
     boolean isSent;
 
@@ -55,6 +56,7 @@ public final class PendingWrite {
         if (!records.isEmpty() && (size + encoded.length > mostBytes || records.size() == QueueBatch.MAX_RECORDS)) {
             return false;
         }
+        isStep |= records.isEmpty() && record instanceof QueueRecord.Step;
         records.add(encoded);
         size += encoded.length;
         pins |= record instanceof QueueRecord.Submit

@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * has counted it. Records that come meanwhile share the next one. Thread-safe; closed by its queue.
  */
 public final class QueueWriter implements LedgerObserver {
-    private static final int BATCH_BYTES = 64 << 10;
     private static final int LASTING_BYTES = 4 << 10;
     private static final int WRITER_BITS = 53;
 
@@ -60,6 +59,7 @@ public final class QueueWriter implements LedgerObserver {
     private final LiveLedger live;
     private final QueueReader reader;
     private final WriterId id;
+    private final FrameSizes sizes;
 
     @GuardedBy("live")
     private final ArrayDeque<PendingWrite> waiting = new ArrayDeque<>();
@@ -93,6 +93,7 @@ public final class QueueWriter implements LedgerObserver {
         this.host = host;
         this.live = live;
         this.reader = reader;
+        this.sizes = new FrameSizes(live, host.policy().maxBytes());
         this.id =
                 new WriterId(host.signer().endpoint(), host.signer().random().nextLong() >>> (Long.SIZE - WRITER_BITS));
         this.backoff = new RetryBackoff(Duration.ofSeconds(10), host.runtime()::jitter);
@@ -168,14 +169,10 @@ public final class QueueWriter implements LedgerObserver {
         }
     }
 
-    /**
-     * Returns the size up to which records that pin their frame may share it. One job that stays keeps its whole frame, so frames
-     * shrink as the queue fills.
-     */
+    /** Returns the size up to which jobs may share a frame. */
     public int sharedBytes() {
         synchronized (live) {
-            int quarters = (int) Math.min(2, 4 * live.state().space().fullness());
-            return (int) Math.min(BATCH_BYTES >> (2 * quarters), host.policy().maxBytes() / 256);
+            return sizes.forJobs();
         }
     }
 
@@ -275,7 +272,7 @@ public final class QueueWriter implements LedgerObserver {
         if (waiting.isEmpty() || linger.isOver(live.clock())) {
             return false;
         }
-        int space = sharedBytes();
+        int space = sharedBytesOf(waiting.element());
         for (PendingWrite write : waiting) {
             space -= write.size();
             if (space < write.size() || linger.isSlow(write.handlerNanos)) {
@@ -288,11 +285,11 @@ public final class QueueWriter implements LedgerObserver {
     @GuardedBy("live")
     private List<PendingWrite> draft() {
         List<PendingWrite> writes = new ArrayList<>();
-        int limit = BATCH_BYTES;
+        int limit = FrameSizes.LARGEST;
         int bytes = 0;
         int records = 0;
         for (PendingWrite next = waiting.peek(); next != null; next = waiting.peek()) {
-            limit = next.pins ? Math.min(limit, sharedBytes()) : limit;
+            limit = next.pins ? Math.min(limit, sharedBytesOf(next)) : limit;
             limit = next.lasts ? Math.min(limit, LASTING_BYTES) : limit;
             if (records > 0
                     && (bytes + next.size() > limit || records + next.records.size() > QueueBatch.MAX_RECORDS)) {
@@ -311,6 +308,10 @@ public final class QueueWriter implements LedgerObserver {
             }
         }
         return writes;
+    }
+
+    private int sharedBytesOf(PendingWrite write) {
+        return write.isStep ? sizes.forSteps() : sizes.forJobs();
     }
 
     private void send(Flight sent, QueueCut cut) {

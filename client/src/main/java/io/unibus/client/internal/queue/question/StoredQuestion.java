@@ -115,7 +115,8 @@ public record StoredQuestion(
     }
 
     public static boolean isStepOf(String use, String step) {
-        return idIn(step).filter(id -> step.equals(use + MARK + id)).isPresent();
+        return step.startsWith(use)
+                && idIn(step).filter(id -> step.equals(use + MARK + id)).isPresent();
     }
 
     /** Returns the name of the step with its {@link QuestionDecision}. */

@@ -60,7 +60,7 @@ final class AttemptWaits implements RunThreads {
 
     /** Starts reading a record that the job pins. */
     CompletableFuture<Optional<FrameCache.SignedRecord>> read(RecordRef record) {
-        return catchUpIfMissing(log, log.records().read(record));
+        return catchUpIfMissing(log, log.records().readReplayed(attempt.job, record));
     }
 
     /** Returns a signal only as its sender has signed it for this job. */

@@ -9,6 +9,7 @@ import io.unibus.client.internal.queue.question.QuestionDecision;
 import io.unibus.client.internal.queue.question.StoredQuestion;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.run.PastStep;
 import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobAnswer;
@@ -65,6 +66,19 @@ final class QuestionWaits {
         return new RunHost.Ended<>(
                 answer,
                 signalOf(question, decision).map(FrameCache.SignedRecord::time).orElseGet(() -> deadlineOf(question)));
+    }
+
+    /** Returns the stored answer of a use whose question has never changed. */
+    Optional<PastStep> answerTo(String use) {
+        List<StoredQuestion> asked = versionsOf(use);
+        if (asked.size() != 1) {
+            return Optional.empty();
+        }
+        StoredQuestion question = asked.get(0);
+        return decisionOn(question)
+                .flatMap(decision -> signalOf(question, decision))
+                .flatMap(signed -> question.answerIn(signed, log.members(), QueueRecord.Wait.ENDLESS)
+                        .map(answer -> new PastStep.Answered(question.terms(), answer, signed.time())));
     }
 
     /** Closes the open question of a use, if it has one. */

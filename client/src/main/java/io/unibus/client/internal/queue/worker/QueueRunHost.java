@@ -4,8 +4,11 @@ import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.question.QuestionDecision;
+import io.unibus.client.internal.queue.question.StoredQuestion;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.run.PastStep;
 import io.unibus.client.internal.run.RunEvent;
 import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.internal.run.RunThreads;
@@ -67,6 +70,21 @@ final class QueueRunHost implements RunHost {
     @Override
     public List<String> steps(int from) {
         return waits.look(now -> now.stepNames(from));
+    }
+
+    @Override
+    public Optional<PastStep> outcomeIn(String step) {
+        return job.findStep(step).flatMap(value -> {
+            if (value.type().equals(SLEEP)) {
+                return Optional.of(WaitSteps.read(value.bytes()).time())
+                        .filter(end -> end <= waits.now())
+                        .map(PastStep.EndedSleep::new);
+            }
+            if (value.type().equals(QuestionDecision.TYPE)) {
+                return questions.answerTo(step);
+            }
+            return value.type().equals(StoredQuestion.TYPE) ? Optional.empty() : Optional.of(new PastStep.Value(value));
+        });
     }
 
     @Override
@@ -136,9 +154,10 @@ final class QueueRunHost implements RunHost {
 
     private <T> Optional<Ended<T>> look(String name, Supplier<Ended<T>> look) {
         synchronized (log.live()) {
- attempt.watch.wasLastIdle = false;
-}
- try { return Optional.of(look.get());
+            attempt.watch.wasLastIdle = false;
+        }
+        try {
+            return Optional.of(look.get());
         } catch (PendingWait.PendingException e) {
             synchronized (log.live()) {
                 attempt.watch.pending.put(name, e.pending);

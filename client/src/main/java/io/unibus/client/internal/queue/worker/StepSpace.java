@@ -5,7 +5,6 @@ import io.unibus.client.CallException;
 import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.ledger.JobSource;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
-import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.PendingWrite;
@@ -28,7 +27,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
-import java.util.stream.Stream;
 
 /**
  * Writes the steps of this client, each when the queue has space for it. If waiting handlers fill the slots that other jobs need to free
@@ -290,16 +288,9 @@ final class StepSpace {
 
     /** Returns the charge of the frames that stay pinned until a job has ended. */
     private long chargeOf(LedgerJob job) {
-        return live.state().lineOf(job).stream()
-                .flatMap(one -> Stream.of(
-                        Stream.of(one.source().record()),
-                        one.steps().stream().map(LedgerJob.Step::value),
-                        one.flow().records().stream()))
-                .flatMap(records -> records)
-                .map(RecordRef::position)
-                .distinct()
-                .mapToLong(live.state().space()::chargeOf)
-                .sum();
+        return live.state()
+                .space()
+                .chargeOfAll(live.state().lineOf(job).stream().flatMap(LedgerJob::records));
     }
 
     /** Finds a slot for a job with a larger share. If even the leader waits, any job gets one, since it may need no space to finish. */

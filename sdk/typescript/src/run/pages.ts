@@ -1,0 +1,51 @@
+import type { Content, JobAnswer } from '../types.js';
+
+/** The value of a step, the end of a sleep, or an answer with its question. */
+export type PastStep = {
+  name: string;
+  value?: Content;
+  endedMs?: number;
+  text?: string;
+  choices?: string[];
+  allow?: string[];
+  answer?: JobAnswer;
+};
+
+type Page = { outcomes: PastStep[]; count: number };
+
+/** Reads the outcomes of earlier runs in pages, and keeps the last two. */
+export class StepPages {
+  readonly #names: readonly string[];
+  readonly #read: (offset: number) => Promise<Page>;
+  /** The index of each step that no page has covered yet. */
+  readonly #unread: Map<string, number>;
+  #pages: Map<string, PastStep>[] = [];
+  #reading: Promise<void> | undefined;
+
+  constructor(names: readonly string[], read: (offset: number) => Promise<Page>) {
+    this.#names = names;
+    this.#read = read;
+    this.#unread = new Map(names.map((name, index) => [name, index]));
+  }
+
+  /** Gives an outcome once. Without one, the caller must ask the gateway. */
+  async take(name: string): Promise<PastStep | undefined> {
+    for (let index = this.#unread.get(name); index !== undefined; index = this.#unread.get(name)) {
+      this.#reading ??= this.#readFrom(index).finally(() => {
+        this.#reading = undefined;
+      });
+      await this.#reading;
+    }
+    const page = this.#pages.find((each) => each.has(name));
+    const outcome = page?.get(name);
+    page?.delete(name);
+    return outcome;
+  }
+
+  async #readFrom(offset: number): Promise<void> {
+    const { outcomes, count } = await this.#read(offset);
+    const fresh = outcomes.filter(({ name }) => this.#unread.has(name));
+    this.#pages = [...this.#pages.slice(-1), new Map(fresh.map((outcome) => [outcome.name, outcome]))];
+    for (const name of this.#names.slice(offset, offset + Math.max(1, count))) this.#unread.delete(name);
+  }
+}
