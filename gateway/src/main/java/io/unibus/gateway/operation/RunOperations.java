@@ -9,7 +9,6 @@ import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.JsonViews;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -90,12 +89,14 @@ final class RunOperations {
         if (!(event instanceof JsonMap fields)
                 || !USE.matcher(fields.requiredText("use")).matches()) {
             throw GatewayException.invalidParams(
-                    "each event must be an object whose use is a number, a space and a name");
+                    "the field events must be an array of objects whose use is a number, a space and a name");
         }
         return new RunEvent(
                 wordOf(fields, "kind", RunEvent.Kind.values()),
                 fields.requiredText("use"),
-                Params.duration(fields, "age_ms").map(Duration::toMillis).orElse(0L),
+                Params.duration(fields, "age_ms")
+                        .orElseThrow(() -> GatewayException.invalidParams("the field age_ms is missing"))
+                        .toMillis(),
                 fields.text("outer").orElse(""),
                 fields.bool("loose").orElse(false),
                 fields.text("counts").orElse(""),

@@ -815,6 +815,7 @@ paths:
       parameters:
       - $ref: "#/components/parameters/stream"
       - $ref: "#/components/parameters/name"
+      - $ref: "#/components/parameters/ordered"
       requestBody:
         $ref: "#/components/requestBodies/Content"
       responses:
@@ -834,6 +835,7 @@ paths:
       - $ref: "#/components/parameters/stream"
       - $ref: "#/components/parameters/name"
       - $ref: "#/components/parameters/duration_ms"
+      - $ref: "#/components/parameters/pending"
       responses:
         "200":
           description: Done.
@@ -894,6 +896,7 @@ paths:
       - $ref: "#/components/parameters/signal"
       - $ref: "#/components/parameters/signal_allow"
       - $ref: "#/components/parameters/signal_timeout_ms"
+      - $ref: "#/components/parameters/pending"
       responses:
         "200":
           description: Done.
@@ -901,6 +904,117 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/SignalWait"
+        default:
+          $ref: "#/components/responses/Problem"
+  /streams/{stream}/past:
+    get:
+      operationId: runs.past
+      summary: "Get the names of the steps of an incoming job, and the events of its earlier runs"
+      parameters:
+      - $ref: "#/components/parameters/stream"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/RunPast"
+        default:
+          $ref: "#/components/responses/Problem"
+  /streams/{stream}/outcomes:
+    get:
+      operationId: runs.read
+      summary: "Get the outcomes in some steps of an incoming job, for a replay"
+      parameters:
+      - $ref: "#/components/parameters/stream"
+      - $ref: "#/components/parameters/step_offset"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/RunPage"
+        default:
+          $ref: "#/components/responses/Problem"
+  /streams/{stream}/note:
+    post:
+      operationId: runs.note
+      summary: Add events to those that the next step of an incoming job stores
+      parameters:
+      - $ref: "#/components/parameters/stream"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/RunNote"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
+  /streams/{stream}/save:
+    post:
+      operationId: runs.save
+      summary: "Withdraw cancelled waits of an incoming job, and store its events"
+      parameters:
+      - $ref: "#/components/parameters/stream"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/RunSave"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
+  /streams/{stream}/watch:
+    post:
+      operationId: runs.watch
+      summary: "Wait until pending waits of an incoming job are ready, or until it should park"
+      parameters:
+      - $ref: "#/components/parameters/stream"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/RunWatch"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/RunWake"
+        default:
+          $ref: "#/components/responses/Problem"
+  /streams/{stream}/park:
+    post:
+      operationId: runs.park
+      summary: End the attempt at an incoming job until one of its pending waits can end
+      parameters:
+      - $ref: "#/components/parameters/stream"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/RunPark"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
         default:
           $ref: "#/components/responses/Problem"
   /streams/{stream}/output:
@@ -1596,6 +1710,12 @@ components:
       schema:
         type: string
       description: "From the event `open`, or from an incoming call or job."
+    ordered:
+      name: ordered
+      in: query
+      schema:
+        type: boolean
+      description: Also answers with the names of the steps that are new.
     duration_ms:
       name: duration_ms
       in: query
@@ -1604,6 +1724,12 @@ components:
         type: integer
         format: int64
       description: How long the job sleeps.
+    pending:
+      name: pending
+      in: query
+      schema:
+        type: boolean
+      description: "Only looks, and answers `pending` in place of falling asleep."
     signal:
       name: signal
       in: query
@@ -1626,6 +1752,13 @@ components:
         type: integer
         format: int64
       description: None by default; 0 has passed at once.
+    step_offset:
+      name: offset
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: The index of the first step.
     step:
       name: step
       in: query
@@ -1944,6 +2077,10 @@ components:
           type: string
         data:
           type: string
+        steps:
+          type: array
+          items:
+            type: string
     DefaultRights:
       type: object
       required:
@@ -2171,6 +2308,10 @@ components:
           type: string
         id:
           type: string
+        stored_steps:
+          type: integer
+          format: int64
+          description: The number of its steps so far. Only a queue has it.
         service:
           type: string
         attempt:
@@ -2514,6 +2655,11 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/ChildOutcome"
+        pending:
+          type: boolean
+        ended_ms:
+          type: integer
+          format: int64
     JoinRequest:
       type: object
       required:
@@ -2529,6 +2675,8 @@ components:
         offset:
           type: integer
           format: int64
+        pending:
+          type: boolean
     Limits:
       type: object
       required:
@@ -2655,6 +2803,10 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/ChildRequest"
+        name:
+          type: string
+        pending:
+          type: boolean
     NewJobs:
       type: object
       required:
@@ -2778,6 +2930,30 @@ components:
           format: int64
         stream:
           type: string
+    PastStep:
+      type: object
+      required:
+      - name
+      properties:
+        name:
+          type: string
+        value:
+          $ref: "#/components/schemas/Content"
+        ended_ms:
+          type: integer
+          format: int64
+        text:
+          type: string
+        choices:
+          type: array
+          items:
+            type: string
+        allow:
+          type: array
+          items:
+            type: string
+        answer:
+          $ref: "#/components/schemas/Answer"
     PresenceEvent:
       type: object
       required:
@@ -2860,6 +3036,10 @@ components:
         timeout_ms:
           type: integer
           format: int64
+        in_turn:
+          type: boolean
+        pending:
+          type: boolean
     QuestionWait:
       type: object
       required:
@@ -2869,6 +3049,11 @@ components:
           type: boolean
         answer:
           $ref: "#/components/schemas/Answer"
+        pending:
+          type: boolean
+        ended_ms:
+          type: integer
+          format: int64
     Questions:
       type: object
       required:
@@ -2966,6 +3151,112 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Room"
+    RunEvent:
+      type: object
+      required:
+      - kind
+      - use
+      - age_ms
+      properties:
+        kind:
+          type: string
+          enum:
+          - begin
+          - end
+          - fail
+          - cancel
+          - keep
+          - skip
+        use:
+          type: string
+        age_ms:
+          type: integer
+          format: int64
+        outer:
+          type: string
+        loose:
+          type: boolean
+        counts:
+          type: string
+        error:
+          type: string
+    RunNote:
+      type: object
+      required:
+      - events
+      properties:
+        events:
+          type: array
+          items:
+            $ref: "#/components/schemas/RunEvent"
+    RunPage:
+      type: object
+      required:
+      - outcomes
+      - count
+      properties:
+        outcomes:
+          type: array
+          items:
+            $ref: "#/components/schemas/PastStep"
+        count:
+          type: integer
+          format: int64
+    RunPark:
+      type: object
+      properties:
+        waits:
+          type: array
+          items:
+            type: string
+    RunPast:
+      type: object
+      required:
+      - steps
+      - events
+      properties:
+        steps:
+          type: array
+          items:
+            type: string
+        events:
+          type: array
+          items:
+            $ref: "#/components/schemas/RunEvent"
+    RunSave:
+      type: object
+      properties:
+        withdraw:
+          type: array
+          items:
+            type: string
+    RunWake:
+      type: object
+      required:
+      - ready
+      - park
+      properties:
+        ready:
+          type: array
+          items:
+            type: string
+        park:
+          type: boolean
+    RunWatch:
+      type: object
+      required:
+      - state
+      properties:
+        waits:
+          type: array
+          items:
+            type: string
+        state:
+          type: string
+          enum:
+          - busy
+          - idle
+          - resuming
     Schedule:
       type: object
       required:
@@ -3118,6 +3409,11 @@ components:
           type: boolean
         signal:
           $ref: "#/components/schemas/Signal"
+        pending:
+          type: boolean
+        ended_ms:
+          type: integer
+          format: int64
     Sleep:
       type: object
       required:
@@ -3125,6 +3421,11 @@ components:
       properties:
         asleep:
           type: boolean
+        pending:
+          type: boolean
+        ended_ms:
+          type: integer
+          format: int64
     Spawn:
       type: object
       required:
@@ -3136,6 +3437,11 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Child"
+        pending:
+          type: boolean
+        ended_ms:
+          type: integer
+          format: int64
     ValueChange:
       type: object
       required:

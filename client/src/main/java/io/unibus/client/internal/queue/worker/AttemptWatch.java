@@ -103,6 +103,12 @@ final class AttemptWatch {
         return names.contains(lastLooseUse);
     }
 
+    /** Returns whether it is idle, and waits for more than sleeps. */
+    boolean awaitsArrival() {
+        return state == RunHost.State.IDLE
+                && waits().anyMatch(wait -> !wait.label().isEmpty());
+    }
+
     long due() {
         return due;
     }

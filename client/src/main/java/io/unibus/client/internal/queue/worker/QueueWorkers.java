@@ -99,7 +99,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
         this.output = output;
         this.log = log;
         this.live = log.live();
-        this.steps = new StepSpace(log, this::slotsFor, this::hasIdleRun);
+        this.steps = new StepSpace(log, this::slotsFor, this::awaitsArrival);
         this.children = new ChildSpace(live);
         this.idle = new IdleRuns(log, attempt -> worksOn(attempt.job.source()), this::freeSlotsFor);
     }
@@ -146,10 +146,10 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
         return serviceFor(job).map(service -> service.offer.concurrency()).orElse(0);
     }
 
-    private boolean hasIdleRun(LedgerJob job) {
+    private boolean awaitsArrival(LedgerJob job) {
         synchronized (live) {
             QueueAttempt attempt = attempts.get(new AttemptKey(job.id(), job.token()));
-            return attempt != null && attempt.watch.lendsSlot();
+            return attempt != null && attempt.watch.awaitsArrival();
         }
     }
 

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 record StepPrecedence(LedgerJob leader, Optional<LedgerJob> due) {
     /** @param waiter a job of the service, which leads if none has a step */
     static StepPrecedence of(
-            LedgerState state, LedgerJob waiter, Predicate<LedgerJob> mayTake, Predicate<LedgerJob> isIdle) {
+            LedgerState state, LedgerJob waiter, Predicate<LedgerJob> mayTake, Predicate<LedgerJob> awaitsArrival) {
         String name = waiter.terms().service();
         LedgerService service = Objects.requireNonNull(state.services().get(name));
         List<LedgerJob> open = state.jobs().stream()
@@ -31,7 +31,7 @@ record StepPrecedence(LedgerJob leader, Optional<LedgerJob> due) {
         return new StepPrecedence(
                 begun.stream()
                         .filter(job -> job.status() == LedgerJob.Status.RUNNING
-                                ? !isIdle.test(job)
+                                ? !awaitsArrival.test(job)
                                 : service.offers(job) && !job.isInWait())
                         .findFirst()
                         .orElse(waiter),

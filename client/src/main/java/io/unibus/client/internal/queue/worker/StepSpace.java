@@ -87,7 +87,7 @@ final class StepSpace {
     private final QueueLog log;
     private final LiveLedger live;
     private final ToIntFunction<JobSource> slots;
-    private final Predicate<LedgerJob> isIdle;
+    private final Predicate<LedgerJob> awaitsArrival;
     private final long budget;
 
     @GuardedBy("live")
@@ -110,8 +110,8 @@ final class StepSpace {
     private long warnAt;
 
     /** @param slots returns how many such jobs this client runs at once; 0 if it would take none */
-    StepSpace(QueueLog log, ToIntFunction<JobSource> slots, Predicate<LedgerJob> isIdle) {
-        this.isIdle = isIdle;
+    StepSpace(QueueLog log, ToIntFunction<JobSource> slots, Predicate<LedgerJob> awaitsArrival) {
+        this.awaitsArrival = awaitsArrival;
         this.log = log;
         this.live = log.live();
         this.slots = slots;
@@ -236,7 +236,7 @@ final class StepSpace {
                 live.state(),
                 jobOf(steps.get(0)),
                 job -> job.due() <= now && slots.applyAsInt(job.source()) > 0,
-                isIdle);
+                awaitsArrival);
         List<Pending> waiting = new ArrayList<>();
         for (Pending one : steps) {
             boolean isOverdue = order.leader().due() <= now && live.clock().now() - one.since > LEADER_TIMEOUT;
