@@ -4,7 +4,7 @@ import asyncio
 import itertools
 import json
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Coroutine
 from typing import Any
 
 import unibus
@@ -21,10 +21,10 @@ def say(*words: object) -> None:
     print(*words, flush=True)
 
 
-async def ask(seed: object, run: int, event: str, id: object = 0) -> list[str]:
+async def ask(seed: object, run: int, event: str, id: object = 0, outcome: str = "-") -> list[str]:
     ticket = str(next(tickets))
     answers[ticket] = asyncio.Future()
-    say(ticket, seed, run, event, id, "-")
+    say(ticket, seed, run, event, id, outcome)
     return (await asyncio.shield(answers[ticket])).split()
 
 
@@ -181,7 +181,7 @@ async def obey(bus: unibus.Bus, command: str, key: str, argument: str) -> None:
     say("reply", key, await (work(bus, argument) if command == "work" else run_fake(argument)))
 
 
-async def main() -> None:
+async def main(obey: Callable[[unibus.Bus, str, str, str], Coroutine[None, None, None]]) -> None:
     requests: set[asyncio.Task[None]] = set()
     lines = asyncio.StreamReader()
     await asyncio.get_running_loop().connect_read_pipe(lambda: asyncio.StreamReaderProtocol(lines), sys.stdin)
@@ -197,4 +197,4 @@ async def main() -> None:
 
 
 if __name__ == "__main__":
-    asyncio.run(main())
+    asyncio.run(main(obey))

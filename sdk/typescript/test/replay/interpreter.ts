@@ -1,7 +1,7 @@
 // Runs the generated handlers of ReplayIT, and reports what happens. Op.java describes them, and ProcessInterpreter.java the lines.
-import { createInterface } from 'node:readline';
-import { type AskingJob, CallError, type ChildJob, connect, JobSleep, PermanentError, UnibusError } from 'unibus';
+import { type AskingJob, type Bus, CallError, type ChildJob, PermanentError } from 'unibus';
 import { FakeJob } from 'unibus/testing';
+import { ask, obey, outcomeOf, say } from './lines.js';
 
 type Child = { id: number; service: string; stamp: number };
 type Step = { op: 'Step'; id: number; name: string; keepsFailure: boolean; emits: boolean; body: Op[] };
@@ -22,18 +22,7 @@ type Op =
 type Answer = { name: string; text: string; comment: string };
 type Script = { seed: number; allow: string[]; signals: string[]; answers: Answer[]; handler: Op[] };
 
-const answers = new Map<string, (words: string[]) => void>();
 const fakes = new Map<number, FakeJob>();
-let ticket = 0;
-
-function say(...words: unknown[]): void {
-  process.stdout.write(`${words.join(' ')}\n`);
-}
-
-function ask(seed: unknown, run: unknown, event: string, id: unknown = 0): Promise<string[]> {
-  say(++ticket, seed, run, event, id, '-');
-  return new Promise((resolve) => answers.set(String(ticket), resolve));
-}
 
 function meet(job: AskingJob, [fate, text = '']: string[]): unknown {
   if (fate === 'OK') return text;
@@ -41,10 +30,6 @@ function meet(job: AskingJob, [fate, text = '']: string[]): unknown {
   if (fate === 'LARGE') return 'x'.repeat(1 << 20);
   if (fate === 'LOSE') job.giveUp();
   throw new (fate === 'FAIL' ? PermanentError : CallError)(text, 'as planned');
-}
-
-function outcomeOf(error: unknown): string {
-  return error instanceof JobSleep ? '!asleep' : `!${error instanceof UnibusError ? error.code : error}`;
 }
 
 async function handle(job: AskingJob): Promise<string> {
@@ -147,18 +132,11 @@ function runFake(content: string): Promise<string> {
   return fake.run(handle).then(({ text }) => text, outcomeOf);
 }
 
-async function workIn(room: string): Promise<string> {
+async function workIn(bus: Bus, room: string): Promise<string> {
   const queue = await bus.room(room);
   for (const service of ['child', 'twin']) await queue.work(service, child);
   await queue.work('handler', handle, { concurrency: 64 });
   return '-';
 }
 
-const bus = await connect({ executable: process.argv[2] });
-for await (const line of createInterface({ input: process.stdin })) {
-  const [first = '', ...rest] = line.split(' ');
-  answers.get(first)?.(rest);
-  if (answers.delete(first)) continue;
-  void (first === 'work' ? workIn : runFake)(rest.slice(1).join(' ')).then((outcome) => say('reply', rest[0], outcome));
-}
-await bus.close();
+await obey((bus, command, argument) => (command === 'work' ? workIn(bus, argument) : runFake(argument)));

@@ -28,23 +28,26 @@ final class HandlerGenerator {
 
     private final SplittableRandom random;
     private final boolean isForFake;
+    private final boolean parks;
     private final boolean emits;
     private final boolean asks;
     private int lastId;
 
-    private HandlerGenerator(long seed, boolean isForFake) {
+    private HandlerGenerator(long seed, boolean isForFake, boolean parks) {
         this.random = new SplittableRandom(seed);
         this.isForFake = isForFake;
+        this.parks = parks;
         this.emits = oneIn(3);
         this.asks = seed % 3 == 0;
     }
 
-    static List<Op> forQueue(long seed) {
-        return new HandlerGenerator(seed, false).handler();
+    /** Makes a handler for a queue. If its job parks, deadlines that a signal races leave time for that. */
+    static List<Op> forQueue(long seed, boolean parks) {
+        return new HandlerGenerator(seed, false, parks).handler();
     }
 
     static List<Op> forFake(long seed) {
-        return new HandlerGenerator(seed, true).handler();
+        return new HandlerGenerator(seed, true, false).handler();
     }
 
     private List<Op> handler() {
@@ -151,7 +154,10 @@ final class HandlerGenerator {
     private List<Op> signal(int depth) {
         Sending sending = pick(isForFake ? List.of(Sending.BEFORE_START, Sending.NEVER) : List.of(Sending.values()));
         boolean comes = sending == Sending.BEFORE_START || sending == Sending.WHEN_AWAITED;
-        Op.Wait wait = new Op.Wait(id(), name(), comes && oneIn(2) ? Optional.empty() : timeOut(), sending);
+        boolean isRaced = sending == Sending.WHEN_AWAITED || sending == Sending.AFTER_DEADLINE;
+        int idle = parks && isRaced ? BranchGenerator.PARKING_MILLIS : 0;
+        Op.Wait wait = new Op.Wait(
+                id(), name(), comes && oneIn(2) ? Optional.empty() : timeOut().map(millis -> idle + millis), sending);
         return List.of(wait, choice(wait, "yes", depth));
     }
 
@@ -189,6 +195,7 @@ final class HandlerGenerator {
         Op other = switch (random.nextInt(6)) {
             case 0 -> step();
             case 1 -> step(name(), false, fates(), List.of(sleep(name())));
+            case 2 -> new Op.All(some(2, 2, () -> List.of(pause())));
             default -> pause();
         };
         branches.add(random.nextInt(branches.size() + 1), List.of(other));
@@ -201,11 +208,7 @@ final class HandlerGenerator {
         if (asks && oneIn(2)) {
             return new Op.Try(List.of(ask(Course.EVER_CHANGING)), List.of(), oneIn(2));
         }
-        if (!isForFake && oneIn(2)) {
-            return new Op.Misuse(id());
-        }
-        Op race = new Op.All(some(2, 2, () -> List.of(new Op.Wait(id(), name(), Optional.empty(), Sending.NEVER))));
-        return new Op.Try(List.of(race), List.of(), oneIn(2));
+        return isForFake ? hazard(FAIL) : new Op.Misuse(id());
     }
 
     private Op pause() {

@@ -40,7 +40,7 @@ interface Interpreter extends AutoCloseable {
     /** Runs the fake job of a seed once more, and returns the outcome. */
     String runFake(Script script);
 
-    /** Returns whether branches are threads, which may reach their first call only after a wait is sent. */
+    /** Returns whether branches are threads, which may reach their first call only after the job has parked. */
     boolean usesThreads();
 
     @Override

@@ -105,7 +105,7 @@ final class JavaInterpreter implements Interpreter {
         };
     }
 
-    private static String outcomeOf(Exception error) {
+    static String outcomeOf(Exception error) {
         if (error instanceof JobFailureException failure) {
             return "!" + failure.code();
         }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Plays the people around one job of a real queue: it sends the signals and answers, retries the job, and follows its output. One thread at a time advances it. */
 final class JobDriver {
@@ -23,14 +24,17 @@ final class JobDriver {
 
     private final Trial trial;
     private final JobHandle job;
+    private final boolean awaitsParking;
     private final Set<String> failures = new HashSet<>();
     private final Set<String> seenWaits = new HashSet<>();
     private Optional<LiveOutput> output = Optional.empty();
     private boolean isOver;
 
-    JobDriver(Trial trial, JobHandle job) {
+    /** Creates a driver that sends signals and answers either once the job has parked, or while its run still waits. */
+    JobDriver(Trial trial, JobHandle job, boolean awaitsParking) {
         this.trial = trial;
         this.job = job;
+        this.awaitsParking = awaitsParking;
     }
 
     /** Does what precedes the first run. The job is also given as the member who will be removed has it. */
@@ -65,9 +69,18 @@ final class JobDriver {
             return false;
         }
         JobDetails now = job.details();
-        return trial.isJudged()
+        return trial.hasFailed()
                 || Set.of(JobPhase.DONE, JobPhase.FAILED).contains(now.phase())
+                || pendingCalls().findAny().isPresent()
                 || now.awaitedSignal().filter(name -> !seenWaits.contains(name)).isPresent();
+    }
+
+    /** Returns the calls of the present run that get their signal or answer at once. */
+    private Stream<Op.Call> pendingCalls() {
+        return Op.find(Op.Call.class, awaitsParking ? List.of() : trial.handler)
+                .filter(call -> call instanceof Op.Ask
+                        || (call instanceof Op.Wait wait && wait.sending() == Sending.WHEN_AWAITED))
+                .filter(call -> trial.ask(model -> model.isOpen(call)));
     }
 
     boolean isOver() {
@@ -76,7 +89,7 @@ final class JobDriver {
 
     void advance() {
         try {
-            isOver = trial.isJudged() || react(job.details());
+            isOver = trial.hasFailed() || react(job.details());
         } catch (RuntimeException e) {
             trial.fail("a command has failed: " + e);
         }
@@ -98,9 +111,13 @@ final class JobDriver {
         if (now.phase() == JobPhase.FAILED) {
             return !retry(now);
         }
-        if (now.awaitedSignal().filter(name -> name.startsWith(ANSWER)).isPresent()) {
-            job.question().ifPresent(this::answer);
+        if (now.awaitedSignal().filter(name -> name.startsWith(ANSWER)).isPresent()
+                || pendingCalls().anyMatch(Op.Ask.class::isInstance)) {
+            job.question()
+                    .filter(question -> !seenWaits.contains(ANSWER + question.id()))
+                    .ifPresent(question -> answer(question, now));
         }
+        Op.find(Op.Wait.class, List.copyOf(pendingCalls().toList())).forEach(this::send);
         for (Op.Wait wait : trial.waits()) {
             if (now.awaitedSignal().equals(Optional.of(wait.name())) && seenWaits.add(wait.name())) {
                 List<String> children =
@@ -114,12 +131,15 @@ final class JobDriver {
         return false;
     }
 
-    private void answer(OpenQuestion question) {
+    private void answer(OpenQuestion question, JobDetails now) {
         Op.Ask ask = Op.find(Op.Ask.class, trial.handler)
                 .filter(each -> each.name().equals(question.name()))
                 .findFirst()
                 .orElseThrow();
-        trial.tell("the job asks " + ask.name() + ": " + question.text(), model -> model.asks(ask));
+        trial.note("the job asks " + ask.name() + ": " + question.text());
+        if (awaitsParking && now.awaitedSignal().equals(Optional.of(ANSWER + question.id()))) {
+            trial.tell("it has parked for that", model -> model.asks(ask));
+        }
         try {
             if (!ask.course().timesOut() || question.deadline().isEmpty()) {
                 job.answer(" yes", Optional.of(question.text()), Optional.of(question.id()));
@@ -166,8 +186,8 @@ final class JobDriver {
                 throw e;
             }
         }
-        if (!trial.ask(
-                ReplayModel::hasChildren)) { // the end of a child can begin a run that has not read the signal yet
+        // A run, which the end of a child can begin, may not have read the signal yet.
+        if ((awaitsParking || wait.sending() != Sending.WHEN_AWAITED) && !trial.ask(ReplayModel::hasChildren)) {
             trial.tell(wait.name() + " is stored", model -> model.timesOf(wait).stored(System.currentTimeMillis()));
         }
     }

@@ -31,7 +31,7 @@ sealed interface Op {
     /** The moments at which the signal of a wait is sent. */
     enum Sending {
         BEFORE_START,
-        /** It is sent while the job waits. If there is a deadline, the worker looks only after that. */
+        /** It is sent while the job waits. If the job has parked with a deadline, the worker looks only after that. */
         WHEN_AWAITED,
         /** It is sent after the deadline, but before the worker looks. */
         AFTER_DEADLINE,

@@ -18,11 +18,11 @@ import java.util.concurrent.TimeUnit;
 /**
  * An interpreter in a process of its own, which ends with its input.
  *
- * <p>It reads the lines {@code work KEY ROOM} and {@code fake KEY SCRIPT}, and answers each with {@code reply KEY OUTCOME}. It writes an event as {@code TICKET
+ * <p>It reads the lines {@code work KEY ROOM}, {@code stop KEY -} and {@code fake KEY SCRIPT}, and answers each with {@code reply KEY OUTCOME}. It writes an event as {@code TICKET
  * SEED RUN EVENT ID OUTCOME}. Unless the ticket is 0, it then reads {@code TICKET ANSWER}. It does not wait at the beginning or the end of a call,
  * since that would change the order of its tasks.
  */
-final class ProcessInterpreter implements Interpreter {
+final class ProcessInterpreter implements Interpreter, BranchWorker {
     private final Process process;
     private final Path log;
     private final World world;
@@ -37,7 +37,7 @@ final class ProcessInterpreter implements Interpreter {
         this.input = new PrintWriter(process.outputWriter(UTF_8), true);
     }
 
-    static Interpreter start(ProcessBuilder program, Path log, World world) throws IOException {
+    static ProcessInterpreter start(ProcessBuilder program, Path log, World world) throws IOException {
         ProcessInterpreter started =
                 new ProcessInterpreter(program.redirectError(log.toFile()).start(), log, world);
         started.threads.execute(started::read);
@@ -69,6 +69,11 @@ final class ProcessInterpreter implements Interpreter {
     @Override
     public void work(String room) {
         request("work", 0, room);
+    }
+
+    @Override
+    public void stop() {
+        request("stop", 0, "-");
     }
 
     @Override

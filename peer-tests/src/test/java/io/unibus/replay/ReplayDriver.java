@@ -9,6 +9,7 @@ import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.testing.TestBus;
+import io.unibus.testsupport.FullTier;
 import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.time.Duration;
@@ -28,9 +29,9 @@ import java.util.stream.Stream;
 
 /** Takes generated handlers to their ends, in real queues or as fake jobs. The interpreter works as the user {@code worker}. */
 final class ReplayDriver implements Interpreter.World, AutoCloseable {
-    private static final int JOBS_OF_A_QUEUE = 200;
+    private static final int JOBS_OF_A_QUEUE = 1_000;
     private static final RoomPolicy QUEUE =
-            RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(1), 32 << 20));
+            RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(1), 64 << 20));
     private static final JobRequest REQUEST =
             JobRequest.to("handler").attempts(100).backoff(Duration.ofMillis(1));
 
@@ -107,7 +108,7 @@ final class ReplayDriver implements Interpreter.World, AutoCloseable {
                 .map(seed -> new Trial(
                         "a queue",
                         seed,
-                        HandlerGenerator.forQueue(seed),
+                        HandlerGenerator.forQueue(seed, parks(seed)),
                         interpreter.usesThreads(),
                         System::currentTimeMillis))
                 .toList();
@@ -125,6 +126,11 @@ final class ReplayDriver implements Interpreter.World, AutoCloseable {
         return all;
     }
 
+    /** Returns whether a job is left to park at each signal and question, which takes 5 s each time. */
+    private static boolean parks(long seed) {
+        return FullTier.isRunning() && seed % 2 == 0;
+    }
+
     /** Fills a queue before its worker comes, which therefore knows each early signal and the removal of the guest. */
     private List<JobDriver> submit(BusRoom room, List<Trial> batch) {
         List<JobDriver> jobs = new ArrayList<>();
@@ -138,7 +144,8 @@ final class ReplayDriver implements Interpreter.World, AutoCloseable {
                             .toList());
             JobQueue ofGuest = guest.room(room.id()).jobs();
             for (JobHandle handle : handles) {
-                JobDriver job = new JobDriver(batch.get(jobs.size()), handle);
+                Trial trial = batch.get(jobs.size());
+                JobDriver job = new JobDriver(trial, handle, parks(trial.seed));
                 job.prepare(() -> ofGuest.find(handle.id()).orElseThrow());
                 jobs.add(job);
             }

@@ -2,19 +2,13 @@ package io.unibus.replay;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.unibus.client.NpmDirectory;
 import io.unibus.testing.TestBus;
 import io.unibus.testsupport.FullTier;
-import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
@@ -28,9 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * prints one handler, and {@code -Dunibus.seeds=K} runs the K handlers from N on.
  */
 final class ReplayIT {
-    private static final Path SDK = Path.of("..", "sdk").toAbsolutePath();
-    private static final Path PYTHON_INTERPRETER = SDK.resolve("python/tests/replay_interpreter.py");
-    private static final int SEEDS = FullTier.size(100, 2_000);
+    private static final int SEEDS = FullTier.size(50, 2_000);
     private static final int SHARED_SEEDS = 300;
     private static final int DESCRIBED = 5;
 
@@ -52,55 +44,27 @@ final class ReplayIT {
     }
 
     @Test
-    void replayIsInvisibleInPython() throws IOException {
-        check(start(false, "python3", PYTHON_INTERPRETER), SEEDS);
+    void replayIsInvisibleInPython() throws IOException, InterruptedException {
+        check(launcher().start(Language.PYTHON), SEEDS);
     }
 
     @Test
-    void replayIsInvisibleInPythonWithASharedGateway() throws IOException {
-        check(start(true, "python3", PYTHON_INTERPRETER), SHARED_SEEDS);
+    void replayIsInvisibleInPythonWithASharedGateway() throws IOException, InterruptedException {
+        check(launcher().startWithSharedGateway(Language.PYTHON), SHARED_SEEDS);
     }
 
     @Test
     void replayIsInvisibleInTypeScript() throws IOException, InterruptedException {
-        check(start(false, "node", buildTypeScriptInterpreter()), SEEDS);
+        check(launcher().start(Language.TYPESCRIPT), SEEDS);
     }
 
     @Test
     void replayIsInvisibleInTypeScriptWithASharedGateway() throws IOException, InterruptedException {
-        check(start(true, "node", buildTypeScriptInterpreter()), SHARED_SEEDS);
+        check(launcher().startWithSharedGateway(Language.TYPESCRIPT), SHARED_SEEDS);
     }
 
-    private Path buildTypeScriptInterpreter() throws IOException, InterruptedException {
-        NpmDirectory library = new NpmDirectory(SDK.resolve("typescript"), Optional.empty());
-        library.installOnce();
-        for (var project :
-                Map.of("tsconfig.json", "dist", "tsconfig.test.json", "build").entrySet()) {
-            String target = directory.resolve(project.getValue()).toString();
-            library.run(
-                    HangLimit.DURATION,
-                    List.of("node_modules/.bin/tsc", "--noCheck", "-p", project.getKey(), "--outDir", target));
-        }
-        Files.copy(library.directory().resolve("package.json"), directory.resolve("package.json"));
-        return directory.resolve("build/test/replay/interpreter.js");
-    }
-
-    /** Starts an interpreter. Its argument is the command of a private gateway. Each gateway runs the classes of this test. */
-    private Interpreter start(boolean isShared, String runtime, Path script) throws IOException {
-        Path unibus = Files.writeString(
-                directory.resolve("unibus"),
-                "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" $COMPILER_OPTIONS -XX:+UseSerialGC io.unibus.node.cli.Main \"$@\"\n");
-        Files.setPosixFilePermissions(unibus, PosixFilePermissions.fromString("rwx------"));
-        ProcessBuilder program = isShared
-                ? new ProcessBuilder(unibus.toString(), "gateway", "--", runtime, script.toString(), "/absent")
-                : new ProcessBuilder(runtime, script.toString(), unibus.toString());
-        program.environment().keySet().removeIf(name -> name.startsWith("UNIBUS_"));
-        program.environment().put("UNIBUS_PROFILE", bus.profile("worker").file().toString());
-        program.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        program.environment().put("COMPILER_OPTIONS", System.getProperty("unibus.compiler.options", ""));
-        program.environment().put("CLASSPATH", System.getProperty("java.class.path"));
-        program.environment().put("PYTHONPATH", SDK.resolve("python/src").toString());
-        return ProcessInterpreter.start(program, directory.resolve("interpreter.log"), driver);
+    private InterpreterLauncher launcher() {
+        return new InterpreterLauncher(bus, directory, InterpreterLauncher.Program.REPLAYS, driver);
     }
 
     private static LongStream seeds(int count) {

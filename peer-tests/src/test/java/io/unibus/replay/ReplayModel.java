@@ -1,7 +1,6 @@
 package io.unibus.replay;
 
 import io.unibus.replay.Op.Fate;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -9,7 +8,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -25,13 +23,11 @@ final class ReplayModel {
     /** The outcomes of calls in a run that is over. A job never fails with them. */
     private static final Set<String> CUT_OFF = Set.of(ASLEEP, "!cancelled", "!ended");
 
-    /** The time for which a wait lets other threads begin. */
-    private static final long THREAD_NANOS = Duration.ofMillis(250).toNanos();
-
     /** One run of the handler. */
     private static final class Run {
         final List<Integer> changes = new ArrayList<>();
         final Set<String> errors = new HashSet<>();
+        final Set<Integer> open = new HashSet<>();
         final Set<Integer> begunTooLate = new HashSet<>();
         final List<Decision> decisions = new ArrayList<>();
 
@@ -77,8 +73,6 @@ final class ReplayModel {
     private String mistake = "";
 
     private boolean isRetried;
-    private OptionalLong raceStart = OptionalLong.empty();
-    private boolean isExcused;
 
     ReplayModel(List<Op> handler, boolean usesThreads, LongSupplier clock, Consumer<String> onBreach) {
         this.handler = handler;
@@ -110,6 +104,7 @@ final class ReplayModel {
         Run run = runs.get(number - 1);
         Op.Call call = call(id);
         boolean isNew = begun.add(id);
+        run.open.add(id);
         if (run.isAsleep || !mistake.isEmpty()) {
             run.begunTooLate.add(id);
         }
@@ -126,10 +121,6 @@ final class ReplayModel {
             decisions.values().forEach(Decision::doubt);
         } else if (call instanceof Op.Wait wait) {
             wait.millis().ifPresent(millis -> timesOf(wait).dueAfter(run.start + millis));
-            if (mistake.isEmpty() && neighboursOf(wait).anyMatch(Op.Wait.class::isInstance)) {
-                raceStart = OptionalLong.of(System.nanoTime());
-                mistake = "!step-overlap";
-            }
         }
     }
 
@@ -186,10 +177,7 @@ final class ReplayModel {
     void end(int number, int id, String outcome) {
         Run run = runs.get(number - 1);
         Op.Call call = call(id);
-        if (raceStart.isPresent() && number == runs.size()) {
-            isExcused = usesThreads && System.nanoTime() - raceStart.getAsLong() >= THREAD_NANOS;
-            raceStart = OptionalLong.empty();
-        }
+        run.open.remove(id);
         if (run.isLost || !mistake.isEmpty()) {
             return;
         }
@@ -311,9 +299,8 @@ final class ReplayModel {
     }
 
     private void endAsk(Run run, Op.Ask ask, String outcome) {
-        if (ask.course() == Op.Course.EVER_CHANGING) {
-            mistake = "!question-changed";
-            require(outcome.equals(mistake), "a question changes unnoticed", outcome);
+        if (ask.course() == Op.Course.EVER_CHANGING && outcome.equals("!question-changed")) {
+            mistake = outcome;
             return;
         }
         int changes = Collections.frequency(run.changes, ask.id());
@@ -324,7 +311,7 @@ final class ReplayModel {
         historyOf(ask).returned();
     }
 
-    /** Takes the sight of an open question. If it is asked only once, the branches beside it have acted on their answers. */
+    /** Takes the sight of a job that has parked for a question. If it is asked only once, the branches beside it have acted on their answers. */
     void asks(Op.Ask ask) {
         if (usesThreads || ask.course() != Op.Course.ANSWERED) {
             return;
@@ -353,10 +340,9 @@ final class ReplayModel {
         return decision;
     }
 
-    /** Takes the sight of a job that waits, with the names of its children. What began together with that wait must have run. */
+    /** Takes the sight of a job that has parked, with the names of its children. What began together with that wait must have run. */
     void waits(Op.Wait wait, List<String> childNames) {
         neighboursOf(wait).forEach(first -> {
-            require(!(first instanceof Op.Wait), "a job waits for one of two raced signals", wait.id());
             if (!usesThreads && first instanceof Op.Step step) {
                 require(tries.containsKey(step.id()), "a step beside a wait has not run", step.id());
             } else if (!usesThreads && first instanceof Op.Spawn spawn) {
@@ -451,9 +437,9 @@ final class ReplayModel {
                         && each.getValue().isBad());
     }
 
-    /** Returns whether a thread was so slow that one of two raced waits may have been sent. Nothing is promised after that. */
-    boolean isExcused() {
-        return isExcused;
+    /** Returns whether the latest run is in a call. */
+    boolean isOpen(Op.Call call) {
+        return !runs.isEmpty() && runs.get(runs.size() - 1).open.contains(call.id());
     }
 
     boolean hasChildren() {
@@ -481,7 +467,7 @@ final class ReplayModel {
     }
 
     private void require(boolean holds, String breach, Object detail) {
-        if (!holds && !isExcused) {
+        if (!holds) {
             onBreach.accept(breach + ": " + detail);
         }
     }

@@ -96,10 +96,6 @@ final class Trial {
         return breach.isPresent();
     }
 
-    synchronized boolean isJudged() {
-        return hasFailed() || model.isExcused();
-    }
-
     synchronized int countOf(String event) {
         return Collections.frequency(events, event);
     }

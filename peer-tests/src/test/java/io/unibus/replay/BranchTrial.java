@@ -1,0 +1,116 @@
+package io.unibus.replay;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.replay.EffectJudge.Breach;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** One handler with branches, its judge, and its trace up to the first breach. Thread-safe. */
+final class BranchTrial {
+    private static final int MAX_EVENTS = 5_000;
+
+    final Family family;
+    final long seed;
+    final BranchOp handler;
+    private final Language language;
+    private final long start = System.currentTimeMillis();
+
+    @GuardedBy("this")
+    private final EffectJudge judge;
+
+    @GuardedBy("this")
+    private final List<String> trace = new ArrayList<>();
+
+    @GuardedBy("this")
+    private Optional<Breach> breach = Optional.empty();
+
+    @GuardedBy("this")
+    private String verdict = "passed";
+
+    BranchTrial(Family family, Language language, long seed) {
+        this.family = family;
+        this.language = language;
+        this.seed = seed;
+        this.handler = new BranchGenerator(family, language, seed).handler();
+        this.judge = new EffectJudge(handler, this::fail);
+    }
+
+    /** Returns a new trial of the same handler. */
+    BranchTrial again() {
+        return new BranchTrial(family, language, seed);
+    }
+
+    /** Implements {@link Interpreter.World#report}. */
+    synchronized String report(int run, String event, int id, String outcome) {
+        String where = "run " + run + ": #" + id;
+        switch (event) {
+            case "run" -> {
+                note("a run begins");
+                return String.valueOf(judge.beginRun());
+            }
+            case "work" -> {
+                note(where + " works" + (outcome.equals("-") ? "" : " on " + outcome));
+                return judge.work(run, id, outcome);
+            }
+            case "begin" -> {
+                note(where + " begins");
+                judge.begin(id, System.currentTimeMillis());
+            }
+            case "end" -> {
+                note(where + " gives " + outcome);
+                judge.end(id, outcome, System.currentTimeMillis());
+            }
+            default -> note("run " + run + " is over");
+        }
+        return "-";
+    }
+
+    synchronized void tell(String event, Consumer<EffectJudge> change) {
+        note(event);
+        change.accept(judge);
+    }
+
+    synchronized <T> T ask(Function<EffectJudge, T> query) {
+        return query.apply(judge);
+    }
+
+    synchronized void note(String event) {
+        if (trace.size() == MAX_EVENTS) {
+            fail(Breach.HANG, "the job does not end");
+        } else if (breach.isEmpty()) {
+            trace.add("%6d ms  %s".formatted(System.currentTimeMillis() - start, event));
+        }
+    }
+
+    synchronized void fail(Breach kind, String detail) {
+        if (breach.isEmpty()) {
+            breach = Optional.of(kind);
+            verdict = kind + ": " + detail;
+        }
+    }
+
+    synchronized Optional<Breach> breach() {
+        return breach;
+    }
+
+    boolean isRight() {
+        return breach().isEmpty();
+    }
+
+    synchronized int eventCount() {
+        return trace.size();
+    }
+
+    synchronized String headline() {
+        return "-Dunibus.language=" + language + " -Dunibus.family=" + family + " -Dunibus.seed=" + seed + " "
+                + verdict;
+    }
+
+    synchronized String describe() {
+        return headline() + "\nThe handler:\n" + handler.print() + "Its trace:\n"
+                + String.join("\n", trace).indent(2);
+    }
+}

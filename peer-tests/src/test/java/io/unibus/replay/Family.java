@@ -1,0 +1,113 @@
+package io.unibus.replay;
+
+import static io.unibus.replay.Pattern.ALL;
+import static io.unibus.replay.Pattern.AMPLE_TIMER;
+import static io.unibus.replay.Pattern.ANY_TIMER;
+import static io.unibus.replay.Pattern.APPROVAL;
+import static io.unibus.replay.Pattern.CAUGHT_RETRY_AFTER;
+import static io.unibus.replay.Pattern.CLEAR_RACE;
+import static io.unibus.replay.Pattern.DEADLINE;
+import static io.unibus.replay.Pattern.FAILING_STEP;
+import static io.unibus.replay.Pattern.FIRST;
+import static io.unibus.replay.Pattern.JOIN;
+import static io.unibus.replay.Pattern.KEPT_FAILURE;
+import static io.unibus.replay.Pattern.LOCK;
+import static io.unibus.replay.Pattern.LOCKED_TOOLS;
+import static io.unibus.replay.Pattern.OPEN_TOGETHER;
+import static io.unibus.replay.Pattern.OPTIONAL_STEP;
+import static io.unibus.replay.Pattern.OUTER_STEP;
+import static io.unibus.replay.Pattern.PAUSE;
+import static io.unibus.replay.Pattern.QUESTION;
+import static io.unibus.replay.Pattern.REMINDER;
+import static io.unibus.replay.Pattern.SEQUENCE;
+import static io.unibus.replay.Pattern.SHORT_TIMER;
+import static io.unibus.replay.Pattern.SIGNAL;
+import static io.unibus.replay.Pattern.SLEEP;
+import static io.unibus.replay.Pattern.STEP;
+import static io.unibus.replay.Pattern.STEPS_BESIDE_WAIT;
+import static io.unibus.replay.Pattern.STEP_TIMEOUT;
+import static io.unibus.replay.Pattern.WITHDRAWAL;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The kinds of generated handlers. A pattern that a family names twice is twice as likely. */
+enum Family {
+    /** Branches within the conditions of the law. */
+    LAW,
+    /** Native time-outs around the steps of an otherwise sequential handler, which the law also covers. */
+    SEQUENTIAL_TIMERS,
+    /** Native timers in branches, which it does not cover. */
+    BRANCHED_TIMERS,
+    /** Those of {@link #LAW} that need only the API of 0.5.0. */
+    RACES,
+    /** Handlers of which many are right with 0.4.0. */
+    RELEASE_0_4,
+    /** Handlers of which many are right with 0.5.0. */
+    RELEASE_0_5,
+    /** Handlers that obey the guides of 0.5.0. */
+    ONE_WAIT;
+
+    List<Pattern> patterns() {
+        return switch (this) {
+            case RELEASE_0_4 ->
+                List.of(
+                        STEP,
+                        STEP,
+                        STEP,
+                        FAILING_STEP,
+                        OPTIONAL_STEP,
+                        PAUSE,
+                        PAUSE,
+                        SLEEP,
+                        JOIN,
+                        SIGNAL,
+                        STEPS_BESIDE_WAIT,
+                        CLEAR_RACE,
+                        AMPLE_TIMER,
+                        SEQUENCE,
+                        SEQUENCE,
+                        ALL,
+                        ALL,
+                        LOCK,
+                        OUTER_STEP,
+                        APPROVAL);
+            case RELEASE_0_5 -> RELEASE_0_4.with(QUESTION, QUESTION, KEPT_FAILURE, DEADLINE);
+            case RACES ->
+                RELEASE_0_5.with(
+                        FIRST,
+                        FIRST,
+                        FIRST,
+                        FIRST,
+                        FIRST,
+                        SLEEP,
+                        SIGNAL,
+                        CAUGHT_RETRY_AFTER,
+                        REMINDER,
+                        OPEN_TOGETHER,
+                        LOCKED_TOOLS);
+            case LAW -> RACES.with(STEP_TIMEOUT, WITHDRAWAL);
+            case BRANCHED_TIMERS -> RACES.with(ANY_TIMER, ANY_TIMER, ANY_TIMER, ANY_TIMER, SHORT_TIMER, SHORT_TIMER);
+            case SEQUENTIAL_TIMERS ->
+                List.of(STEP, SLEEP, JOIN, SIGNAL, SHORT_TIMER, SHORT_TIMER, AMPLE_TIMER, SEQUENCE);
+            case ONE_WAIT ->
+                List.of(
+                        STEP,
+                        FAILING_STEP,
+                        KEPT_FAILURE,
+                        SLEEP,
+                        JOIN,
+                        SIGNAL,
+                        QUESTION,
+                        DEADLINE,
+                        STEPS_BESIDE_WAIT,
+                        STEPS_BESIDE_WAIT,
+                        SEQUENCE,
+                        OUTER_STEP);
+        };
+    }
+
+    private List<Pattern> with(Pattern... more) {
+        return Stream.concat(patterns().stream(), Stream.of(more)).toList();
+    }
+}

@@ -1,0 +1,119 @@
+// Runs the generated handlers of BranchesIT, also with released libraries. BranchOp.java describes them.
+import { setTimeout as pause } from 'node:timers/promises';
+import { type AskingJob, CallError, RetryAfterError, type Service } from 'unibus';
+import { ask, obey, outcomeOf, say } from './lines.js';
+
+type Reported =
+  | { op: 'Step'; id: number; name: string; keepsFailure: boolean; limit: number | null }
+  | { op: 'Outer'; id: number; body: Op }
+  | { op: 'Sleep' | 'Join'; id: number; millis: number }
+  | { op: 'Signal' | 'Ask'; id: number; limit: number | null }
+  | { op: 'Withdraw'; id: number; question: number }
+  | { op: 'Hazard'; id: number };
+type Op =
+  | Reported
+  | { op: 'Act'; id: number; pause: number; body: Op }
+  | { op: 'Pause'; millis: number }
+  | { op: 'Catch'; error: string; body: Op }
+  | { op: 'Lock'; lock: number; body: Op }
+  | { op: 'Timeout'; millis: number; body: Op }
+  | { op: 'Sequence' | 'All' | 'First'; parts: Op[] };
+
+function outcomeWithDelay(error: unknown): string {
+  return outcomeOf(error) + (error instanceof RetryAfterError ? `-${error.delayMs}` : '');
+}
+
+async function handle(job: AskingJob): Promise<string> {
+  const { key, handler } = job.json<{ key: number; handler: Op }>();
+  const [run] = await ask(key, 0, 'run');
+  const lastHolders = new Map<number, Promise<string>>();
+
+  async function play(op: Op): Promise<string> {
+    switch (op.op) {
+      case 'Act': {
+        const side = await play(op.body);
+        if (op.pause) await pause(op.pause);
+        return observe(op.id, () => job.step(`n${op.id}-${side}`, () => work(op.id, side)));
+      }
+      case 'Pause':
+        return pause(op.millis, '-');
+      case 'Catch':
+        return play(op.body).catch((error) => (outcomeWithDelay(error) === `!${op.error}` ? op.error : Promise.reject(error)));
+      case 'Lock': {
+        const holder = Promise.allSettled([lastHolders.get(op.lock)]).then(() => play(op.body));
+        lastHolders.set(op.lock, holder);
+        return holder;
+      }
+      case 'Timeout':
+        return Promise.race([play(op.body).then(() => 'timely'), pause(op.millis, 'late', { ref: false })]);
+      case 'Sequence':
+        for (const part of op.parts) await play(part);
+        return '-';
+      case 'All':
+        await Promise.all(op.parts.map(play));
+        return '-';
+      case 'First':
+        return Promise.race(op.parts.map((part, index) => play(part).then(() => String(index))));
+      default:
+        return observe(op.id, () => call(op, `n${op.id}`));
+    }
+  }
+
+  async function observe(id: number, action: () => Promise<unknown>): Promise<string> {
+    say(0, key, run, 'begin', id, '-');
+    try {
+      const outcome = String((await action()) ?? 'none');
+      say(0, key, run, 'end', id, outcome);
+      return outcome;
+    } catch (error) {
+      say(0, key, run, 'end', id, outcomeWithDelay(error));
+      throw error;
+    }
+  }
+
+  async function call(op: Reported, name: string): Promise<unknown> {
+    const limit = 'limit' in op && op.limit !== null ? { timeoutMs: op.limit } : {};
+    switch (op.op) {
+      case 'Step':
+        return job.step(op.name, () => work(op.id), { ...limit, ...(op.keepsFailure && { keepFailure: true }) });
+      case 'Outer':
+        return job.step(name, () => play(op.body));
+      case 'Sleep':
+        return job.sleep(name, op.millis);
+      case 'Join':
+        return (await job.join([await job.spawn(name, 'child', `v${op.id}`, { delayMs: op.millis })]))[0]?.text;
+      case 'Signal':
+        return (await job.waitForSignal(name, limit))?.text;
+      case 'Ask':
+        return (await job.ask(name, 'Well?', limit))?.text;
+      case 'Withdraw':
+        return job.withdraw(`n${op.question}`);
+      case 'Hazard':
+        return work(op.id);
+    }
+  }
+
+  async function work(id: number, side = '-'): Promise<string> {
+    const [fate, millis] = await ask(key, run, 'work', id, side);
+    if (fate === 'LOSE') {
+      job.giveUp();
+      throw new CallError('abandoned', 'as planned');
+    }
+    await pause(Number(millis));
+    if (fate === 'OK') return `v${id}`;
+    throw fate === 'BUSY' ? new RetryAfterError('busy', 'as planned', 250) : new CallError('planned', 'as planned');
+  }
+
+  return play(handler).finally(() => say(0, key, run, 'over', 0, '-'));
+}
+
+const services: Service[] = [];
+await obey(async (bus, command, room) => {
+  if (command === 'work') {
+    const queue = await bus.room(room);
+    services.push(await queue.work('handler', handle, { concurrency: 128 }), await queue.work('child', (job) => job.text));
+  } else {
+    await Promise.all(services.splice(0).map((service) => service.close()));
+  }
+  return '-';
+});
