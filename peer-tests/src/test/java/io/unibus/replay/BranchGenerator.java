@@ -88,7 +88,7 @@ final class BranchGenerator {
             case OPEN_TOGETHER -> openTogether();
             case WITHDRAWAL -> withdrawal();
             case STEPS_BESIDE_WAIT -> stepsBesideWait();
-            case CLEAR_RACE -> act(new BranchOp.First(oneIn(2), mixed(List.of(step(0)), step(600))));
+            case CLEAR_RACE -> act(new BranchOp.First(id(), oneIn(2), mixed(List.of(step(0)), step(600))));
             case SHORT_TIMER -> shortTimer();
             case AMPLE_TIMER -> act(new BranchOp.Timeout(DAY_MILLIS, true, step()));
             case SEQUENCE -> new BranchOp.Sequence(some(2, 3, () -> any(place.inner())));
@@ -130,7 +130,7 @@ final class BranchGenerator {
         Place inner = place.inner(Pattern.PAUSE, Pattern.LOCK, Pattern.LOCKED_TOOLS);
         List<BranchOp> racers = mixed(some(1, 2, () -> any(inner)), oneIn(3) ? endlessWait() : any(inner));
         int pause = !place.banned().contains(Pattern.PAUSE) && oneIn(4) ? millis() : 0;
-        return new BranchOp.Act(id(), pause, fate(), new BranchOp.First(!oneIn(4), racers));
+        return new BranchOp.Act(id(), pause, fate(), new BranchOp.First(id(), !oneIn(4), racers));
     }
 
     private BranchOp endlessWait() {
@@ -195,7 +195,7 @@ final class BranchGenerator {
         if (oneIn(2)) {
             return all(List.of(act(ask), sequence(listed, withdraw, closed)));
         }
-        BranchOp race = act(new BranchOp.First(true, List.of(ask, listed)));
+        BranchOp race = act(new BranchOp.First(id(), true, List.of(ask, listed)));
         return language == Language.PYTHON ? sequence(race, closed) : sequence(race, withdraw, closed);
     }
 

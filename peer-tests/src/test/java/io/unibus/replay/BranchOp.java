@@ -117,7 +117,7 @@ sealed interface BranchOp {
     record All(boolean cancels, List<BranchOp> parts) implements BranchOp {}
 
     /** A race, which gives the index of its winner. Java always cancels the losers, and TypeScript never does. */
-    record First(boolean cancels, List<BranchOp> parts) implements BranchOp {}
+    record First(int id, boolean cancels, List<BranchOp> parts) implements BranchOp {}
 
     default List<BranchOp> parts() {
         return List.of();

@@ -107,8 +107,8 @@ final class JavaBranchWorker implements BranchWorker {
                 return lock(locked);
             } else if (op instanceof BranchOp.Timeout timeout) {
                 return limit(timeout);
-            } else if (op instanceof BranchOp.First) {
-                return job.first(branchesOf(op));
+            } else if (op instanceof BranchOp.First first) {
+                return job.first("n" + first.id(), branchesOf(op));
             } else if (op instanceof BranchOp.All all) {
                 awaitAll(all);
             } else if (op instanceof BranchOp.Pause pause) {
