@@ -193,7 +193,7 @@ final class BranchGenerator {
         BranchOp closed = signal(new Cue(Cause.CLOSING, ask.id()));
         BranchOp withdraw = new BranchOp.Withdraw(id(), ask.id());
         if (oneIn(2)) {
-            return all(List.of(act(ask), sequence(listed, withdraw, closed)));
+            return all(List.of(act(new BranchOp.Catch("question-withdrawn", ask)), sequence(listed, withdraw, closed)));
         }
         BranchOp race = act(new BranchOp.First(id(), true, List.of(ask, listed)));
         return language == Language.PYTHON ? sequence(race, closed) : sequence(race, withdraw, closed);

@@ -35,7 +35,6 @@ final class EffectJudge {
     private final Map<Integer, Try> tries = new HashMap<>();
     private final Set<Integer> returned = new HashSet<>();
     private final Set<Integer> sent = new HashSet<>();
-    private final Set<Integer> withdrawn = new HashSet<>();
     private final Set<Integer> lostRuns = new HashSet<>();
 
     /** The runs whose unfinished work may run again. */
@@ -55,9 +54,6 @@ final class EffectJudge {
 
     void begin(int id, long now) {
         beginnings.putIfAbsent(id, now);
-        if (op(id) instanceof BranchOp.Withdraw withdraw) {
-            withdrawn.add(withdraw.question());
-        }
     }
 
     /** Begins some work, on one side of a decision. Returns its fate, and the milliseconds that it takes. */
@@ -114,8 +110,7 @@ final class EffectJudge {
         boolean isOwn = outcome.equals("v" + id);
         if (op instanceof BranchOp.Cued wait) {
             return outcome.equals("none")
-                    ? withdrawn.contains(id)
-                            || wait.limit()
+                    ? wait.limit()
                                     .filter(limit -> hasLasted(id, limit, now))
                                     .isPresent()
                     : isOwn && sent.contains(id);
