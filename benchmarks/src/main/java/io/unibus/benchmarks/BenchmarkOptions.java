@@ -18,6 +18,8 @@ import java.util.stream.Stream;
  * @param records the number of messages of {@code disk}, and of jobs of {@code job-size}; a backlog has a tenth
  * @param rooms the number of rooms of the part {@code histories}
  * @param cost those of the part {@code cost}
+ * @param rows what the parts with rows measure
+ * @param isQuick whether everything is small
  * @param isJson whether the result is JSON
  */
 record BenchmarkOptions(
@@ -30,9 +32,22 @@ record BenchmarkOptions(
         int records,
         int rooms,
         CostOptions cost,
+        Set<BenchmarkRow> rows,
+        boolean isQuick,
         boolean isJson) {
     private static final BenchmarkOptions DEFAULT = new BenchmarkOptions(
-            List.of(), 3, 2, 10, List.of(1, 16, 128), 100_000, 100_000, 10_000, CostOptions.DEFAULT, false);
+            List.of(),
+            3,
+            2,
+            10,
+            List.of(1, 16, 128),
+            100_000,
+            100_000,
+            10_000,
+            CostOptions.DEFAULT,
+            Set.of(BenchmarkRow.values()),
+            false,
+            false);
     private static final BenchmarkOptions QUICK = new BenchmarkOptions(
             List.of(),
             1,
@@ -43,6 +58,8 @@ record BenchmarkOptions(
             1_000,
             ManyHistoriesBenchmark.LEAST_ROOMS,
             CostOptions.QUICK,
+            DEFAULT.rows,
+            true,
             false);
 
     /**
@@ -59,7 +76,7 @@ record BenchmarkOptions(
         int memberships = base.memberships;
         int records = base.records;
         int rooms = base.rooms;
-        Set<CostOptions.Row> rows = base.cost.rows();
+        String labels = null;
         int jobs = base.cost.jobs();
         int after = base.cost.after();
         boolean isJson = false;
@@ -76,7 +93,7 @@ record BenchmarkOptions(
                 case "--memberships" -> memberships = number(arguments, ++i);
                 case "--rooms" -> rooms = number(arguments, ++i);
                 case "--records" -> records = number(arguments, ++i);
-                case "--rows" -> rows = CostOptions.rowsOf(value(arguments, ++i));
+                case "--rows" -> labels = value(arguments, ++i);
                 case "--jobs" -> jobs = number(arguments, ++i);
                 case "--after" -> after = number(arguments, ++i);
                 default ->
@@ -91,9 +108,21 @@ record BenchmarkOptions(
         }
         Stream<BenchmarkPart> chosen = Stream.of(BenchmarkPart.values())
                 .filter(part -> parts.isEmpty() ? part.isDefault() : parts.contains(part));
-        CostOptions cost = new CostOptions(rows, jobs, after, base.cost.mebibytes());
+        Set<BenchmarkRow> rows = labels == null ? base.rows : BenchmarkRow.parse(labels, parts);
+        CostOptions cost = new CostOptions(jobs, after, base.cost.mebibytes());
         return new BenchmarkOptions(
-                chosen.toList(), rounds, seconds, warmUp, base.connections, memberships, records, rooms, cost, isJson);
+                chosen.toList(),
+                rounds,
+                seconds,
+                warmUp,
+                base.connections,
+                memberships,
+                records,
+                rooms,
+                cost,
+                rows,
+                base.isQuick,
+                isJson);
     }
 
     private static String value(List<String> arguments, int index) {

@@ -23,6 +23,7 @@ enum BenchmarkPart {
     DISK,
     GATEWAY,
     COST,
+    WAITS,
     FILES,
     FILE_MEMORY,
     FLOW_MEMORY,
@@ -81,6 +82,7 @@ enum BenchmarkPart {
             case DISK -> new DiskBenchmark(run).run();
             case GATEWAY -> new GatewayBenchmark(run).run();
             case COST -> CostBenchmark.run(run);
+            case WAITS -> WaitBenchmark.run(run);
             case JOB_RATES -> new JobSpeedBenchmark(run).measureRates();
             case JOB_BACKLOG -> new JobSpeedBenchmark(run).measureBacklogs();
             case JOB_FLOWS -> JobFlowBenchmark.run(run);

@@ -21,6 +21,10 @@ record BenchmarkRun(
         System.err.println("bench: " + part.label() + ": " + what);
     }
 
+    boolean wants(BenchmarkRow row) {
+        return options.rows().contains(row);
+    }
+
     /** Returns whether a program is on the {@code PATH}. */
     static boolean isInstalled(String program) {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))

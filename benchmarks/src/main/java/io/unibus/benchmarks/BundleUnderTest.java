@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The bundle and the Python library of one source tree, with a node of that bundle and two users.
+ * The bundle and the libraries of one source tree, with a node of that bundle and two users.
  *
  * @param worker the user whom the admin invites into each room
  */
@@ -29,12 +29,26 @@ record BundleUnderTest(BenchmarkRun run, Path tree, NodeUnderTest node, BusAdmin
         }
     }
 
+    /** Measurements of this tree's bundle and of the last release's. */
+    interface Comparison {
+        void measure(BundleUnderTest own, BundleUnderTest old) throws Exception;
+    }
+
+    /** Runs a comparison, with a new node for each bundle. */
+    static void besideRelease(BenchmarkRun run, Comparison comparison) throws Exception {
+        Path release = BenchmarkRun.release();
+        try (NodeUnderTest node = startNode(run.root(), run.scratch().child("own"));
+                NodeUnderTest oldNode = startNode(release, run.scratch().child("old"))) {
+            comparison.measure(of(run, run.root(), node), of(run, release, oldNode));
+        }
+    }
+
     /** Starts the node of a tree's bundle, which the caller closes. */
-    static NodeUnderTest startNode(Path tree, Path directory) throws IOException {
+    private static NodeUnderTest startNode(Path tree, Path directory) throws IOException {
         return NodeUnderTest.startRelease(tree.resolve(BUNDLE), directory, NodeUnderTest.asDeployed());
     }
 
-    static BundleUnderTest of(BenchmarkRun run, Path tree, NodeUnderTest node)
+    private static BundleUnderTest of(BenchmarkRun run, Path tree, NodeUnderTest node)
             throws IOException, InterruptedException {
         BusAdmin admin = BusAdmin.of(run, node);
         return new BundleUnderTest(
@@ -53,6 +67,13 @@ record BundleUnderTest(BenchmarkRun run, Path tree, NodeUnderTest node, BusAdmin
         return room.value();
     }
 
+    /** Returns the id of a new upgraded queue of both users. */
+    String newFlowQueue() {
+        String queue = newRoom(JobSetup.QUEUE);
+        admin.roomsOf(owner().identity()).upgrade(new RoomId(queue));
+        return queue;
+    }
+
     void deleteRoom(String room) {
         admin.control(owner().identity()).deleteRoom(new RoomId(room));
     }
@@ -60,6 +81,11 @@ record BundleUnderTest(BenchmarkRun run, Path tree, NodeUnderTest node, BusAdmin
     /** Returns the command of {@code cost_peer.py}, with a private gateway. */
     ProcessBuilder probe(Profile user) {
         return command(user, "python3", run.probe("cost_peer.py"));
+    }
+
+    /** Returns the command of a probe that uses the TypeScript library in a queue, with a private gateway. */
+    ProcessBuilder script(Profile user, String name, String queue) {
+        return command(user, "node", run.probe(name), tree.toString(), queue);
     }
 
     /** Returns whether programs can share a gateway, which they cannot before 0.5.0. */

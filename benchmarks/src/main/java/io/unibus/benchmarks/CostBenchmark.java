@@ -1,22 +1,20 @@
 package io.unibus.benchmarks;
 
+import static io.unibus.benchmarks.ReleasePair.RELEASE;
+import static io.unibus.benchmarks.ReleasePair.inTurns;
+
 import io.unibus.benchmarks.BundleUnderTest.CommandCost;
-import io.unibus.benchmarks.CostOptions.Row;
 import io.unibus.benchmarks.PortBenchmark.Speed;
 import io.unibus.protocol.RoomPolicy;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /** Measures what programs in Python and commands cost with the bundle, in turns with the bundle of the last release and with BullMQ. */
 final class CostBenchmark {
-    private static final String RELEASE = "the last release";
     private static final int SLOTS = 16;
     private static final int CALLS_IN_FLIGHT = 64;
     private static final int STARTS_PER_ROUND = 3;
@@ -25,9 +23,6 @@ final class CostBenchmark {
     private final CostOptions options;
     private final BundleUnderTest own;
     private final BundleUnderTest old;
-
-    /** The results of this tree and of the release in one round. */
-    private record Pair<T>(T own, T old) {}
 
     private record WorkCost(double perSecond, double mebibytes, double processorMicros) {}
 
@@ -39,30 +34,23 @@ final class CostBenchmark {
     }
 
     static void run(BenchmarkRun run) throws Exception {
-        Path release = BenchmarkRun.release();
-        try (NodeUnderTest node =
-                        BundleUnderTest.startNode(run.root(), run.scratch().child("own"));
-                NodeUnderTest oldNode =
-                        BundleUnderTest.startNode(release, run.scratch().child("old"))) {
-            new CostBenchmark(run, BundleUnderTest.of(run, run.root(), node), BundleUnderTest.of(run, release, oldNode))
-                    .measure(run.options().cost().rows());
-        }
+        BundleUnderTest.besideRelease(run, (own, old) -> new CostBenchmark(run, own, old).measure());
     }
 
-    private void measure(Set<Row> rows) throws Exception {
-        if (rows.contains(Row.FILES)) {
+    private void measure() throws Exception {
+        if (run.wants(BenchmarkRow.FILES)) {
             measureFiles();
         }
-        if (rows.contains(Row.START)) {
+        if (run.wants(BenchmarkRow.START)) {
             measureStarts();
         }
-        if (rows.contains(Row.ONE) || rows.contains(Row.FOUR)) {
+        if (run.wants(BenchmarkRow.ONE) || run.wants(BenchmarkRow.FOUR)) {
             measureJobs();
         }
-        if (rows.contains(Row.CALLS)) {
+        if (run.wants(BenchmarkRow.CALLS)) {
             measureCalls();
         }
-        if (rows.contains(Row.PORTS)) {
+        if (run.wants(BenchmarkRow.PORTS)) {
             measurePorts();
         }
     }
@@ -90,10 +78,10 @@ final class CostBenchmark {
         });
     }
 
-    private void compareTransfers(String verb, Pair<CommandCost> costs) {
+    private void compareTransfers(String verb, ReleasePair<CommandCost> costs) {
         String what = "file " + verb + " of " + options.mebibytes() + " MiB, processor time of ";
-        compare(what + "command and node", MeasureUnit.SECONDS, costs, CommandCost::seconds);
-        compare(what + "the command", MeasureUnit.SECONDS, costs, CommandCost::commandSeconds);
+        costs.report(run, what + "command and node", MeasureUnit.SECONDS, CommandCost::seconds);
+        costs.report(run, what + "the command", MeasureUnit.SECONDS, CommandCost::commandSeconds);
     }
 
     private void measureStarts() throws Exception {
@@ -107,16 +95,17 @@ final class CostBenchmark {
             var unused = inTurns(1, start, oldStart); // the first call is slow for those who answer it too
             String what = "connect() to the first reply, ";
             run.eachRound("the first reply", round -> {
-                List<Pair<Double>> starts = new ArrayList<>();
+                List<ReleasePair<Double>> starts = new ArrayList<>();
                 for (int i = 0; i < STARTS_PER_ROUND; i++) {
                     starts.add(inTurns(round + i, start, oldStart));
                 }
-                double alone = Stats.of(starts.stream().map(Pair::own).toList()).median();
+                double alone =
+                        Stats.of(starts.stream().map(ReleasePair::own).toList()).median();
                 double release =
-                        Stats.of(starts.stream().map(Pair::old).toList()).median();
-                Pair<Double> shared = inTurns(
+                        Stats.of(starts.stream().map(ReleasePair::old).toList()).median();
+                ReleasePair<Double> shared = inTurns(
                         round, () -> millisToFirstReply(sharing, room), () -> millisToFirstReply(oldSharing, oldRoom));
-                compare(what + "shared", MeasureUnit.MILLIS, shared, Double::doubleValue);
+                shared.report(run, what + "shared", MeasureUnit.MILLIS, Double::doubleValue);
                 run.report().compare(what + "private", MeasureUnit.MILLIS, alone, RELEASE, release);
             });
         }
@@ -150,15 +139,15 @@ final class CostBenchmark {
             Optional<ProcessBuilder> bullProbe = bullMq.command();
             Optional<LineProcess> bullSubmitter =
                     bullProbe.isPresent() ? Optional.of(group.start(bullProbe.get())) : Optional.empty();
-            for (Row row : Stream.of(Row.ONE, Row.FOUR)
-                    .filter(options.rows()::contains)
+            for (BenchmarkRow row : Stream.of(BenchmarkRow.ONE, BenchmarkRow.FOUR)
+                    .filter(run::wants)
                     .toList()) {
-                boolean isShared = row == Row.FOUR;
+                boolean isShared = row == BenchmarkRow.FOUR;
                 boolean isOldShared = isShared && old.canShareGateway();
                 int workers = isShared ? 4 : 1;
                 String what = isShared ? "four workers, shared" : "one worker, private";
                 run.eachRound(what, round -> {
-                    Pair<WorkCost> costs = inTurns(
+                    ReleasePair<WorkCost> costs = inTurns(
                             round,
                             () -> workInQueue(own, submitter, workers, isShared),
                             () -> workInQueue(old, oldSubmitter, workers, isOldShared));
@@ -228,8 +217,8 @@ final class CostBenchmark {
                 for (int inFlight : List.of(1, CALLS_IN_FLIGHT)) {
                     String turn =
                             "call " + inFlight + " " + (1_000L * run.options().seconds());
-                    Pair<String> rates = inTurns(round, () -> caller.ask(turn), () -> oldCaller.ask(turn));
-                    compare("calls, " + inFlight + " in flight", MeasureUnit.PER_SECOND, rates, Double::parseDouble);
+                    ReleasePair<String> rates = inTurns(round, () -> caller.ask(turn), () -> oldCaller.ask(turn));
+                    rates.report(run, "calls, " + inFlight + " in flight", MeasureUnit.PER_SECOND, Double::parseDouble);
                 }
             });
         }
@@ -246,27 +235,14 @@ final class CostBenchmark {
             var unused = List.of(PortBenchmark.measurePort(port, warmUp), PortBenchmark.measurePort(oldPort, warmUp));
             Duration turn = Duration.ofSeconds(run.options().seconds()).dividedBy(2);
             run.eachRound("a port", round -> {
-                Pair<Speed> speeds = inTurns(
+                ReleasePair<Speed> speeds = inTurns(
                         round,
                         () -> PortBenchmark.measurePort(port, turn),
                         () -> PortBenchmark.measurePort(oldPort, turn));
-                compare("a port, MiB through one connection", MeasureUnit.PER_SECOND, speeds, Speed::mebibytes);
-                compare("a port, a round trip, p50", MeasureUnit.MICROS, speeds, Speed::roundTripMicros);
-                compare("a port, new connections", MeasureUnit.PER_SECOND, speeds, Speed::openings);
+                speeds.report(run, "a port, MiB through one connection", MeasureUnit.PER_SECOND, Speed::mebibytes);
+                speeds.report(run, "a port, a round trip, p50", MeasureUnit.MICROS, Speed::roundTripMicros);
+                speeds.report(run, "a port, new connections", MeasureUnit.PER_SECOND, Speed::openings);
             });
         }
-    }
-
-    /** Measures both sides. The release goes first in every second round. */
-    private static <T> Pair<T> inTurns(int round, Callable<T> own, Callable<T> old) throws Exception {
-        if (round % 2 != 0) {
-            return new Pair<>(own.call(), old.call());
-        }
-        T first = old.call();
-        return new Pair<>(own.call(), first);
-    }
-
-    private <T> void compare(String what, MeasureUnit unit, Pair<T> pair, ToDoubleFunction<T> figure) {
-        run.report().compare(what, unit, figure.applyAsDouble(pair.own()), RELEASE, figure.applyAsDouble(pair.old()));
     }
 }

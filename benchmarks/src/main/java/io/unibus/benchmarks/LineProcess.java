@@ -76,14 +76,21 @@ final class LineProcess implements AutoCloseable {
         return read();
     }
 
+    double askNumber(String line) throws IOException, InterruptedException {
+        return Double.parseDouble(ask(line));
+    }
+
     ProcessHandle handle() {
         return child.process().toHandle();
     }
 
     /** Returns the MiB of resident memory of the process's one child. */
     double memoryOfChild() throws IOException {
-        return NodeMemory.mebibytes(
-                child.process().children().findFirst().orElseThrow().pid());
+        return NodeMemory.mebibytes(pidOfChild());
+    }
+
+    long pidOfChild() {
+        return child.process().children().findFirst().orElseThrow().pid();
     }
 
     /** Ends its input first, so that it can wait for its own children. */

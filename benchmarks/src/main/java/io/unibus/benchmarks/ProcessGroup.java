@@ -24,6 +24,13 @@ final class ProcessGroup implements AutoCloseable {
         return process;
     }
 
+    /** Starts a probe, and waits for its first line. */
+    LineProcess startReady(ProcessBuilder command) throws IOException, InterruptedException {
+        LineProcess process = start(command);
+        process.read();
+        return process;
+    }
+
     /** Starts a shared gateway, and returns the command of a probe that uses it and has no identity. */
     ProcessBuilder shareGateway(BundleUnderTest bundle) throws IOException, InterruptedException {
         // The path of a socket has at most about 100 bytes, which the source tree's may exceed.

@@ -45,14 +45,15 @@ final class BenchmarkOptionsTest {
     }
 
     @Test
-    void costTakesOnlyItsOwnRows() {
-        CostOptions cost = BenchmarkOptions.parse(List.of("--rows", "four,one", "--after", "9"))
-                .cost();
+    void aPartTakesOnlyItsOwnRows() {
+        BenchmarkOptions options = BenchmarkOptions.parse(List.of("--rows", "four,one", "--after", "9", "cost"));
 
-        assertThat(cost.rows()).containsExactlyInAnyOrder(CostOptions.Row.ONE, CostOptions.Row.FOUR);
-        assertThat(cost.after()).isEqualTo(9);
-        assertThatThrownBy(() -> BenchmarkOptions.parse(List.of("--rows", "two")))
-                .hasMessage("--rows needs some of files,start,one,four,calls,ports, not two");
+        assertThat(options.rows()).containsExactlyInAnyOrder(BenchmarkRow.ONE, BenchmarkRow.FOUR);
+        assertThat(options.cost().after()).isEqualTo(9);
+        assertThatThrownBy(() -> BenchmarkOptions.parse(List.of("cost", "--rows", "plain")))
+                .hasMessage("--rows needs some of files,start,one,four,calls,ports, not plain");
+        assertThatThrownBy(() -> BenchmarkOptions.parse(List.of("--rows", "one")))
+                .hasMessage("--rows needs a part that has rows, such as cost");
     }
 
     @Test

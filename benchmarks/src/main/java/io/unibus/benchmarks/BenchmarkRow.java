@@ -1,0 +1,45 @@
+package io.unibus.benchmarks;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The groups of rows that {@code --rows} selects, in the order in which they run. */
+enum BenchmarkRow {
+    FILES(BenchmarkPart.COST), // first, so that they meet young nodes whatever else runs
+    START(BenchmarkPart.COST),
+    ONE(BenchmarkPart.COST),
+    FOUR(BenchmarkPart.COST),
+    CALLS(BenchmarkPart.COST),
+    PORTS(BenchmarkPart.COST),
+    PLAIN(BenchmarkPart.WAITS),
+    CHILDREN(BenchmarkPart.WAITS),
+    ASKED(BenchmarkPart.WAITS);
+
+    private final BenchmarkPart part;
+
+    BenchmarkRow(BenchmarkPart part) {
+        this.part = part;
+    }
+
+    String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Parses labels that are separated by commas. Each must belong to one of the parts. */
+    static Set<BenchmarkRow> parse(String text, List<BenchmarkPart> parts) {
+        List<BenchmarkRow> rows =
+                Stream.of(values()).filter(row -> parts.contains(row.part)).toList();
+        if (rows.isEmpty()) {
+            throw new IllegalArgumentException("--rows needs a part that has rows, such as cost");
+        }
+        List<String> known = rows.stream().map(BenchmarkRow::label).toList();
+        List<String> wanted = List.of(text.split(",", -1));
+        if (!known.containsAll(wanted)) {
+            throw new IllegalArgumentException("--rows needs some of " + String.join(",", known) + ", not " + text);
+        }
+        return rows.stream().filter(row -> wanted.contains(row.label())).collect(Collectors.toSet());
+    }
+}

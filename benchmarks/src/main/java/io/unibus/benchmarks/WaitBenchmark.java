@@ -1,0 +1,109 @@
+package io.unibus.benchmarks;
+
+import static io.unibus.benchmarks.ReleasePair.inTurns;
+
+import java.io.IOException;
+import java.util.Locale;
+
+/** Measures what waits cost a worker in TypeScript with the bundle, in turns with the last release. Its probe is {@code waits.mjs}. */
+final class WaitBenchmark {
+    private static final int PARENTS_PER_ROUND = 3;
+
+    private final BenchmarkRun run;
+    private final BundleUnderTest own;
+    private final BundleUnderTest old;
+
+    /** A worker and a submitter in a new queue. */
+    private record Crew(String queue, LineProcess worker, LineProcess submitter) {
+        static Crew start(ProcessGroup group, BundleUnderTest bundle) throws IOException, InterruptedException {
+            String queue = bundle.newFlowQueue();
+            LineProcess worker = group.startReady(bundle.script(bundle.worker(), "waits.mjs", queue));
+            worker.ask("work");
+            return new Crew(queue, worker, group.startReady(bundle.script(bundle.owner(), "waits.mjs", queue)));
+        }
+
+        double meanMillis(String command, int times) throws IOException, InterruptedException {
+            double sum = 0;
+            for (int i = 0; i < times; i++) {
+                sum += submitter.askNumber(command);
+            }
+            return sum / times;
+        }
+    }
+
+    private record QuestionCost(double askedMillis, double parkedMillis, double mebibytes, int threads) {}
+
+    private WaitBenchmark(BenchmarkRun run, BundleUnderTest own, BundleUnderTest old) {
+        this.run = run;
+        this.own = own;
+        this.old = old;
+    }
+
+    static void run(BenchmarkRun run) throws Exception {
+        BundleUnderTest.besideRelease(run, (own, old) -> new WaitBenchmark(run, own, old).measure());
+    }
+
+    private void measure() throws Exception {
+        boolean isQuick = run.options().isQuick();
+        if (run.wants(BenchmarkRow.PLAIN)) {
+            int jobs = run.options().cost().jobs();
+            measureWarm(String.format(Locale.ROOT, "%,d plain jobs", jobs), "plain " + jobs, 1);
+        }
+        if (run.wants(BenchmarkRow.CHILDREN)) {
+            int children = isQuick ? 20 : 1_000;
+            measureWarm(
+                    String.format(Locale.ROOT, "a parent with %,d children", children),
+                    "children " + children,
+                    PARENTS_PER_ROUND);
+        }
+        if (run.wants(BenchmarkRow.ASKED)) {
+            measureQuestions(Math.max(2, run.options().records() / 10));
+        }
+    }
+
+    /** Times a command on workers that have first had the load of one round. */
+    private void measureWarm(String what, String command, int times) throws Exception {
+        try (ProcessGroup group = new ProcessGroup()) {
+            run.say(what + ", warm-up");
+            Crew crew = Crew.start(group, own);
+            Crew oldCrew = Crew.start(group, old);
+            var unused = crew.meanMillis(command, times) + oldCrew.meanMillis(command, times);
+            run.eachRound(what, round -> {
+                ReleasePair<Double> millis =
+                        inTurns(round, () -> crew.meanMillis(command, times), () -> oldCrew.meanMillis(command, times));
+                millis.report(run, what, MeasureUnit.MILLIS, Double::doubleValue);
+            });
+        }
+    }
+
+    private void measureQuestions(int jobs) throws Exception {
+        String what = String.format(Locale.ROOT, "%,d jobs that wait", jobs);
+        run.eachRound(what, round -> {
+            ReleasePair<QuestionCost> costs = inTurns(round, () -> ask(own, jobs), () -> ask(old, jobs));
+            costs.report(run, what + ": until all have asked", MeasureUnit.MILLIS, QuestionCost::askedMillis);
+            costs.report(run, what + ": until all are parked", MeasureUnit.MILLIS, QuestionCost::parkedMillis);
+            costs.report(run, what + ": peak memory of the gateway", MeasureUnit.MEBIBYTES, QuestionCost::mebibytes);
+            costs.report(run, what + ": peak threads of the gateway", MeasureUnit.COUNT, QuestionCost::threads);
+        });
+    }
+
+    private QuestionCost ask(BundleUnderTest bundle, int jobs) throws IOException, InterruptedException {
+        Crew crew;
+        QuestionCost cost;
+        try (ProcessGroup group = new ProcessGroup()) {
+            crew = Crew.start(group, bundle);
+            long gateway = crew.worker().pidOfChild();
+            try (ThreadPeak threads = ThreadPeak.start(gateway)) {
+                double parked = crew.submitter().askNumber("order " + jobs);
+                double peak = NodeMemory.peakOf(gateway)
+                        .orElseThrow(() -> new IOException("the worker's gateway of " + bundle.tree() + " has died"));
+                cost = new QuestionCost(crew.submitter().askNumber("asked"), parked, peak, threads.count());
+            }
+            if (bundle.equals(own)) { // 0.5.0 does not run a step that begins after a wait beside it
+                crew.submitter().ask("checkMails");
+            }
+        }
+        bundle.deleteRoom(crew.queue());
+        return cost;
+    }
+}
