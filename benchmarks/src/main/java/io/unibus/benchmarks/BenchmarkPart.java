@@ -24,6 +24,7 @@ enum BenchmarkPart {
     GATEWAY,
     COST,
     WAITS,
+    STEPS,
     FILES,
     FILE_MEMORY,
     FLOW_MEMORY,
@@ -83,6 +84,7 @@ enum BenchmarkPart {
             case GATEWAY -> new GatewayBenchmark(run).run();
             case COST -> CostBenchmark.run(run);
             case WAITS -> WaitBenchmark.run(run);
+            case STEPS -> StepBenchmark.run(run);
             case JOB_RATES -> new JobSpeedBenchmark(run).measureRates();
             case JOB_BACKLOG -> new JobSpeedBenchmark(run).measureBacklogs();
             case JOB_FLOWS -> JobFlowBenchmark.run(run);

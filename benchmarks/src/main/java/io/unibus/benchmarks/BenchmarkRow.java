@@ -16,7 +16,16 @@ enum BenchmarkRow {
     PORTS(BenchmarkPart.COST),
     PLAIN(BenchmarkPart.WAITS),
     CHILDREN(BenchmarkPart.WAITS),
-    ASKED(BenchmarkPart.WAITS);
+    ASKED(BenchmarkPart.WAITS),
+    RATE(BenchmarkPart.STEPS),
+    SEQUENCE(BenchmarkPart.STEPS),
+    SHORT(BenchmarkPart.STEPS),
+    DELAYED(BenchmarkPart.STEPS),
+    NEW(BenchmarkPart.STEPS),
+    SLEEPS(BenchmarkPart.STEPS),
+    QUESTIONS(BenchmarkPart.STEPS),
+    PRIVATE(BenchmarkPart.STEPS),
+    SHARED(BenchmarkPart.STEPS);
 
     private final BenchmarkPart part;
 

@@ -49,6 +49,15 @@ final class ProcessGroup implements AutoCloseable {
         return probe;
     }
 
+    /** Adds an action that runs once the processes which start after this call have ended. */
+    void onClose(Closeable action) {
+        started.push(action);
+    }
+
+    long pidOfFirst() {
+        return handles.get(0).pid();
+    }
+
     /** Returns the resident memory of all processes and their children. */
     double mebibytes() throws IOException {
         double sum = 0;

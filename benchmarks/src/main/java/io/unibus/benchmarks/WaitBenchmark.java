@@ -14,12 +14,13 @@ final class WaitBenchmark {
     private final BundleUnderTest old;
 
     /** A worker and a submitter in a new queue. */
-    private record Crew(String queue, LineProcess worker, LineProcess submitter) {
+    private record Crew(LineProcess worker, LineProcess submitter) {
         static Crew start(ProcessGroup group, BundleUnderTest bundle) throws IOException, InterruptedException {
             String queue = bundle.newFlowQueue();
+            group.onClose(() -> bundle.deleteRoom(queue));
             LineProcess worker = group.startReady(bundle.script(bundle.worker(), "waits.mjs", queue));
             worker.ask("work");
-            return new Crew(queue, worker, group.startReady(bundle.script(bundle.owner(), "waits.mjs", queue)));
+            return new Crew(worker, group.startReady(bundle.script(bundle.owner(), "waits.mjs", queue)));
         }
 
         double meanMillis(String command, int times) throws IOException, InterruptedException {
@@ -88,10 +89,9 @@ final class WaitBenchmark {
     }
 
     private QuestionCost ask(BundleUnderTest bundle, int jobs) throws IOException, InterruptedException {
-        Crew crew;
         QuestionCost cost;
         try (ProcessGroup group = new ProcessGroup()) {
-            crew = Crew.start(group, bundle);
+            Crew crew = Crew.start(group, bundle);
             long gateway = crew.worker().pidOfChild();
             try (ThreadPeak threads = ThreadPeak.start(gateway)) {
                 double parked = crew.submitter().askNumber("order " + jobs);
@@ -103,7 +103,6 @@ final class WaitBenchmark {
                 crew.submitter().ask("checkMails");
             }
         }
-        bundle.deleteRoom(crew.queue());
         return cost;
     }
 }
