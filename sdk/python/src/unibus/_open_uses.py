@@ -93,7 +93,7 @@ class OpenUses:
         return step in self._waits_inside
 
     def is_busy(self) -> bool:
-        return bool(self.looking) or any(step not in self._waits_inside for step in reversed(self.started.values()))
+        return bool(self.looking) or any(not (step in self._waits_inside or self.inside(step)) for step in reversed(self.started.values()))
 
     def head(self) -> StepUse | None:
         first = self._first(self._by_closing, lambda use: self._past.closing(use.id))

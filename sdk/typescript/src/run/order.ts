@@ -296,7 +296,7 @@ export class RunOrder {
 
   #isWorking(): boolean {
     const waiting = new Set<Use>();
-    for (const { kind, outer } of this.#open) if (kind !== 'step') for (const step of outer) waiting.add(step);
+    for (const { outer } of this.#open) for (const step of outer) waiting.add(step);
     return this.#open.some((use) => use.kind === 'step' && use.state === 'started' && (use.isOver || !waiting.has(use)));
   }
 }

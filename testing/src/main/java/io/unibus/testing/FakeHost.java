@@ -19,6 +19,7 @@ import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -163,7 +164,7 @@ final class FakeHost implements RunHost {
 
     @Override
     public synchronized void park(List<String> names) {
-        boolean awaitsChildren = children.hasNew() && names.stream().anyMatch(joins::contains);
+        boolean awaitsChildren = children.hasNew() && !Collections.disjoint(joins, names);
         fallAsleep.accept(awaitsChildren ? Optional.empty() : waits.passUntilFirstOf(names));
     }
 

@@ -91,10 +91,9 @@ final class OpenUses {
                 .toList();
     }
 
-    /** Returns whether a look is under way, or a step runs without a wait or a spawn inside it. */
+    /** Returns whether a look is under way, or a step runs without an open use inside it. */
     boolean hasWork() {
-        return in(State.STARTED)
-                .anyMatch(use -> !use.endsRun && inside(use).stream().allMatch(inner -> inner.kind == Kind.STEP));
+        return in(State.STARTED).anyMatch(use -> !use.endsRun && inside(use).isEmpty());
     }
 
     /** Returns the note for a replay, which skips the inner uses of a step, and needs their counts to name later ones. */

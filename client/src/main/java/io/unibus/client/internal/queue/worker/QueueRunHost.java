@@ -117,10 +117,12 @@ final class QueueRunHost implements RunHost {
     @Override
     public void park(List<String> names) {
         AttemptWatch watch = attempt.watch;
-        waits.look(now -> watch.state == State.IDLE && !watch.isCutShort && !watch.needsSpace
-                        ? watch.unreachedQuestions(now)
-                        : List.<String>of())
-                .forEach(questions::withdrawUnanswered);
+        List<String> unreached = waits.look(now -> watch.state == State.IDLE && !watch.isCutShort && !watch.needsSpace
+                ? watch.unreachedQuestions(now)
+                : List.<String>of());
+        if (!unreached.isEmpty() && !isPendingAgain(names)) {
+            unreached.forEach(questions::withdrawUnanswered);
+        }
         decisions.beforeParking();
         QueueRecord record = waits.look(now -> {
             if (watch.state == State.BUSY && watch.askedToParkAt != LeaseClock.NEVER) {
@@ -138,6 +140,12 @@ final class QueueRunHost implements RunHost {
             return PendingWait.recordOf(now, pending, watch.state == State.RESUMING ? PastDue.LACKED_SLOT : latest);
         });
         attempt.leave("the job waits", record);
+    }
+
+    /** Returns whether one of some waits has ended in an earlier run. The run then holds its other questions back. */
+    private boolean isPendingAgain(List<String> names) {
+        return past().stream()
+                .anyMatch(event -> event.kind() == RunEvent.Kind.END && names.contains(RunEvent.nameIn(event.use())));
     }
 
     /** Returns the outcome of a look, or else ends the attempt for that wait alone. */
