@@ -62,7 +62,7 @@ final class WaitBenchmark {
         }
     }
 
-    /** Times a command on workers that have first had the load of one round. */
+    /** Measures a command on workers that have first had the load of one round. */
     private void measureWarm(String what, String command, int times) throws Exception {
         try (ProcessGroup group = new ProcessGroup()) {
             run.say(what + ", warm-up");
