@@ -79,6 +79,10 @@ public final class QueueWriter implements LedgerObserver {
     @GuardedBy("live")
     private long lastNumber;
 
+    /** True if a run has become idle since the last batch. The take for its slot waits for others, as an outcome does. */
+    @GuardedBy("live")
+    private boolean hasLentSlot;
+
     @GuardedBy("live")
     private long renewedAt;
 
@@ -129,6 +133,7 @@ public final class QueueWriter implements LedgerObserver {
     /** Lets the next batch stop waiting for a handler that has become idle. */
     public void expectOneLess() {
         synchronized (live) {
+            hasLentSlot = true;
             linger.written();
         }
     }
@@ -269,10 +274,10 @@ public final class QueueWriter implements LedgerObserver {
     /** Returns whether the waiting writes leave space in their batch, and should wait for further ones. */
     @GuardedBy("live")
     private boolean lingers() {
-        if (waiting.isEmpty() || linger.isOver(live.clock())) {
+        if ((waiting.isEmpty() && !hasLentSlot) || linger.isOver(live.clock())) {
             return false;
         }
-        int space = sharedBytesOf(waiting.element());
+        int space = waiting.isEmpty() ? 0 : sharedBytesOf(waiting.element());
         for (PendingWrite write : waiting) {
             space -= write.size();
             if (space < write.size() || linger.isSlow(write.handlerNanos)) {
@@ -285,6 +290,7 @@ public final class QueueWriter implements LedgerObserver {
     @GuardedBy("live")
     private List<PendingWrite> draft() {
         List<PendingWrite> writes = new ArrayList<>();
+        hasLentSlot = false;
         int limit = FrameSizes.LARGEST;
         int bytes = 0;
         int records = 0;

@@ -43,6 +43,9 @@ final class IdleRuns {
 
     private static final long MAX_BYTES = 16 << 20;
 
+    /** The pause after a pass over all runs for each of them, so that many idle runs take little of a worker's time. */
+    private static final long NANOS_PER_RUN = 50_000;
+
     private final QueueLog log;
     private final LeaseClock clock;
     private final Predicate<QueueAttempt> isServed;
@@ -51,10 +54,14 @@ final class IdleRuns {
     /** The runs with a watch, the oldest watch first. */
     private final Set<QueueAttempt> watched = new LinkedHashSet<>();
 
+    /** Those of them that cannot wait for the next pass, since their watch is new or they want a slot. */
+    private final Set<QueueAttempt> urgent = new LinkedHashSet<>();
+
     /** The services in which a run waits for a slot. */
     private final Set<String> full = new HashSet<>();
 
     private boolean isCrowded;
+    private long passAt;
 
     /** @param isServed tells whether this client would take the job of an attempt again */
     IdleRuns(QueueLog log, Predicate<QueueAttempt> isServed, ToIntFunction<QueueAttempt> freeSlots) {
@@ -67,6 +74,7 @@ final class IdleRuns {
     CompletableFuture<RunHost.Wake> watch(QueueAttempt attempt, List<String> waits, RunHost.State state) {
         watched.remove(attempt);
         watched.add(attempt);
+        urgent.add(attempt);
         if (state == RunHost.State.IDLE) {
             log.writer().expectOneLess();
         }
@@ -79,8 +87,28 @@ final class IdleRuns {
         return isCrowded || full.contains(service);
     }
 
-    void review() {
+    /** Returns whether the idle runs should be looked at now. */
+    boolean isPassDue() {
+        return clock.isDue(passAt);
+    }
+
+    void review(boolean isPass) {
         full.clear();
+        if (isPass) {
+            pass();
+        } else {
+            long now = clock.now();
+            long millis = log.host().runtime().millis();
+            for (QueueAttempt attempt : List.copyOf(urgent)) {
+                if (attempt.watch.isOpen() && !attempt.decided().isDone()) {
+                    long unused = review(attempt, now, millis); // the next pass sets the alarm
+                }
+            }
+        }
+    }
+
+    private void pass() {
+        urgent.clear();
         watched.removeIf(attempt -> attempt.decided().isDone()
                 || (!attempt.watch.isOpen() && attempt.watch.askedToParkAt == LeaseClock.NEVER));
         LongSummaryStatistics idle = watched.stream()
@@ -93,6 +121,7 @@ final class IdleRuns {
         }
         long now = clock.now();
         long millis = log.host().runtime().millis();
+        passAt = now + NANOS_PER_RUN * (idle.getCount() - 1);
         long alarm = LeaseClock.NEVER;
         long due = LeaseClock.NEVER;
         for (QueueAttempt attempt : watched) {
@@ -115,6 +144,7 @@ final class IdleRuns {
     /** Answers a watch if it is time, and returns when to look again. */
     private long review(QueueAttempt attempt, long now, long millis) {
         AttemptWatch watch = attempt.watch;
+        urgent.remove(attempt);
         Optional<LedgerJob> job = log.live().isCurrent() ? attempt.held() : Optional.empty();
         List<String> ready = job.map(held -> watch.ready(held, millis)).orElse(List.of());
         boolean isIdle = watch.state == RunHost.State.IDLE;
@@ -134,6 +164,7 @@ final class IdleRuns {
             return LeaseClock.NEVER;
         }
         full.add(service);
+        urgent.add(attempt);
         watch.readyAt = Math.min(watch.readyAt, now);
         return parkAt(watch.readyAt + (isIdle ? SLOT_TIME : RESUME_TIME), watch, now, /* cutsShort= */ true);
     }

@@ -204,6 +204,11 @@ final class QueueAttempt {
         }
     }
 
+    /** Returns whether its run is idle, and nothing has ended it. The caller holds the ledger's monitor. */
+    boolean isIdle() {
+        return watch.state == RunHost.State.IDLE && !decided.isDone();
+    }
+
     long contentBytes() {
         return contentBytes;
     }

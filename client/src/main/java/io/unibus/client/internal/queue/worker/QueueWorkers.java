@@ -52,6 +52,13 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
     @GuardedBy("live")
     private boolean isLeaving;
 
+    /** True if a take of this client may have counted since its jobs were begun. */
+    @GuardedBy("live")
+    private boolean hasTaken;
+
+    @GuardedBy("live")
+    private long shortestLease = LeaseClock.NEVER;
+
     private final class Service implements ServiceHandle {
         volatile ServiceOffer offer;
         final JobHandler handler;
@@ -188,6 +195,11 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
     @Override
     public void applied(StoredFrame frame, Optional<QueueBatch> counted, QueueLedger.FrameEffect effect) {
         synchronized (live) {
+            hasTaken |= !live.isCurrent()
+                    || (!lastTakes.isEmpty()
+                            && counted.filter(batch ->
+                                            batch.writer().equals(log.writer().id()))
+                                    .isPresent());
             List<QueueRecord> records = counted.filter(batch -> live.isCurrent())
                     .map(QueueBatch::records)
                     .orElse(List.of());
@@ -207,31 +219,42 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
     @Override
     public void review() {
         synchronized (live) {
-            Set<LedgerJob> held = live.isCurrent() ? held() : Set.of();
-            long shortestLease = LeaseClock.NEVER;
-            for (LedgerJob job : held) {
-                QueueAttempt attempt = attempts.computeIfAbsent(
-                        new AttemptKey(job.id(), job.token()), first -> new QueueAttempt(log, job));
-                if (!job.isCancelling() && attempt.begin()) {
-                    serviceFor(job.source())
-                            .ifPresentOrElse(
-                                    service -> {
-                                        attempt.runUnder(() -> service.offer);
-                                        QueuedJob.start(log, attempt, service.offer, service.handler, service.stores);
-                                    },
-                                    () -> {
-                                        attempt.handBack(); // the service was closed while its take was on its way
-                                        attempt.returned(Optional.empty());
-                                    });
-                }
-                shortestLease = Math.min(shortestLease, job.terms().leaseNanos());
+            boolean isPass = idle.isPassDue();
+            if (isPass || hasTaken) {
+                beginHeld();
             }
             steps.review();
-            idle.review();
-            attempts.values().removeIf(QueueAttempt::review);
-            if (!held.isEmpty() && live.clock().isDue(log.writer().renewedAt() + shortestLease / 3)) {
+            idle.review(isPass);
+            attempts.values().removeIf(attempt -> (isPass || !attempt.isIdle()) && attempt.review());
+            if (shortestLease != LeaseClock.NEVER
+                    && live.clock().isDue(log.writer().renewedAt() + shortestLease / 3)) {
                 log.writer().renew();
             }
+        }
+    }
+
+    /** Starts the handlers of the jobs that this client holds, unless they run. */
+    @GuardedBy("live")
+    private void beginHeld() {
+        hasTaken = !live.isCurrent();
+        Set<LedgerJob> held = live.isCurrent() ? held() : Set.of();
+        shortestLease = LeaseClock.NEVER;
+        for (LedgerJob job : held) {
+            QueueAttempt attempt = attempts.computeIfAbsent(
+                    new AttemptKey(job.id(), job.token()), first -> new QueueAttempt(log, job));
+            if (!job.isCancelling() && attempt.begin()) {
+                serviceFor(job.source())
+                        .ifPresentOrElse(
+                                service -> {
+                                    attempt.runUnder(() -> service.offer);
+                                    QueuedJob.start(log, attempt, service.offer, service.handler, service.stores);
+                                },
+                                () -> {
+                                    attempt.handBack(); // the service was closed while its take was on its way
+                                    attempt.returned(Optional.empty());
+                                });
+            }
+            shortestLease = Math.min(shortestLease, job.terms().leaseNanos());
         }
     }
 
