@@ -110,9 +110,7 @@ final class EffectJudge {
         boolean isOwn = outcome.equals("v" + id);
         if (op instanceof BranchOp.Cued wait) {
             return outcome.equals("none")
-                    ? wait.limit()
-                                    .filter(limit -> hasLasted(id, limit, now))
-                                    .isPresent()
+                    ? wait.limit().filter(limit -> hasLasted(id, limit, now)).isPresent()
                     : isOwn && sent.contains(id);
         } else if (op instanceof BranchOp.Sleep sleep) {
             return hasLasted(id, sleep.millis(), now);
