@@ -3,11 +3,14 @@
 import asyncio
 import sys
 from collections.abc import Awaitable, Callable
-from typing import Any
-
-from replay_interpreter import Op, ask, canceller, main, outcome_of, say
+from typing import TYPE_CHECKING, Any
 
 import unibus
+
+if TYPE_CHECKING:
+    from .replay_interpreter import Op, ask, canceller, main, outcome_of, say
+else:  # importing the package of the tests would put this tree's library before a released one
+    from replay_interpreter import Op, ask, canceller, main, outcome_of, say
 
 services: list[unibus.Service] = []
 branches: set[asyncio.Task[str]] = set()
