@@ -224,6 +224,7 @@ final class JobDriver {
 
     void giveUp() {
         JobDetails now = job.details();
-        trial.fail("the job hangs: " + now.phase() + ", waiting for " + now.waitsFor() + ", with " + now.children());
+        trial.fail("the job hangs: " + now.phase() + ", waiting for " + now.waitsFor() + " until " + now.due()
+                + ", with " + now.children() + " and " + now.steps());
     }
 }
