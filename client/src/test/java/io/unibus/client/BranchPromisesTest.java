@@ -8,6 +8,7 @@ import static io.unibus.client.QueueScene.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobAnswer;
@@ -365,5 +366,21 @@ final class BranchPromisesTest {
         world.time.pass(LONG);
 
         assertThat(effects).startsWith("other", "mail");
+    }
+
+    @Test
+    void timeOutBeginsAlthoughTheQuestionBeforeEndsWhileItIsStored() {
+        world.bob.network.latency = Duration.ofMillis(100);
+        JobHandle job = start(run -> {
+            var unused = fork(asking(run, question("a")));
+            pause(MOMENT);
+            var unusedToo = fork(() -> run.withdraw("a"));
+            pause(Duration.ofMillis(20));
+            var ask = ((RunHost.Provider) run).host().ask("ask b", question("b").timeout(MINUTE), /* inTurn= */ true);
+            assertThat(ask).isEmpty();
+        });
+        world.time.pass(MOMENT);
+
+        assertThat(job.question().orElseThrow().deadline()).isPresent();
     }
 }

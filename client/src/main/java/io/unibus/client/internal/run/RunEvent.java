@@ -2,7 +2,9 @@ package io.unibus.client.internal.run;
 
 import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -32,18 +34,19 @@ public record RunEvent(Kind kind, String use, long age, String outer, boolean is
         }
     }
 
+    private static final Map<Integer, Kind> KINDS =
+            Stream.of(Kind.values()).collect(Collectors.toMap(kind -> kind.code, kind -> kind));
+
     /** Returns empty for a kind of a later release. */
     public static Optional<RunEvent> read(BinaryInput in) {
-        long code = in.number();
+        int code = in.count();
         String use = in.text();
         long age = in.number();
         String outer = in.text();
         boolean isLoose = in.flag();
         String counts = in.text();
         String error = in.text();
-        return Stream.of(Kind.values())
-                .filter(kind -> kind.code == code)
-                .findFirst()
+        return Optional.ofNullable(KINDS.get(code))
                 .map(kind -> new RunEvent(kind, use, age, outer, isLoose, counts, error));
     }
 

@@ -105,7 +105,7 @@ final class RunOrder {
     }
 
     /** Reads the past, unless that is done. */
-    void load() {
+    private void load() {
         if (!isLoaded) {
             List<String> steps = host.steps(0);
             List<RunEvent> noted = host.past();

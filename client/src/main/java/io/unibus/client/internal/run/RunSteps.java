@@ -81,11 +81,6 @@ public final class RunSteps {
         return new RunSteps(job, host, /* interruptsCancel= */ false);
     }
 
-    /** Reads the job's past now, so that no timer of the handler runs meanwhile. */
-    public void load() {
-        order.load();
-    }
-
     /** Runs a handler, and then calls {@link #finish}. A changed child or question is thrown even if the handler has caught it. */
     public void run(JobHandler handler) throws Exception {
         hasHandler = true;

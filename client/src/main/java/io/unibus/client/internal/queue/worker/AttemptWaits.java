@@ -99,7 +99,11 @@ final class AttemptWaits implements RunThreads {
     /** Waits for as long as the attempt lasts. */
     <T> T await(CompletableFuture<T> event) {
         try {
-            boolean unused = await(event, BoundedWaits.FOR_EVER);
+            if (event.isDone()) {
+                requireUndecided();
+            } else {
+                boolean unused = await(event, BoundedWaits.FOR_EVER);
+            }
             return BoundedWaits.valueOf(event);
         } finally {
             event.cancel(false);

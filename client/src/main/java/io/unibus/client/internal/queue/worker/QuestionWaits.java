@@ -194,9 +194,7 @@ final class QuestionWaits {
         long start = turn == Turn.FOR_TIME_OUT && terms.timeout().isPresent()
                 ? Math.max(now, latestDeadlineBeside(use))
                 : now;
-        long deadline = terms.timeout()
-                .map(limit -> Math.min(QueueRecord.Wait.ENDLESS, start + limit.toMillis()))
-                .orElse(QueueRecord.Wait.ENDLESS);
+        long deadline = terms.timeout().map(limit -> endOf(start, limit)).orElse(QueueRecord.Wait.ENDLESS);
         long asked = lastAsked.updateAndGet(last -> Math.max(now, last + 1));
         StoredQuestion question = new StoredQuestion(
                 waits.look(LedgerJob::id), use, number, incoming.attempt(), changes, terms, heard, asked, deadline);
@@ -234,11 +232,22 @@ final class QuestionWaits {
     /** Returns whether a question was stored with only an upper bound as its deadline, and its time-out has not begun since. */
     private boolean awaitsTurn(StoredQuestion question, Duration timeout) {
         List<String> names = stepNames().toList();
-        return question.deadline() - question.asked() > timeout.toMillis()
-                && !names.contains(question.deadlineStep())
-                && StoredQuestion.undecidedAmong(names.subList(0, names.indexOf(question.step()) + 1))
-                                .size()
-                        > 1;
+        if (question.deadline() - question.asked() <= timeout.toMillis() || names.contains(question.deadlineStep())) {
+            return false;
+        }
+        // The question before it may have got its decision while this one was on its way.
+        List<String> upToIt = names.subList(0, names.indexOf(question.step()) + 1);
+        return StoredQuestion.undecidedAmong(upToIt).size() > 1
+                || upToIt.stream()
+                        .filter(step ->
+                                StoredQuestion.idIn(step).isPresent() && !StoredQuestion.isStepOf(question.use(), step))
+                        .flatMap(step -> read(step).stream())
+                        .flatMap(earlier -> Stream.of(earlier.deadline(), deadlineOf(earlier)))
+                        .anyMatch(start -> endOf(start, timeout) == question.deadline());
+    }
+
+    private static long endOf(long start, Duration timeout) {
+        return Math.min(QueueRecord.Wait.ENDLESS, start + timeout.toMillis());
     }
 
     private static boolean isOldestOpen(LedgerJob job, String step) {

@@ -48,6 +48,9 @@ final class QueueRunHost implements RunHost {
     private final SignalWaits signals;
     private final QuestionWaits questions;
 
+    /** The events of earlier runs, until the run waits. Idle runs must hold little memory. */
+    private volatile Optional<List<RunEvent>> past = Optional.empty();
+
     QueueRunHost(QueueLog log, QueueAttempt attempt, IncomingJob job, JobDecisions decisions, WorkerStores stores) {
         this.log = log;
         this.attempt = attempt;
@@ -64,7 +67,9 @@ final class QueueRunHost implements RunHost {
 
     @Override
     public List<RunEvent> past() {
-        return decisions.pastEvents();
+        List<RunEvent> events = past.orElseGet(decisions::pastEvents);
+        past = Optional.of(events);
+        return events;
     }
 
     @Override
@@ -109,6 +114,7 @@ final class QueueRunHost implements RunHost {
 
     @Override
     public CompletableFuture<Wake> watch(List<String> names, State state) {
+        past = Optional.empty();
         synchronized (log.live()) {
             return stores.idle().watch(attempt, names, state);
         }

@@ -117,7 +117,7 @@ final class QueuedJob implements IncomingJob, RunHost.Provider {
             decisions.requireNotDecided();
         }
         if (attempt.hasPast) {
-            steps.load();
+            var unused = host.past(); // fetches it now, so that no timer of the handler runs meanwhile
         }
         handler.handle(this);
     }
