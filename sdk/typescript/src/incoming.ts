@@ -169,6 +169,7 @@ export class IncomingStream {
     const host = this.#hostIn(room);
     const past = await host.past();
     const pages = new StepPages(this.#storedSteps ? (past.steps ?? []) : [], (offset) => this.#request('runs.read', { offset }));
+    if (this.#storedSteps) await pages.load();
     const queue = stepStoreOf((method, params) => this.#request(method, params), pages);
     const warnings = new RunWarnings(String(this.#fields.service), this.#gateway.log);
     const steps = new StepRun(this.#abort, host, past, queue, warnings);

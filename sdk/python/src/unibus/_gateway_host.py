@@ -30,6 +30,7 @@ class GatewayHost:
         past = await self._request("runs.past", {})
         self.past = RunPast(past["steps"], [RunEvent(**{name: each[name] for name in _FIELDS if name in each}) for each in past["events"]])
         self.pages = StepPages(past["steps"], self._read_page)
+        await self.pages.load()
 
     async def _read_page(self, offset: int) -> Json:
         return await self._request("runs.read", {"offset": offset})

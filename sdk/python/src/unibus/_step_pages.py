@@ -19,6 +19,10 @@ class StepPages:
         self._pages: deque[dict[str, Json]] = deque(maxlen=2)
         self._turn = asyncio.Lock()
 
+    async def load(self) -> None:
+        """Reads the first page before the handler starts, so that none of its timers runs meanwhile."""
+        await self._read_from(0)
+
     async def take(self, name: str) -> Json:
         """Returns an outcome once. If it is empty, the caller must ask the gateway."""
         if name in self._unread:

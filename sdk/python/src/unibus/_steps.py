@@ -37,6 +37,7 @@ _WAIT_AFTER_FAILURE = (
 )
 
 _T = TypeVar("_T")
+_BLOCKED_SECONDS = 0.5
 
 _advised: set[str] = set()
 
@@ -133,6 +134,7 @@ class StepRun:
         return True
 
     async def call_within(self, step: StepUse, work: Callable[[], object], seconds: float) -> Ended[object] | None:
+        end = time.monotonic() + seconds
         task = asyncio.create_task(call_work(work), name=f"unibus {step.stored}")
         task.add_done_callback(lambda _: task.cancelled() or task.exception())
         try:
@@ -142,6 +144,8 @@ class StepRun:
             await asyncio.wait([task])
             raise
         if task.done():
+            if time.monotonic() > end + _BLOCKED_SECONDS:
+                _log.warning("the step %r has outlasted its timeout while the event loop was blocked: use asyncio.to_thread", step.stored)
             return Ended(task.result())
         task.cancel()
         await self.seal(step)

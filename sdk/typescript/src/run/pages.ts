@@ -30,6 +30,11 @@ export class StepPages {
     this.#unread = new Map(names.map((name, index) => [name, index]));
   }
 
+  /** Reads the first page before the handler starts, so that none of its timers runs meanwhile. */
+  load(): Promise<void> {
+    return this.#readOnce(0);
+  }
+
   /** Gives an outcome once. Without one, the caller must ask the gateway. */
   async take(name: string): Promise<PastStep | undefined> {
     for (let index = this.#unread.get(name); index !== undefined; index = this.#unread.get(name)) {

@@ -15,6 +15,8 @@ import java.util.Objects;
 
 /** Measures durable steps in TypeScript with the bundle, in turns with the last release, DBOS and Restate. */
 final class StepBenchmark {
+    private static final int WARM_UP_REPLAYS = 3;
+
     private final BenchmarkRun run;
     private final BundleUnderTest own;
     private final BundleUnderTest old;
@@ -127,6 +129,9 @@ final class StepBenchmark {
                 wake + "within a short wait",
                 MeasureUnit.MILLIS,
                 crew -> crew.millisToWakeSoon(steps));
+        if (run.wants(BenchmarkRow.DELAYED)) {
+            warmUpReplays(lineup);
+        }
         lineup.compare(
                 BenchmarkRow.DELAYED,
                 wake + "delayed, warm worker",
@@ -134,6 +139,14 @@ final class StepBenchmark {
                 crew -> crew.millisToWakeParked(steps));
         lineup.compare(
                 BenchmarkRow.NEW, wake + "new worker", MeasureUnit.MILLIS, crew -> crew.millisToWakeOnNewWorker(steps));
+    }
+
+    /** Lets both bundles replay some jobs. A short wait needs no replay, so the other rows leave that code cold. */
+    private void warmUpReplays(Lineup lineup) throws Exception {
+        for (int i = 0; i < WARM_UP_REPLAYS; i++) {
+            lineup.own().millisToWakeParked(load.steps());
+            Objects.requireNonNull(lineup.others().get(RELEASE)).millisToWakeParked(load.steps());
+        }
     }
 
     /** Counts on both sides at once, since no time is measured. */
