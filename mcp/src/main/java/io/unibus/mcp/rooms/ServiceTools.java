@@ -166,10 +166,12 @@ final class ServiceTools {
         JsonMap wait = Json.object()
                 .withOptional(
                         "waits_for", job.waitsFor().map(reason -> reason.name().toLowerCase(Locale.ROOT)));
+        Optional<OpenQuestion> question = handle.question();
         return job.awaitedSignal()
+                .or(() -> question.map(open -> "answer " + open.id())) // before the job has parked
                 .map(name -> UntrustedText.of(name, UntrustedText.MAX_SIZE))
                 .map(name -> wait.with("awaited_signal", Json.object().with(UntrustedText.FIELD, name))
-                        .withAll(handle.question().map(ServiceTools::questionOf).orElse(Json.object())))
+                        .withAll(question.map(ServiceTools::questionOf).orElse(Json.object())))
                 .orElse(wait);
     }
 

@@ -316,6 +316,23 @@ final class GatewayApiIT {
         assertThat(alice.ask("jobs.step", job + ",'name':'ask pay ↻2'").object("value"))
                 .isPresent();
         alice.ask("finish", waitSideBySide(alice, stream, parents, job));
+        waitForSpace(alice);
+    }
+
+    private static void waitForSpace(DescribedProgram alice) throws Exception {
+        String room = "'room':'api.small'";
+        alice.ask("rooms.create", "'subject':'api.small','queue':true,'history':{'max_bytes':1048576}");
+        alice.ask("rooms.upgrade", room);
+        alice.ask("jobs.submit", room + ",'service':'parent'");
+        Json work = alice.open("work", room + ",'service':'parent'");
+        String stream = nextJob(alice, work);
+        String child = "{'name':'%s','service':'nobody','text':'" + "x".repeat(500_000) + "'}";
+        String children = ",'children':[" + child.formatted("a") + "," + child.formatted("b") + "]";
+
+        assertThat(alice.ask("children.spawn", stream + ",'pending':true,'name':'both'" + children)
+                        .bool("pending"))
+                .contains(true);
+        alice.ask("finish", stream);
     }
 
     /** Parks a job with a wait of each kind, and returns the stream of its next run. */
@@ -359,7 +376,12 @@ final class GatewayApiIT {
                 .map(outcome -> ((JsonMap) outcome).requiredText("name"))
                 .contains("ask pay ↻2", "s", "short sleep")
                 .doesNotContain("sleep");
-        return next;
+        alice.ask("runs.save", next);
+        assertThat(alice.ask("runs.watch", next + ",'state':'resuming'").bool("park"))
+                .contains(false);
+        alice.ask("runs.park", next);
+        alice.ask("finish", next);
+        return nextJob(alice, work);
     }
 
     /** Fills more than one response with few questions, since JSON needs six bytes for a control character. */

@@ -113,7 +113,7 @@ final class FlowCommandsIT {
     }
 
     @Test
-    void questionsOfAScriptTakeTurnsAndAreSafeForATerminal() throws Exception {
+    void questionsOfAScriptAreEachAnsweredAndAreSafeForATerminal() throws Exception {
         serve("refund", """
                 for name in a b; do
                     unibus job ask $name "$(printf 'Pay\\033[2J?\\nCHOICE All')" --choice Pay --allow Bob --json &
@@ -140,6 +140,13 @@ final class FlowCommandsIT {
         assertThat(follow.inputReader(UTF_8).readLine()).doesNotContain("\"id\":\"" + first);
         follow.destroy();
         assertFails("bob", answer + " pay --question " + first, 1, "(question-closed)");
+        Polling.everyMillis(50)
+                .await(
+                        "the wait for the other answer",
+                        () -> job.details()
+                                .awaitedSignal()
+                                .filter(name -> !name.contains(first))
+                                .isPresent());
         assertThat(succeed("job show flows " + job.id()))
                 .contains("| Pay\\nnow", "QUESTION ")
                 .doesNotContain("\u001b");

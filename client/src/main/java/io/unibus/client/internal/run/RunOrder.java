@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Decides when the uses of one run start, and when the handler gets their outcomes. Each use works on the thread that has begun it, and
@@ -32,9 +32,6 @@ final class RunOrder {
 
     /** The patience among threads, to which a pool may deal the steps out differently in each run. */
     private static final long THREAD_PATIENCE_MILLIS = 1_000;
-
-    /** The time that a branch of a race gets to begin its next use, or to win. */
-    private static final long BRANCH_MILLIS = 250;
 
     private record Watch(List<String> waits, RunHost.State state, CompletableFuture<RunHost.Wake> wake) {}
 
@@ -65,10 +62,7 @@ final class RunOrder {
     private final Set<Thread> sleepers = new HashSet<>();
 
     @GuardedBy("this")
-    private final Set<Thread> branches = new HashSet<>();
-
-    @GuardedBy("this")
-    private int unstartedBranches;
+    private final RunPace pace;
 
     @GuardedBy("this")
     private Optional<Watch> watch = Optional.empty();
@@ -76,13 +70,6 @@ final class RunOrder {
     /** The error that fails the whole run, whoever catches it. */
     @GuardedBy("this")
     private Optional<RuntimeException> fatal = Optional.empty();
-
-    /** The age at which the next alarm rings. */
-    @GuardedBy("this")
-    private long alarm = Long.MAX_VALUE;
-
-    @GuardedBy("this")
-    private boolean usesThreads;
 
     @GuardedBy("this")
     private boolean mixesWaits;
@@ -102,6 +89,7 @@ final class RunOrder {
         this.host = host;
         this.threads = host.threads();
         this.events = new RunRecorder(host, past, open);
+        this.pace = new RunPace(threads, events, this::advance);
     }
 
     /** Reads the past, unless that is done. */
@@ -125,7 +113,7 @@ final class RunOrder {
                 requireRunning(outer);
                 StepUse use = open.add(job.service(), name, kind, outer);
                 use.id = past.takeId(use.stored);
-                usesThreads |= !use.thread.equals(handler) && !branches.contains(use.thread);
+                pace.begin(use);
                 mixesWaits |= kind.isWait() && open.all().anyMatch(other -> other.kind.isWait() && other.kind != kind);
                 events.begin(use, handler);
                 changed();
@@ -284,7 +272,7 @@ final class RunOrder {
         }
         RunPast known = past;
         open.in(State.NEW).filter(known::repeats).forEach(use -> use.release(State.STARTED));
-        if (hasRunningBranch() && !isQuietFor(BRANCH_MILLIS)) {
+        if (pace.awaitsBranch(open)) {
             return false;
         }
         Optional<StepUse> head = past.headOf(open);
@@ -314,8 +302,8 @@ final class RunOrder {
         List<RunEvent> missed = past.missedBy(head);
         if (!missed.isEmpty()) {
             RunEvent first = missed.get(0);
-            if (!isQuietFor(
-                    usesThreads && !past.mayFollowTimer(first)
+            if (!pace.isQuietFor(
+                    pace.usesThreads() && !past.mayFollowTimer(first)
                             ? THREAD_PATIENCE_MILLIS
                             : first.age() + PATIENCE_MILLIS)) {
                 return false;
@@ -332,7 +320,7 @@ final class RunOrder {
         } else if (head.kind == Kind.STEP
                 && !past.isStored(head)
                 && (!open.inside(head).isEmpty()
-                        || isQuietFor(past.closingOf(head.id).orElseThrow().age() + PATIENCE_MILLIS))) {
+                        || pace.isQuietFor(past.closingOf(head.id).orElseThrow().age() + PATIENCE_MILLIS))) {
             skip(head.id);
             return true;
         }
@@ -373,9 +361,7 @@ final class RunOrder {
     @GuardedBy("this")
     private void rest() {
         List<String> waits = pendingNames();
-        boolean isIdle = !waits.isEmpty()
-                && !open.hasWork()
-                && (!usesThreads || isQuietFor(threads.turn().toMillis()));
+        boolean isIdle = !waits.isEmpty() && !open.hasWork() && pace.mayIdle();
         if (isIdle || !waits.equals(watch.map(Watch::waits).orElse(List.of()))) {
             watch(isIdle ? RunHost.State.IDLE : RunHost.State.BUSY);
         }
@@ -484,45 +470,10 @@ final class RunOrder {
         });
     }
 
-    /** Returns whether nothing has happened for a time. If not, the rules apply again by then. */
-    @GuardedBy("this")
-    private boolean isQuietFor(long millis) {
-        long end = events.ageOfLastEvent() + millis;
-        long left = end - events.age();
-        if (left > 0 && end < alarm) {
-            alarm = end;
-            threads.schedule(Duration.ofMillis(left), this::ring);
-        }
-        return left <= 0;
-    }
-
-    private synchronized void ring() {
-        alarm = Long.MAX_VALUE;
+    /** Takes a change of the branches of a race. */
+    synchronized void changePace(Consumer<RunPace> change) {
+        change.accept(pace);
         advance();
-    }
-
-    synchronized void expectBranches(int count) {
-        unstartedBranches += count;
-    }
-
-    synchronized void enterBranch() {
-        unstartedBranches--;
-        branches.add(Thread.currentThread());
-    }
-
-    synchronized void leaveBranch() {
-        branches.remove(Thread.currentThread());
-        advance();
-    }
-
-    @GuardedBy("this")
-    private boolean hasRunningBranch() {
-        return unstartedBranches > 0
-                || (!branches.isEmpty()
-                        && !open.all()
-                                .map(use -> use.thread)
-                                .collect(Collectors.toSet())
-                                .containsAll(branches));
     }
 
     /** Gives the new events to the host, and returns a receipt for {@link #stored}. */

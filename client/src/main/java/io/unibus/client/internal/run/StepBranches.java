@@ -52,12 +52,12 @@ final class StepBranches {
                 .map(branch -> new FutureTask<>(() -> inside(step, branch)))
                 .toList();
         CompletableFuture<FutureTask<T>> winner = new CompletableFuture<>();
-        order.expectBranches(tasks.size());
+        order.changePace(pace -> pace.expectBranches(tasks.size()));
         tasks.forEach(task -> threads.start(() -> {
-            order.enterBranch();
+            order.changePace(RunPace::enterBranch);
             runAndReport(task, winner);
             order.seal(step, hasSucceeded(winner.join())); // before another branch gets an outcome
-            order.leaveBranch();
+            order.changePace(RunPace::leaveBranch);
         }));
         return outcomeOf(await(step, tasks, winner, BoundedWaits.FOR_EVER).orElseThrow());
     }
