@@ -13,9 +13,10 @@ export class LineBatch {
     this.#write = write;
   }
 
-  /** Adds a line. It is written at once if it is urgent or the first of its turn, after all earlier ones. */
-  add(line: string, isUrgent: boolean): void {
+  /** Adds a line. It is written at once if it is urgent or the first of its turn, after all earlier ones. A prefix waits for the next line. */
+  add(line: string, isUrgent: boolean, isPrefix = false): void {
     this.#pending = this.#pending ? `${this.#pending}\n${line}` : line;
+    if (isPrefix) return;
     if (isUrgent || !this.#isCollecting || this.#pending.length >= BATCH_CHARACTERS) this.flush();
     if (this.#isCollecting) return;
     this.#isCollecting = true;

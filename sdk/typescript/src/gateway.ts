@@ -345,6 +345,11 @@ export class Gateway {
     this.#lines.add(JSON.stringify({ jsonrpc: '2.0', method, params }), true);
   }
 
+  /** Sends a notification that needs no write of its own, since a request follows it. */
+  notifyWithNext(method: string, params: Fields): void {
+    this.#lines.add(JSON.stringify({ jsonrpc: '2.0', method, params }), false, true);
+  }
+
   #receive(text: string): void {
     const { id, result, error, method, params } = parse(text);
     if (method && params) {

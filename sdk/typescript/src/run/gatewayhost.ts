@@ -26,7 +26,7 @@ export class GatewayHost implements RunHost {
     const { stream, signal } = this.#job;
     signal.throwIfAborted();
     for (let from = 0; from < events.length; from += EVENTS_PER_LINE) {
-      this.#gateway.notify('runs.note', { stream, events: events.slice(from, from + EVENTS_PER_LINE).map(encode) });
+      this.#gateway.notifyWithNext('runs.note', { stream, events: events.slice(from, from + EVENTS_PER_LINE).map(encode) });
     }
   }
 

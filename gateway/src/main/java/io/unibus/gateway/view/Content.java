@@ -49,11 +49,23 @@ public final class Content {
     }
 
     private static byte[] encode(String text) {
-        if (text.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
+        if (hasLoneSurrogate(text)) {
             throw GatewayException.invalidParams(
                     "the field text has half of a surrogate pair: send such bytes as data");
         }
         return text.getBytes(UTF_8);
+    }
+
+    private static boolean hasLoneSurrogate(String text) {
+        int index = 0;
+        while (index < text.length()) {
+            int point = text.codePointAt(index);
+            if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
+                return true;
+            }
+            index += Character.charCount(point);
+        }
+        return false;
     }
 
     private static byte[] decode(String data) {

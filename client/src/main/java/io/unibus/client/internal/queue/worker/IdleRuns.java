@@ -41,6 +41,9 @@ final class IdleRuns {
     /** Each idle run holds a thread, and its job's content. */
     private static final int MAX_RUNS = 1_000;
 
+    /** The number beyond which the oldest park early, so that takes seldom have to pause. */
+    private static final int MANY_RUNS = 900;
+
     private static final long MAX_BYTES = 16 << 20;
 
     /** The pause after a pass over all runs for each of them, so that many idle runs take little of a worker's time. */
@@ -62,6 +65,9 @@ final class IdleRuns {
 
     private boolean isCrowded;
     private long passAt;
+
+    /** The number of runs that may still be asked to park early in this pass. */
+    private long surplus;
 
     /** @param isServed tells whether this client would take the job of an attempt again */
     IdleRuns(QueueLog log, Predicate<QueueAttempt> isServed, ToIntFunction<QueueAttempt> freeSlots) {
@@ -116,6 +122,7 @@ final class IdleRuns {
                 .mapToLong(QueueAttempt::contentBytes)
                 .summaryStatistics();
         isCrowded = idle.getCount() >= MAX_RUNS || idle.getSum() >= MAX_BYTES;
+        surplus = idle.getSum() >= MAX_BYTES ? idle.getCount() : idle.getCount() - MANY_RUNS;
         if (watched.isEmpty()) {
             return;
         }
@@ -126,6 +133,7 @@ final class IdleRuns {
         long due = LeaseClock.NEVER;
         for (QueueAttempt attempt : watched) {
             alarm = Math.min(alarm, attempt.watch.isOpen() ? review(attempt, now, millis) : awaitParking(attempt, now));
+            surplus -= attempt.watch.askedToParkAt == LeaseClock.NEVER ? 0 : 1;
             due = attempt.watch.due() > millis ? Math.min(due, attempt.watch.due()) : due;
         }
         if (clock.isDue(alarm) || clock.isPast(due)) {
@@ -184,7 +192,7 @@ final class IdleRuns {
                 && job.filter(held -> watch.unreachedQuestions(held).isEmpty()).isPresent()) {
             return watch.since + IDLE_TIME_IN_SLOT;
         }
-        if (!isCrowded) {
+        if (surplus <= 0) {
             return watch.since + IDLE_TIME;
         }
         // Loops of short sleeps would otherwise keep all other jobs out. Such a job comes back soon in any case.
