@@ -2,6 +2,7 @@
 
 import asyncio
 import sys
+import time
 from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING, Any
 
@@ -104,7 +105,7 @@ class Run:
         return str(winner)
 
     async def observe(self, id: int, action: Callable[[], Awaitable[object]]) -> str:
-        say(0, self.key, self.number, "begin", id, "-")
+        say(0, self.key, self.number, "begin", id, time.time_ns() // 1_000_000)
         try:
             outcome = str(await action() or "none")
         except BaseException as error:

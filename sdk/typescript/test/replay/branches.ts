@@ -60,7 +60,7 @@ async function handle(job: BranchingJob): Promise<string> {
   }
 
   async function observe(id: number, action: () => Promise<unknown>): Promise<string> {
-    say(0, key, run, 'begin', id, '-');
+    say(0, key, run, 'begin', id, Date.now());
     try {
       const outcome = String((await action()) ?? 'none');
       say(0, key, run, 'end', id, outcome);

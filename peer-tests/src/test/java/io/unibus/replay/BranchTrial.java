@@ -57,7 +57,7 @@ final class BranchTrial {
             }
             case "begin" -> {
                 note(where + " begins");
-                judge.begin(id, System.currentTimeMillis());
+                judge.begin(id, Long.parseLong(outcome)); // the time of its sender, since it may arrive late
             }
             case "end" -> {
                 note(where + " gives " + outcome);

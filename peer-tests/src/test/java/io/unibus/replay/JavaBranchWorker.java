@@ -193,7 +193,7 @@ final class JavaBranchWorker implements BranchWorker {
         }
 
         private String observe(int id, Callable<String> call) throws Exception {
-            report("begin", id, "-");
+            report("begin", id, Long.toString(System.currentTimeMillis()));
             try {
                 String outcome = call.call();
                 report("end", id, outcome);
