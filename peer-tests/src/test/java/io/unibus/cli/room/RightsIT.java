@@ -134,9 +134,12 @@ final class RightsIT {
                 .strip();
         try (UnibusClient admitting = connect(node, alice(), Optional.of(directory.resolve("alice.state")))) {
             done("join --profile DIR/guest " + string);
-            assertThat(admitting.room("prod").rights().entries().values())
-                    .map(String::valueOf)
-                    .containsExactly("call:search");
+            BusRoom prod = admitting.room("prod");
+            // The guest can hear of the new link before the client that has signed it.
+            POLL.await(
+                    "the inviter to know the link",
+                    () -> !prod.rights().entries().isEmpty());
+            assertThat(prod.rights().entries().values()).map(String::valueOf).containsExactly("call:search");
         }
         assertThat(asAlice("invite list", node)).containsPattern("guest +guest .* 1/1");
         assertThat(run("send prod Hello --profile DIR/guest").err()).contains("lack the right send");
