@@ -13,8 +13,6 @@ import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.RecordNote;
 import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.internal.runtime.BoundedWaits;
-import io.unibus.client.job.JobFailureException;
-import io.unibus.protocol.MalformedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +27,6 @@ final class QueueAttempt {
 
     private static final String LOST = "this worker has lost the job";
     private static final long PROGRESS_INTERVAL = Duration.ofSeconds(1).toNanos();
-    private static final long LONGEST_BACKOFF = Duration.ofHours(1).toMillis();
 
     /** The time that an interrupted handler gets to stop, before its job goes on without it. */
     private static final Duration TIME_LIMIT_GRACE = Duration.ofSeconds(5);
@@ -52,8 +49,7 @@ final class QueueAttempt {
     private final LiveLedger live;
     private final LeaseClock clock;
 
-    /** The failed attempts since the job was submitted or retried by hand. */
-    private final int failures;
+    private final AttemptFailures failures;
 
     /** Completes when the outcome is decided, which ends the handler's waits. */
     private final CompletableFuture<Boolean> decided = new CompletableFuture<>();
@@ -66,9 +62,6 @@ final class QueueAttempt {
 
     @GuardedBy("live")
     private long limitAt = LeaseClock.NEVER;
-
-    @GuardedBy("live")
-    private long backoff = 1_000;
 
     /** The job's time limit in nanoseconds; 0 if it has none. */
     @GuardedBy("live")
@@ -131,7 +124,7 @@ final class QueueAttempt {
         this.hasPast = job.stepCount() > 0;
         this.offer = () -> ServiceOffer.named(job.terms().service());
         this.number = job.attempts();
-        this.failures = Math.max(0, job.terms().attempts() - (job.maxAttempts() - job.attempts()) - 1);
+        this.failures = new AttemptFailures(log.host().runtime(), job);
     }
 
     /** Returns the job in the present ledger, if this attempt holds it. */
@@ -181,7 +174,7 @@ final class QueueAttempt {
     void started(QueueRecord.Submit record, Optional<RecordNote> note) {
         synchronized (live) {
             requestNote = note;
-            backoff = record.backoff();
+            failures.setBackoff(record.backoff());
             contentBytes = record.content().bytes().length;
             timeLimit = TimeUnit.MILLISECONDS.toNanos(record.timeLimit());
             startTimeLimit();
@@ -251,7 +244,7 @@ final class QueueAttempt {
             if (clock.isDue(space.extend(limitAt))) {
                 limitAt = LeaseClock.NEVER;
                 CallException late = new CallException("time-limit", "the attempt has passed the job's time limit");
-                stop(late, failure(late.code(), late.getMessage(), Optional.of(nextBackoff())), TIME_LIMIT_GRACE);
+                stop(late, failures.retried(late.code(), late.getMessage()), TIME_LIMIT_GRACE);
             }
             if (isRunning && isInGroup() && clock.isDue(leaseEnd(0.9))) {
                 stop("this worker cannot renew the lease of a job in a group", TIME_LIMIT_GRACE);
@@ -300,10 +293,9 @@ final class QueueAttempt {
         if (clock.now() - decidedAt > BoundedWaits.TIMEOUT.toNanos()) {
             log.files().discard(run.result());
             written = Optional.empty();
-            outcome = Optional.of(failure(
+            outcome = Optional.of(failures.retried(
                     "queue-full",
-                    "the queue has no space for the result of this child: forget failed jobs, or use a larger queue",
-                    Optional.of(nextBackoff())));
+                    "the queue has no space for the result of this child: forget failed jobs, or use a larger queue"));
             return true;
         }
         return clock.isDue(writtenAt + PROGRESS_INTERVAL);
@@ -436,11 +428,7 @@ final class QueueAttempt {
             if (end.orElse(null) instanceof HandlerRun.Replied replied) {
                 decide(new QueueRecord.Done(job.id(), token, replied.result()));
             } else if (end.orElse(null) instanceof HandlerRun.Threw threw) {
-                CallException refusal = space.refusal().orElse(null);
-                decide(
-                        refusal == null || threw.thrown() instanceof JobFailureException
-                                ? failure(threw.code(), threw.text(), delayAfter(threw))
-                                : failure(refusal.code(), refusal.getMessage(), Optional.empty()));
+                decide(failures.after(threw, space.refusal()));
             }
             if (!(outcome.orElse(null) instanceof QueueRecord.Done)) {
                 log.files().discard(run.result());
@@ -450,34 +438,5 @@ final class QueueAttempt {
             }
         }
         live.wake();
-    }
-
-    /** Returns empty for a failure that another attempt would repeat. */
-    @GuardedBy("live")
-    private Optional<Duration> delayAfter(HandlerRun.Threw threw) {
-        if (threw.thrown() instanceof JobFailureException chosen) {
-            return chosen.delay();
-        }
-        boolean isWrongArgument = threw.thrown() instanceof MalformedException;
-        return isWrongArgument || threw.code().equals(CallException.TOO_LARGE)
-                ? Optional.empty()
-                : Optional.of(nextBackoff());
-    }
-
-    @GuardedBy("live")
-    private Duration nextBackoff() {
-        double doubled = Math.min(backoff * Math.pow(2, failures), (double) Math.max(backoff, LONGEST_BACKOFF));
-        return Duration.ofMillis((long) (doubled * (0.75 + log.host().runtime().jitter() / 2)));
-    }
-
-    private QueueRecord failure(String code, String text, Optional<Duration> delay) {
-        return new QueueRecord.Fail(
-                job.id(),
-                token,
-                code,
-                text,
-                delay.isEmpty(),
-                delay.map(wait -> log.host().runtime().millis() + wait.toMillis())
-                        .orElse(0L));
     }
 }
