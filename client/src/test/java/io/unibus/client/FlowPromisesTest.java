@@ -307,14 +307,15 @@ final class FlowPromisesTest {
 
         assertRefused(
                 "queue-full", () -> IntStream.range(0, 20).forEach(i -> seen.signal("n" + i, "x".repeat(60_000))));
-        world.time.pass(PARKED);
 
         assertThat(seen.signal("n0", "x".repeat(60_000))).as("a repetition").isFalse();
         assertThat(seen.signal("go", "x".repeat(60_000)))
                 .as("what it waits for")
                 .isTrue();
         assertThat(seenBy(world.bob, job.id()).signal("early", "")).isTrue();
-        scene.submit(JOB);
+        assertThat(seenBy(world.carol, scene.submit(JOB).id()).signal("go", "x".repeat(2_000)))
+                .as("what a job waits for that has not parked yet")
+                .isTrue();
         job.signal("go", "yes");
         assertThat(job.await(MOMENT).text()).isEqualTo("yes");
     }

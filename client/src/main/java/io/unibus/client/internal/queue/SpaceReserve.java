@@ -13,6 +13,7 @@ import io.unibus.client.internal.queue.question.StoredQuestion;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueShares;
 import io.unibus.protocol.Endpoint;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -29,6 +30,9 @@ final class SpaceReserve {
     /** The size up to which a value may always grow, as a counter does. */
     private static final int SMALL_VALUE = 1_024;
 
+    /** The time within which an idle run parks. Only then does the ledger show what it waits for. */
+    private static final Duration PARKING_TIME = Duration.ofSeconds(7);
+
     private final QueueLog log;
     private final LiveLedger live;
 
@@ -43,14 +47,31 @@ final class SpaceReserve {
 
     /** Writes a signal, unless it adds to a pile that only the end of others' jobs would free. */
     RecordVerdict write(QueueRecord.Signal signal) {
+        return writeUnlessEarly(signal)
+                .or(() -> {
+                    boolean unused = log.host().runtime().await(() -> !isRunning(signal), PARKING_TIME);
+                    return writeUnlessEarly(signal);
+                })
+                .orElseThrow(() -> QueueRefusals.noSpaceForEarlySignal(log));
+    }
+
+    private Optional<RecordVerdict> writeUnlessEarly(QueueRecord.Signal signal) {
         int size = signal.content().bytes().length + OVERHEAD;
         return writeIf(
-                        signal,
-                        size,
-                        (state, added) -> !isEarly(state, signal)
-                                || state.space().staysWithin(QueueShares.EARLY_SIGNAL, 0, added)
-                                || isLittle(state, sentToOthers(state), added - size))
-                .orElseThrow(() -> QueueRefusals.noSpaceForEarlySignal(log));
+                signal,
+                size,
+                (state, added) -> !isEarly(state, signal)
+                        || state.space().staysWithin(QueueShares.EARLY_SIGNAL, 0, added)
+                        || isLittle(state, sentToOthers(state), added - size));
+    }
+
+    private boolean isRunning(QueueRecord.Signal signal) {
+        synchronized (live) {
+            return live.state()
+                    .job(signal.job())
+                    .filter(job -> job.status() == LedgerJob.Status.RUNNING)
+                    .isPresent();
+        }
     }
 
     /** Returns whether a signal would be stored in another's job that does not wait for it. */
