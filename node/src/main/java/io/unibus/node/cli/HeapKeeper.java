@@ -13,7 +13,7 @@ final class HeapKeeper {
     private static final int LAST_FRUGAL_JAVA = 17;
 
     private static final long INTERVAL = Duration.ofMillis(500).toNanos();
-    private static final long SLACK_BYTES = 40 << 20;
+    private static final long SLACK_BYTES = 32 << 20;
 
     private HeapKeeper() {}
 

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
 public final class PeerTrainingRun {
     private static final int LIMIT_SECONDS = 240;
     private static final int CALLS = 50;
-    private static final int JOBS = 20;
+    private static final int JOBS = 10;
     private static final int FILE_BYTES = 1 << 20;
     private static final int IN_FLIGHT = 10;
     private static final Pattern INCOMING_STREAM = Pattern.compile("\"stream\":\"@\\d+\"");
@@ -128,25 +128,42 @@ public final class PeerTrainingRun {
         }
         ask(1, "files.put", "'room':'kept','name':'text','text':'text'");
         ask(1, "rooms.create", "'subject':'jobs','queue':true,'flows':true");
-        ask(1, "work", "'room':'jobs','service':'echo'");
+        ask(1, "work", "'room':'jobs','service':'echo','confirms_start':true,'confirms_end':true");
         for (int i = 0; i < JOBS; i++) {
             runJob();
         }
         ask(1, "jobs.stats", "'room':'jobs'");
     }
 
-    /** Submits a job, runs it with one step, and reads its result. */
+    /** Runs a job as the libraries do: it stores a step, parks at a wait, and replays after a signal. */
     private void runJob() throws IOException {
         ask(1, "jobs.submit", "'room':'jobs','service':'echo','text':'text'");
+        String item = nextJob();
+        String job = "'room':'jobs'," + find(JOB_ID, item);
+        String first = find(INCOMING_STREAM, item);
+        String wait = ",'name':'wait','signal':'go','pending':true";
+        ask(1, "started", first);
+        ask(1, "runs.note", first + ",'events':[{'kind':'begin','use':'1 step','age_ms':0}]");
+        ask(1, "steps.store", first + ",'name':'step','text':'text','ordered':true");
+        ask(1, "signals.wait", first + wait);
+        ask(1, "runs.watch", first + ",'waits':['wait'],'state':'resuming'");
+        ask(1, "runs.park", first + ",'waits':['wait']");
+        finish(first);
+
+        ask(1, "jobs.signal", job + ",'name':'go'");
+        String replay = find(INCOMING_STREAM, nextJob());
+        ask(1, "runs.past", replay);
+        ask(1, "started", replay);
+        ask(1, "signals.wait", replay + wait);
+        finish(replay);
+        ask(1, "jobs.wait", job);
+    }
+
+    private String nextJob() throws IOException {
         while (incomingJobs.isEmpty()) {
             readLine();
         }
-        String job = incomingJobs.remove();
-        String stream = find(INCOMING_STREAM, job);
-        ask(1, "steps.find", stream + ",'name':'step'");
-        ask(1, "steps.store", stream + ",'name':'step','text':'text'");
-        finish(stream);
-        ask(1, "jobs.wait", "'room':'jobs'," + find(JOB_ID, job));
+        return incomingJobs.remove();
     }
 
     private static String find(Pattern field, String line) {
