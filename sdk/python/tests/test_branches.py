@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import functools
 import gc
 import threading
 from collections.abc import Awaitable
@@ -391,20 +392,32 @@ class QueueTest(BusTest):
                 await job.result()
 
     @asynchronous
+    async def test_replay_reads_several_pages_in_any_order_and_warns_of_a_step_that_it_leaves_out(self) -> None:
+        async def handler(job: IncomingJob) -> object:
+            names = "abcdefghijkl" if job.attempt == 1 else "kaebjcidhfg"
+            values = [await job.step(name, functools.partial(str, f"{name}{job.attempt}" * 50_000)) for name in names]
+            if job.attempt == 1:
+                raise unibus.RetryAfterError("again", "", 0)
+            return "".join(value[-2:] for value in values)
+
+        with self.assertLogs("unibus", "WARNING") as logs:
+            async with self.queue.work("pages", handler):
+                result = await (await self.queue.submit("pages")).result()
+        self.assertEqual(result.text, "k1a1e1b1j1c1i1d1h1f1g1")
+        self.assertIn("'l'", logs.output[-1])
+
+    @asynchronous
     async def test_idle_run_loses_no_attempt_when_it_is_killed(self) -> None:
         async def handler(job: IncomingJob) -> object:
-            taken.append(job.id)
             answer, _ = await asyncio.gather(job.ask("ok", "Refund?"), job.wait_for_signal("go"))
             return [answer.text, job.attempt]
 
-        taken: list[str] = []
         job = await self.queue.submit("killed")
         async with program("-c", ASKING_WORKER, self.queue.id) as worker:
             await self.asked(job, "ok")
             await self.asked(await self.queue.submit("killed"), "ok")  # has the only slot, so the first run is idle
             worker.kill()
             async with self.queue.work("killed", handler):
-                await eventually(lambda: job.id in taken)  # an earlier signal could wake the dying run
                 await job.signal("go")
                 await job.answer("yes")
                 self.assertEqual(((await job.result()).json(), (await job.info()).errors), (["yes", 1], ()))

@@ -166,10 +166,9 @@ export class IncomingStream {
   async work(handler: (job: BranchingJob) => unknown, room: JobRoom, errorDetails: boolean): Promise<Answer> {
     const { contents } = room;
     this.#hasErrorDetails = errorDetails;
-    const host = this.#hostIn(room);
+    const pages = new StepPages((offset) => this.#request('runs.read', { offset }));
+    const host = this.#hostIn(room, pages);
     const past = await host.past();
-    const pages = new StepPages(this.#storedSteps ? (past.steps ?? []) : [], (offset) => this.#request('runs.read', { offset }));
-    if (this.#storedSteps) await pages.load();
     const queue = stepStoreOf((method, params) => this.#request(method, params), pages);
     const warnings = new RunWarnings(String(this.#fields.service), this.#gateway.log);
     const steps = new StepRun(this.#abort, host, past, queue, warnings);
@@ -183,9 +182,9 @@ export class IncomingStream {
     await withCopies(async (copies) => this.#request('reply', await contents.encode(result, copies)));
   }
 
-  #hostIn(room: JobRoom): RunHost {
+  #hostIn(room: JobRoom, pages: StepPages): RunHost {
     const { signal } = this.#abort;
-    if (this.#storedSteps !== undefined) return new GatewayHost(this.#gateway, this.#inbox.id, signal, this.#storedSteps);
+    if (this.#storedSteps !== undefined) return new GatewayHost(this.#gateway, this.#inbox.id, signal, this.#storedSteps, pages);
     return new SerialHost(() => this.#gateway.request('jobs.get', { room: room.id, id: this.#fields.id, signal }, 'part'));
   }
 

@@ -23,8 +23,7 @@ function resultOf(method: string, { name = '', text }: Params, past: Past | unde
   return {
     hello: HELLO,
     'rooms.join': { room_id: 'r' },
-    'runs.past': past,
-    'runs.read': { outcomes: [], count: past?.steps.length },
+    'runs.past': { ...past, outcomes: [], count: past?.steps.length },
     'steps.find': past?.steps.includes(name) ? { value: { type: 'text/plain', text: name } } : {},
     'steps.store': { type: 'text/plain', text },
     sleep: { asleep: true },
@@ -40,7 +39,7 @@ async function linesOf(past: Past | undefined, handler: (job: BranchingJob) => u
       const { id, method, params = {} } = JSON.parse(line);
       const { name, text, events, error }: Params = params;
       const detail = name ?? text ?? error?.code ?? events?.map(({ kind, use }) => `${kind} ${use}`).join(', ') ?? '';
-      if (params.stream === 'job' && method !== 'started' && method !== 'runs.read') lines.push(`${method} ${detail}`.trim());
+      if (params.stream === 'job' && method !== 'started') lines.push(`${method} ${detail}`.trim());
       if (method === 'work') {
         const value = { stream: 'job', service: 's', type: 'text/plain', text: '', stored_steps: past?.steps.length };
         say({ method: 'open', params: { stream: id } });

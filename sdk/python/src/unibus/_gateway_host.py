@@ -30,7 +30,7 @@ class GatewayHost:
         past = await self._request("runs.past", {})
         self.past = RunPast(past["steps"], [RunEvent(**{name: each[name] for name in _FIELDS if name in each}) for each in past["events"]])
         self.pages = StepPages(past["steps"], self._read_page)
-        await self.pages.load()
+        self.pages.add(0, past)
 
     async def _read_page(self, offset: int) -> Json:
         return await self._request("runs.read", {"offset": offset})
@@ -63,6 +63,8 @@ class GatewayHost:
         await self._request("runs.save", {"withdraw": withdraw})
 
     async def watch(self, waits: list[StepUse], state: WatchState) -> WatchAnswer:
+        if state == "idle":
+            self.pages.clear()
         answer = await self._request("runs.watch", {"waits": [use.stored for use in waits], "state": state})
         return WatchAnswer(answer.get("ready", ()), answer.get("park", False))
 

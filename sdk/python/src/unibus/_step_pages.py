@@ -19,20 +19,20 @@ class StepPages:
         self._pages: deque[dict[str, Json]] = deque(maxlen=2)
         self._turn = asyncio.Lock()
 
-    async def load(self) -> None:
-        """Reads the first page before the handler starts, so that none of its timers runs meanwhile."""
-        await self._read_from(0)
-
     async def take(self, name: str) -> Json:
         """Returns an outcome once. If it is empty, the caller must ask the gateway."""
         if name in self._unread:
             async with self._turn:
                 if name in self._unread:
-                    await self._read_from(self._unread[name])
+                    offset = self._unread[name]
+                    self.add(offset, await self._read(offset))
         return next((page.pop(name) for page in self._pages if name in page), {})
 
-    async def _read_from(self, offset: int) -> None:
-        page = await self._read(offset)
+    def clear(self) -> None:
+        """Frees the outcomes that nobody has taken, such as those inside a stored step."""
+        self._pages.clear()
+
+    def add(self, offset: int, page: Json) -> None:
         self._pages.append({outcome["name"]: outcome for outcome in page["outcomes"] if outcome["name"] in self._unread})
         for name in self._names[offset : offset + page["count"]]:
             self._unread.pop(name, None)

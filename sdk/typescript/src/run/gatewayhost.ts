@@ -1,6 +1,7 @@
 import type { Gateway, StreamId } from '../gateway.js';
 import { encode, type Fields } from '../wire.js';
 import type { History, RunEvent, RunHost, WatchAnswer, WatchState } from './host.js';
+import type { Page, StepPages } from './pages.js';
 import type { Use } from './use.js';
 
 const EVENTS_PER_LINE = 200;
@@ -10,16 +11,21 @@ export class GatewayHost implements RunHost {
   readonly #gateway: Gateway;
   readonly #job: { stream: StreamId; signal: AbortSignal };
   readonly #storedSteps: number;
+  readonly #pages: StepPages;
   #watch: StreamId | undefined;
 
-  constructor(gateway: Gateway, stream: StreamId, signal: AbortSignal, storedSteps: number) {
+  constructor(gateway: Gateway, stream: StreamId, signal: AbortSignal, storedSteps: number, pages: StepPages) {
     this.#gateway = gateway;
     this.#job = { stream, signal };
     this.#storedSteps = storedSteps;
+    this.#pages = pages;
   }
 
-  past(): History | Promise<History> {
-    return this.#storedSteps > 0 ? this.#request('runs.past', {}) : { steps: [], events: [] };
+  async past(): Promise<History> {
+    if (this.#storedSteps === 0) return { steps: [], events: [] };
+    const { steps, events, ...page } = await this.#request<Required<History> & Page>('runs.past', {});
+    this.#pages.begin(steps, page);
+    return { steps, events };
   }
 
   note(events: RunEvent[]): void {
@@ -35,6 +41,7 @@ export class GatewayHost implements RunHost {
   }
 
   watch(waits: readonly Use[], state: WatchState): Promise<WatchAnswer> {
+    if (state === 'idle') this.#pages.clear();
     if (this.#watch !== undefined) this.#gateway.forget(this.#watch);
     return new Promise((end, fail) => {
       const params = { ...this.#job, waits: waits.map(({ stored }) => stored), state };

@@ -12,27 +12,32 @@ export type PastStep = {
   answer?: JobAnswer;
 };
 
-type Page = { outcomes: PastStep[]; count: number };
+export type Page = { outcomes: PastStep[]; count: number };
 
 /** Reads the outcomes of earlier runs in pages, one ahead of the handler, and keeps the last three. */
 export class StepPages {
-  readonly #names: readonly string[];
   readonly #read: (offset: number) => Promise<Page>;
+  #names: readonly string[] = [];
   /** The index of each step that no page has covered yet. */
-  readonly #unread: Map<string, number>;
+  #unread = new Map<string, number>();
   #pages: Map<string, PastStep>[] = [];
   #next = 0;
   #reading: Promise<void> | undefined;
 
-  constructor(names: readonly string[], read: (offset: number) => Promise<Page>) {
-    this.#names = names;
+  constructor(read: (offset: number) => Promise<Page>) {
     this.#read = read;
-    this.#unread = new Map(names.map((name, index) => [name, index]));
   }
 
-  /** Reads the first page before the handler starts, so that none of its timers runs meanwhile. */
-  load(): Promise<void> {
-    return this.#readOnce(0);
+  /** Takes the stored names and their first page. */
+  begin(names: readonly string[], first: Page): void {
+    this.#names = names;
+    this.#unread = new Map(names.map((name, index) => [name, index]));
+    this.#add(0, first);
+  }
+
+  /** Frees the outcomes that nobody has taken, such as those inside a stored step. */
+  clear(): void {
+    this.#pages = [];
   }
 
   /** Gives an outcome once. Without one, the caller must ask the gateway. */
@@ -50,14 +55,15 @@ export class StepPages {
 
   /** Reads a page, or joins the read that is under way. */
   #readOnce(offset: number): Promise<void> {
-    this.#reading ??= this.#readFrom(offset).finally(() => {
-      this.#reading = undefined;
-    });
+    this.#reading ??= this.#read(offset)
+      .then((page) => this.#add(offset, page))
+      .finally(() => {
+        this.#reading = undefined;
+      });
     return this.#reading;
   }
 
-  async #readFrom(offset: number): Promise<void> {
-    const { outcomes, count } = await this.#read(offset);
+  #add(offset: number, { outcomes, count }: Page): void {
     const fresh = outcomes.filter(({ name }) => this.#unread.has(name));
     this.#pages = [...this.#pages.slice(-2), new Map(fresh.map((outcome) => [outcome.name, outcome]))];
     this.#next = offset + Math.max(1, count);

@@ -75,7 +75,7 @@ final class JobStream implements PartSink {
                     abandon(timeout);
                 }
             });
-            if (starts.isEmpty() || awaitStart(starts.get())) {
+            if (starts.isEmpty() || awaitStart(starts.get(), item)) {
                 outcome.get().run();
             } else {
                 GatewayException.LOG.log(
@@ -114,9 +114,10 @@ final class JobStream implements PartSink {
     }
 
     /** Returns false if the program is stuck. */
-    private boolean awaitStart(StartWatch watch) throws InterruptedException, ExecutionException {
+    private boolean awaitStart(StartWatch watch, Item item) throws InterruptedException, ExecutionException {
         var unused = outcome.thenRun(watch::noteLife);
-        boolean needsDownload = job.content().fileId().isPresent();
+        boolean needsDownload = job.content().fileId().isPresent()
+                || item.value().integer("stored_steps").orElse(0L) > 0;
         try {
             return job.untimed(() -> watch.await(CompletableFuture.anyOf(started, outcome), needsDownload));
         } catch (InterruptedException e) {

@@ -24,9 +24,11 @@ final class RunOperations {
 
     static void past(OpenRequest request, JsonMap params) {
         JobStream stream = WorkOperations.streamOf(request, params);
-        JsonMap events = stream.use(job -> Json.object()
-                .with("events", JsonViews.list(stream.programRun().host().past(), RunOperations::viewOf)));
-        stream.answerWithSteps(request, events, /* fromStart= */ true);
+        RunHost host = stream.programRun().host();
+        JsonMap past = stream.use(job -> Json.object()
+                .with("events", JsonViews.list(host.past(), RunOperations::viewOf))
+                .withAll(StepPages.pageOf(request, host, 0)));
+        stream.answerWithSteps(request, past, /* fromStart= */ true);
     }
 
     static void note(OpenRequest request, JsonMap params) {

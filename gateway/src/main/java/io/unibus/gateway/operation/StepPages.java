@@ -9,6 +9,7 @@ import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.view.FlowViews;
 import io.unibus.gateway.view.Item;
 import io.unibus.gateway.view.JsonViews;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,25 +19,35 @@ final class StepPages {
     /** The size after which a page gets no further outcome. */
     private static final int PAGE_BYTES = 256 << 10;
 
+    /** The time after which it gets none, since the step that waits for it may have a native time-out. */
+    private static final long PAGE_NANOS = Duration.ofMillis(50).toNanos();
+
     private StepPages() {}
 
     static void read(OpenRequest request, JsonMap params) {
         int offset =
                 Params.within(params, "offset", 0, Integer.MAX_VALUE).orElse(0L).intValue();
         JobStream stream = WorkOperations.streamOf(request, params);
-        request.succeed(stream.use(job -> pageOf(stream.programRun().host(), offset)));
+        request.succeed(stream.use(job -> pageOf(request, stream.programRun().host(), offset)));
     }
 
-    private static JsonMap pageOf(RunHost host, int offset) {
+    static JsonMap pageOf(OpenRequest request, RunHost host, int offset) {
         List<String> names = host.steps(offset);
         List<Json> outcomes = new ArrayList<>();
         int count = 0;
-        for (long bytes = 0; bytes < PAGE_BYTES && count < names.size(); count++) {
-            Optional<PastStep> outcome = host.outcomeIn(names.get(count));
-            if (outcome.isPresent()) {
-                Item view = viewOf(outcome.get());
-                outcomes.add(view.value().with("name", names.get(count)));
-                bytes += view.bytes();
+        long bytes = 0;
+        long start = System.nanoTime();
+        for (String name : names) {
+            count++;
+            Optional<Item> view = host.outcomeIn(name).map(StepPages::viewOf);
+            if (view.isPresent()) {
+                outcomes.add(view.get().value().with("name", name));
+                bytes += view.get().bytes();
+            }
+            if (bytes >= PAGE_BYTES
+                    || System.nanoTime() - start > PAGE_NANOS
+                    || request.session().outlet().isCongested()) {
+                break;
             }
         }
         return Json.object().with("outcomes", Json.array(outcomes)).with("count", count);

@@ -909,7 +909,7 @@ paths:
   /streams/{stream}/past:
     get:
       operationId: runs.past
-      summary: "Get the names of the steps of an incoming job, and the events of its earlier runs"
+      summary: "Get the names of the steps of an incoming job, the events of its earlier runs, and the first outcomes"
       parameters:
       - $ref: "#/components/parameters/stream"
       responses:
@@ -3214,6 +3214,8 @@ components:
       required:
       - steps
       - events
+      - outcomes
+      - count
       properties:
         steps:
           type: array
@@ -3223,6 +3225,13 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/RunEvent"
+        outcomes:
+          type: array
+          items:
+            $ref: "#/components/schemas/PastStep"
+        count:
+          type: integer
+          format: int64
     RunSave:
       type: object
       properties:

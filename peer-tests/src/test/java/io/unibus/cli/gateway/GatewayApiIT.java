@@ -33,6 +33,7 @@ import java.nio.channels.Pipe;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -370,9 +371,18 @@ final class GatewayApiIT {
         alice.ask("runs.park", pending);
         alice.ask("finish", stream);
         String next = nextJob(alice, work);
-        assertThat(alice.ask("runs.past", next).array("events"))
+        JsonMap past = alice.ask("runs.past", next);
+        assertThat(past.array("events"))
                 .containsExactly(Json.parse(event.replace('\'', '"').getBytes(StandardCharsets.UTF_8)));
-        assertThat(alice.ask("runs.read", next).array("outcomes"))
+        List<Json> outcomes = new ArrayList<>();
+        long offset = 0;
+        while (offset < past.array("steps").size()) {
+            JsonMap page = alice.ask("runs.read", offset == 0 ? next : next + ",'offset':" + offset);
+            outcomes.addAll(page.array("outcomes"));
+            offset += page.requiredInteger("count");
+        }
+        assertThat(outcomes)
+                .containsAll(past.array("outcomes"))
                 .map(outcome -> ((JsonMap) outcome).requiredText("name"))
                 .contains("ask pay ↻2", "s", "short sleep")
                 .doesNotContain("sleep");

@@ -8,6 +8,7 @@ import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.RecordNote;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.protocol.chain.MemberRights;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +20,9 @@ import java.util.concurrent.CompletableFuture;
 final class NoteCache {
     private static final int MAX_BYTES = 2 << 20;
     private static final int ENTRY_BYTES = 256;
+
+    /** The number of records that are asked for together. Other jobs get their contents in between. */
+    private static final int RECORDS_AT_ONCE = 64;
 
     /** A signed record without its content. Its job is {@link BinaryId#ZERO} unless an attempt has written it. */
     record Noted(BinaryId job, MemberRights rights, Optional<RecordNote> note) {
@@ -35,6 +39,14 @@ final class NoteCache {
 
     /** Returns the records in their order; empty for one that the node does not show. */
     List<Optional<Noted>> readAll(AttemptWaits waits, List<RecordRef> records) {
+        List<Optional<Noted>> all = new ArrayList<>();
+        for (int from = 0; from < records.size(); from += RECORDS_AT_ONCE) {
+            all.addAll(readTogether(waits, records.subList(from, Math.min(from + RECORDS_AT_ONCE, records.size()))));
+        }
+        return all;
+    }
+
+    private List<Optional<Noted>> readTogether(AttemptWaits waits, List<RecordRef> records) {
         List<CompletableFuture<Optional<Noted>>> reads =
                 records.stream().map(record -> read(waits, record)).toList();
         try {
