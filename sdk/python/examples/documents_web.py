@@ -36,8 +36,15 @@ class SummaryPage(BaseHTTPRequestHandler):
             self.wfile.write(PAGE)
             return
         with contextlib.suppress(ConnectionError), job.output() as parts:
-            for part in parts:
-                self.send_event({"text": part.text, "restarted": part.restarted, "gap": part.gap})
+            while True:
+                try:
+                    part = parts.next(timeout=5)
+                except TimeoutError:
+                    self.wfile.write(b":\n\n")  # only a write shows that the viewer has gone
+                except StopIteration:
+                    break
+                else:
+                    self.send_event({"text": part.text, "restarted": part.restarted, "gap": part.gap})
             self.send_event(None)
 
     def send_event(self, value: object) -> None:

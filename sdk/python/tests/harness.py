@@ -89,7 +89,10 @@ def socket_path() -> str:
 def shared_gateway(profile: str, socket: str, *options: str) -> Iterator[subprocess.Popen[bytes]]:
     """Runs a gateway, which ends with the input of its command, and so at the latest with this process."""
     command = ["unibus", "gateway", "--profile", profile, "--socket", socket, *options, "--", "sh", "-c", "echo ready; exec cat"]
-    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as gateway:
+    with (
+        subprocess.Popen(["cat"], stdin=subprocess.PIPE, stdout=2) as log,  # ends with the gateway, which outlives its command
+        subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log.stdin) as gateway,
+    ):
         assert gateway.stdout
         assert gateway.stdout.readline() == b"ready\n"
         yield gateway

@@ -2,9 +2,11 @@
 
 import ast
 import asyncio
+import contextlib
 import functools
 import inspect
 import io
+import json
 import os
 import re
 import tempfile
@@ -219,6 +221,11 @@ class FlowGuidesTest(BusTest):
         job = FakeJob("high tide")
         await job.run(guide.variables["write"])
         self.assertEqual([part.text for part in job.emitted], ["high ", "tide "])
+        guide.variables["json"] = json
+        events = await guide.handler("events")
+        silent = await guide.variables["room"].submit("absent")
+        async with contextlib.aclosing(events(silent)) as lines:
+            self.assertEqual(await anext(lines), ":\n\n")
 
     @asynchronous
     async def test_values(self) -> None:

@@ -53,6 +53,21 @@ async def main():
 asyncio.run(main())
 """
 
+HOOKLESS_FORK = """
+import ctypes, os, signal, sys, unibus.sync
+
+sys.setswitchinterval(600)  # or the fork may find a thread that asks for the GIL
+unibus._process.EXIT_SECONDS = unibus._socket.EXIT_SECONDS = 600
+with unibus.sync.connect() as bus:
+    room = bus.room(sys.argv[1])
+    if ctypes.PyDLL(None).fork() == 0:
+        signal.pause()  # with all descriptors of its parent
+    if child := ctypes.PyDLL(None).fork():
+        os.waitpid(child, 0)
+    reply = room.request("fork", "parent" if child else "child", wait=True)
+print(reply.text, flush=True)
+"""
+
 INTERRUPTED_PROGRAM = """
 import asyncio, contextlib, signal, sys, unibus
 
@@ -141,6 +156,12 @@ class EndTest(BusTest):
 
 
 class ForkTest(BusTest):
+    @asynchronous
+    async def test_bus_works_and_closes_after_forks_without_hooks(self) -> None:
+        room, _ = await self.shared_room()
+        async with room.serve("fork", unibus.in_thread(echo)), program("-c", HOOKLESS_FORK, room.id) as server:
+            self.assertEqual([await next_line(server), await next_line(server)], ["child", "parent"])
+
     @asynchronous
     async def test_sigterm_ends_the_child_of_a_draining_worker_in_its_first_moment(self) -> None:
         async with program("-c", EARLY_SIGTERM) as process:

@@ -37,9 +37,7 @@ class SharedGatewayTest(Test):
             queue = await first.create_room(queue=True, history=SMALL)
             other = await second.room(queue.id)
             await queue.work("meet", meet, concurrency=1)
-            with self.fails("conflict"):
-                await other.work("meet", meet, rate_limit=(1, 1))
-            await other.work("meet", meet, concurrency=1)
+            await other.work("meet", meet, concurrency=1, rate_limit=(100, 1))
             await run_pair()
             late = await queue.submit("late", "done")
             result = asyncio.ensure_future(late.result())

@@ -33,16 +33,17 @@ RESULTS = {
 LEFTOVER = f".unibus-{hashlib.sha256(b'f/report').hexdigest()[:32]}.part"
 
 FORKING_PROGRAM = """
-import os, time, unibus.sync
+import ctypes, os, sys, time, unibus.sync
 
+sys.setswitchinterval(600)  # or the fork may find a thread that asks for the GIL
 bus = unibus.sync.connect()
-if os.fork() == 0:
+if eval(sys.argv[1]).fork() == 0:
     print(bus.rooms(), flush=True)
 time.sleep(600)
 """
 
 
-class SocketTest(Test):
+class ScriptedTest(Test):
     def setUp(self) -> None:
         self.path = socket_path()
         self.methods: list[str] = []
@@ -58,7 +59,7 @@ class SocketTest(Test):
 
     @contextlib.asynccontextmanager
     async def gateway(self) -> AsyncIterator[None]:
-        async with await asyncio.start_unix_server(self.answer, self.path):
+        async with await asyncio.start_unix_server(self.answer, self.path, limit=1 << 22):
             yield
             await eventually(lambda: all(each.is_closing() for each in self.connections))
 
@@ -77,6 +78,8 @@ class SocketTest(Test):
     def say(self, **message: object) -> None:
         self.connections[-1].write(json.dumps(message).encode() + b"\n")
 
+
+class SocketTest(ScriptedTest):
     def send_parts(self, read: dict[str, Any], *numbers: int) -> None:
         self.say(method="open", params={"stream": read["id"]})
         for number in numbers:
@@ -158,10 +161,26 @@ class SocketTest(Test):
 
     @asynchronous
     async def test_forked_child_connects_itself_and_does_not_keep_the_socket_of_its_parent(self) -> None:
-        async with self.gateway(), program("-W", "ignore", "-c", FORKING_PROGRAM) as parent:
-            self.assertEqual(await next_line(parent), "[]")
-            parent.kill()
-            await eventually(lambda: [each.is_closing() for each in self.connections] == [True, False])
+        for forker in "os", "ctypes.PyDLL(None)":
+            self.connections.clear()
+            async with self.gateway(), program("-W", "ignore", "-c", FORKING_PROGRAM, forker) as parent:
+                self.assertEqual(await next_line(parent), "[]")
+                parent.kill()
+                await eventually(lambda: [each.is_closing() for each in self.connections] == [True, False])
+
+    @asynchronous
+    async def test_variable_is_read_as_people_type_it(self) -> None:
+        folder = os.environ["HOME"] = os.path.dirname(self.path)
+        self.addCleanup(os.chdir, Path.cwd())
+        os.symlink(self.path, f"{folder}/unix:literal")
+        os.makedirs(deep := f"{folder}/{'deep' * 30}")
+        typed = "socket", f" {self.path}\r", f"'unix://{self.path}'", "unix:socket", '"~/socket" ', "$HOME/socket", "unix:literal"
+        async with self.gateway():
+            for os.environ["UNIBUS_GATEWAY"] in (*typed, f"{deep}/../socket"):
+                os.chdir(folder)
+                connecting = unibus.connect()
+                os.chdir(deep)
+                await (await connecting).aclose()
 
     @asynchronous
     async def test_reads_go_on_at_the_next_gateway_and_writes_do_not(self) -> None:

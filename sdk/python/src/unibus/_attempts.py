@@ -14,8 +14,10 @@ from typing import Any, Literal, Protocol, TypeVar, overload
 
 from . import _typed, _wire
 from ._contents import Downloads
-from ._errors import CallError, JobSleep, PermanentError
+from ._cut_pairs import REPLACEMENT, well_formed
+from ._errors import CallError, JobSleep, PermanentError, UnibusError
 from ._exchange import Exchange
+from ._exits import EXITS, as_failure, interruption_of
 from ._failures import checking_arguments, is_cancelling
 from ._files import absolute
 from ._flows import AskedQuestion, Flows, GatewayFlows, attempt_request
@@ -91,13 +93,21 @@ class IncomingJob(_JobFields):
     async def progress(self, text: str) -> None:
         """Reports how far the job is, in at most 256 bytes. The queue stores at most one report a second."""
         with checking_arguments():
-            await self._running().progress(text)
+            await self._running().progress(well_formed(text) if isinstance(text, str) else text)
 
     async def emit(self, content: Payload | None = None, *, json: object = ABSENT) -> None:
         """Shows at most 64 KiB to those who follow `Job.output`. It never waits for them, and stores nothing."""
         attempt = self._running()
         with checking_arguments():
-            await attempt.emit(_wire.either(content, json), attempt.run.emitting_step())
+            part, step = _wire.either(content, json), attempt.run.emitting_step()
+            if isinstance(part, str) and part and not (part := attempt.run.cut_pairs.mend(step, part)):
+                return
+            await attempt.emit(part, step)
+
+    async def _end_output(self, step: StepUse | None) -> None:
+        if self._attempt.run.cut_pairs.end(step):
+            with contextlib.suppress(UnibusError):  # text that is only shown fails no job
+                await self._attempt.emit(REPLACEMENT, step)
 
     @overload
     async def step(
@@ -135,7 +145,12 @@ class IncomingJob(_JobFields):
                 raise TypeError(f"the step {name!r} needs a function, not its result: write `lambda: ...`")
             _wire.millis(timeout)  # refuses what is no duration
         options = StepOptions(keep_failure, timeout)
-        body = StepWork(lambda: self._running().run, name, work, type, options).outcome
+
+        async def body(use: StepUse) -> object:
+            value = await StepWork(lambda: self._running().run, name, work, type, options).outcome(use)
+            await self._end_output(use)
+            return value
+
         outcome = await self._beginning(name).run.step(name, body, options)
         if isinstance(outcome, PermanentError):
             raise outcome
@@ -189,7 +204,7 @@ class IncomingJob(_JobFields):
             inline_limit=inline_limit,
             headers=headers,
         )
-        return (await self._spawn(name, {"": request}))[0]
+        return (await self._spawn(name, [("", request)]))[0]
 
     async def spawn_all(self, name: str, requests: Iterable[JobRequest] | Mapping[str, JobRequest]) -> list[ChildJob]:
         """Starts many children with few writes, like `spawn`, and returns them in the given order.
@@ -197,12 +212,16 @@ class IncomingJob(_JobFields):
         Those of a mapping are named ``name[key]``, and others ``name[0]``, ``name[1]`` and so on.
         """
         keyed = requests.items() if isinstance(requests, Mapping) else enumerate(requests)
-        return await self._spawn(name, {f"[{key}]": request for key, request in keyed})
+        return await self._spawn(name, ((f"[{key}]", request) for key, request in keyed))
 
-    async def _spawn(self, name: str, by_suffix: Mapping[str, JobRequest]) -> list[ChildJob]:
+    async def _spawn(self, name: str, requests: Iterable[tuple[str, JobRequest]]) -> list[ChildJob]:
         attempt = self._beginning(name)
-        with checking_arguments():
-            options = [_wire.job_options(request) for request in by_suffix.values()]
+        by_suffix, own_options = {}, {}
+        for suffix, request in requests:
+            with checking_arguments():
+                own_options[suffix] = _wire.job_options(request)
+                by_suffix[suffix] = attempt.flows.snapshot(request)
+        options = list(own_options.values())
 
         def store(stored: str) -> Awaitable[Ended[list[ChildJob]] | None]:
             return attempt.flows.spawn(stored, {stored + suffix: request for suffix, request in by_suffix.items()}, options)
@@ -340,6 +359,7 @@ async def run_handler(handler: Callable[..., object], job: IncomingJob, scope: S
     if run.failures.fatal and not run.asleep:
         raise run.failures.fatal
     run.warn_of_unused_step()
+    await job._end_output(None)
     return result
 
 
@@ -348,6 +368,8 @@ async def _call_and_finish(run: StepRun, job: IncomingJob, call: Awaitable[JobPa
     try:
         return await call
     except BaseException as error:
+        if isinstance(error, EXITS) and not interruption_of(error):
+            raise as_failure(error) from error
         cancelled = is_cancelling() if isinstance(error, asyncio.CancelledError) else not isinstance(error, Exception)
         raise
     finally:

@@ -198,7 +198,10 @@ class Bus:
             await self._link.until_closed()
 
     async def aclose(self, grace: float = GRACE_SECONDS) -> None:
-        """Gives running handlers `grace` seconds, hands their jobs back, lets what was published go out, and ends a private gateway."""
+        """Gives running handlers `grace` seconds, hands their jobs back, lets what was published go out, and ends a private gateway.
+
+        Within that time, it also waits until the results of jobs are stored. It logs each that is not.
+        """
         await self._link.close(grace)
 
     def _room(self, wire: Json) -> Room:

@@ -3,17 +3,22 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
+import contextvars
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import Any, Protocol, TypeVar
 
 from ._errors import GatewayError
-from ._gateway import Gateway
+from ._exits import blame_caller
+from ._gateway import HANDOVER_SECONDS, Gateway
+from ._group_turns import NO_TURN, GroupLines, GroupTurn, groups_of
+from ._handler_slot import current_slot
 from ._hooks import Hook
 from ._launch import Launch
 from ._restarts import Restarts
 from ._results import ResultWaits
-from ._services import Service
+from ._services import Service, end_of
 from ._socket import SharedGateway
 from ._transfers import Transfers
 from ._wire import Json
@@ -38,6 +43,9 @@ class Link(Protocol):
     hello: Json
 
     def request(self, method: str, params: Json) -> Awaitable[Json]: ...
+
+    def take_turn(self, room: str, jobs: list[Json]) -> GroupTurn:
+        """Lines a submission up behind the earlier ones to its groups."""
 
     def on_loop(self, work: Callable[[Connection], _T]) -> _T:
         """Calls a function on the connection's event loop."""
@@ -71,6 +79,7 @@ class Connection:
         self._results = ResultWaits(gateway, limits.get("waiting_results", limits["requests"] // 2))
         if isinstance(settings.source, SharedGateway):
             gateway.translate = Transfers(gateway).translate
+        self._group_lines: GroupLines = {}
         self._closed = False
         self._draining: asyncio.Task[None] | None = None
 
@@ -96,6 +105,12 @@ class Connection:
             return self._accept(params)
         return self.gateway.request(method, params)
 
+    def take_turn(self, room: str, jobs: list[Json]) -> GroupTurn:
+        if not (groups := groups_of(room, jobs)):
+            return NO_TURN
+        self.gateway.home.check()
+        return GroupTurn(self._group_lines, groups)
+
     async def _accept(self, params: Json) -> Json:
         result = await self.gateway.request("invitations.accept", params)
         if self._restarts:
@@ -116,16 +131,29 @@ class Connection:
         if self.gateway.home.forked or self._closed:  # after a fork, the gateway is the parent's
             return
         self.gateway.home.check()
+        if (slot := current_slot.get()) and slot.gateway is self.gateway:
+            blame_caller()
         try:
+            deadline = end_of(grace)
             for service in list(self.services):
                 service._withdraw()  # before any wait, since the loop may be cancelling the handlers too
             closer = closer or asyncio.current_task()
-            await asyncio.gather(*(service._close(grace, closer) for service in list(self.services)))
+            await asyncio.gather(*(service._drain(grace, closer) for service in list(self.services)))
+            self._fail_culprits()
+            if self._group_lines:
+                with GroupTurn(self._group_lines, self._group_lines) as last, contextlib.suppress(asyncio.TimeoutError):
+                    await asyncio.wait_for(last.wait(), HANDOVER_SECONDS)
+            await self.gateway.flush(deadline)
         finally:
+            self._fail_culprits()
             if self._restarts:
                 self._restarts.close()
             await self.gateway.close()
             self._closed = True
+
+    def _fail_culprits(self) -> None:
+        for service in self.services:
+            service._fail_culprits()
 
     def close_soon(self, grace: float) -> None:
         """Begins to close, once. Safe in a signal handler and on any thread."""
@@ -133,4 +161,4 @@ class Connection:
         def begin() -> None:
             self._draining = self._draining or asyncio.create_task(self.close(grace))
 
-        self.gateway.home.loop.call_soon_threadsafe(begin)
+        self.gateway.home.loop.call_soon_threadsafe(begin, context=contextvars.Context())  # a signal may have interrupted a handler

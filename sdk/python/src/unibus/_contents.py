@@ -7,7 +7,7 @@ import tempfile
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Protocol, TypeVar
+from typing import Protocol, TypeVar, cast
 
 from . import _wire
 from ._connection import Link, require
@@ -23,8 +23,14 @@ RECORD_BYTES = 896 << 10
 LOADED_BYTES = 16 << 20
 
 
-async def job_body(link: Link, copies: Copies, content: JobPayload | None) -> Json:
-    """Returns the params of a job's content or result. A large one passes through a temporary file, since a line has a limit."""
+def immutable(content: JobPayload | None) -> JobPayload | None:
+    if isinstance(content, Content) and isinstance(data := cast(object, content.data), bytearray | memoryview):
+        return Content(bytes(data), content.type)
+    return bytes(content) if isinstance(content, bytearray | memoryview) else content
+
+
+def job_body(link: Link, copies: Copies, content: JobPayload | None) -> Json:
+    """Returns the params of a job's content or result. A large one is too long for a line, and needs `Copies.complete` next."""
     if isinstance(content, os.PathLike):
         require(link, "files", "files")
         return {"path": absolute(content)}
@@ -32,7 +38,7 @@ async def job_body(link: Link, copies: Copies, content: JobPayload | None) -> Js
     if not isinstance(data, str | bytes | bytearray | memoryview) or len(data) <= RECORD_BYTES or not link.hello.get("files"):
         return _wire.payload(content)
     plain = "text/plain" if isinstance(content, str) else "application/octet-stream"
-    path = await copies.of(data.encode() if isinstance(data, str) else data)
+    path = copies.reserve(data.encode() if isinstance(data, str) else data)
     return {"path": path, "type": content.type if isinstance(content, Content) else plain}
 
 

@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import copy
-import weakref
+import os
 from collections import deque
 from collections.abc import Callable
 
 from ._errors import UnibusError
-from ._platform import at_fork
 from ._wire import Json
 
 
@@ -25,8 +24,11 @@ class Home:
 
     def __init__(self) -> None:
         self.loop = asyncio.get_running_loop()
-        self.forked = False
-        _homes.add(self)
+        self._pid = os.getpid()
+
+    @property
+    def forked(self) -> bool:
+        return os.getpid() != self._pid
 
     def check(self) -> None:
         if self.forked:
@@ -35,17 +37,6 @@ class Home:
         # A program may make streams and services between two runs of its loop.
         if running is not self.loop and (running or self.loop.is_running() or self.loop.is_closed()):
             raise RuntimeError("this bus belongs to another event loop: connect on this loop, or use unibus.sync.connect()")
-
-
-_homes: weakref.WeakSet[Home] = weakref.WeakSet()
-
-
-def _mark_forked() -> None:
-    for home in _homes:
-        home.forked = True
-
-
-at_fork(after_in_child=_mark_forked)
 
 
 class Exchange:
@@ -60,6 +51,8 @@ class Exchange:
         """The room and the service, if this is a call with `wait`."""
         self.offer = line if method in ("serve", "work") else b""
         """The line that a gateway gets again when it follows a lost one."""
+        self.is_held = False
+        """The offer is not made again yet, since handlers of a lost gateway take all its slots."""
         self.awaited = False
         self.opened = False
         self.cancelled = False

@@ -6,7 +6,7 @@ import contextlib
 import functools
 import os
 import tempfile
-from collections.abc import AsyncIterable, Awaitable, Callable, Iterable
+from collections.abc import AsyncIterable, Awaitable, Callable, Iterable, Iterator
 from pathlib import Path
 from typing import IO
 
@@ -18,6 +18,8 @@ from ._values import StoredFile
 from ._wire import Json
 
 RoomRequest = Callable[[str, Json], Awaitable[Json]]
+
+_HELD_BYTES = 64 << 20
 
 
 class Files:
@@ -88,17 +90,46 @@ class Copies(contextlib.ExitStack):
     def __init__(self, link: Link) -> None:
         super().__init__()
         self._link = link
+        self._unwritten: list[tuple[str, bytes | memoryview]] = []
+
+    @property
+    def holds_much(self) -> bool:
+        return sum(len(data) for _, data in self._unwritten) > _HELD_BYTES
+
+    def reserve(self, data: bytes | bytearray | memoryview) -> str:
+        """Returns the path that has these bytes after `complete`. A buffer that may change is copied at once."""
+        with self._create() as copy:
+            if (view := memoryview(data)).readonly or view.nbytes <= _HELD_BYTES:
+                self._unwritten.append((copy.name, view if view.readonly else bytes(view)))
+            else:
+                copy.write(data)
+            return copy.name
+
+    async def complete(self) -> None:
+        while self._unwritten:
+            path, data = self._unwritten.pop()
+            with open(path, "r+b") as copy:  # noqa: ASYNC230 - it must be closed before a cancellation deletes it
+                await self._link.off_loop(functools.partial(_write, data, copy))
 
     async def of(self, source: bytes | bytearray | memoryview | IO[bytes] | Iterable[bytes] | AsyncIterable[bytes]) -> str:
         """Copies a source, and returns the path. A cancellation closes the file, which stops the thread at its next write."""
-        with tempfile.NamedTemporaryFile(prefix="unibus-", delete=False) as copy:
-            self.callback(Path(copy.name).unlink, missing_ok=True)
+        if isinstance(source, bytearray | memoryview):
+            path = self.reserve(source)
+            await self.complete()
+            return path
+        with self._create() as copy:
             if isinstance(source, AsyncIterable):
                 async for chunk in source:
                     await self._link.off_loop(functools.partial(_write, chunk, copy))
             else:
                 await self._link.off_loop(functools.partial(_write, source, copy))
             return copy.name
+
+    @contextlib.contextmanager
+    def _create(self) -> Iterator[IO[bytes]]:
+        with tempfile.NamedTemporaryFile(prefix="unibus-", delete=False) as copy:
+            self.callback(Path(copy.name).unlink, missing_ok=True)
+            yield copy
 
 
 def _write(source: bytes | bytearray | memoryview | IO[bytes] | Iterable[bytes], target: IO[bytes]) -> None:

@@ -5,11 +5,11 @@ from __future__ import annotations
 import asyncio
 import contextlib
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Protocol
 
 from . import _wire
-from ._contents import Downloads, job_body
+from ._contents import Downloads, immutable, job_body
 from ._errors import CallError, JobSleep, PermanentError, error_of
 from ._files import Copies
 from ._gateway import Gateway
@@ -17,7 +17,7 @@ from ._hooks import Scope
 from ._jobs import batches
 from ._step_pages import StepPages
 from ._uses import Ended
-from ._values import ChildJob, JobAnswer, JobRequest, JobResult, JobSignal
+from ._values import ABSENT, ChildJob, JobAnswer, JobRequest, JobResult, JobSignal
 from ._wire import Json
 
 _DOWNLOADS_AT_ONCE = 4
@@ -39,6 +39,9 @@ class Flows(Protocol):
 
     def submitting(self, options: list[Json], /) -> Scope:
         """Enters the hook, which may add headers to the options of the children."""
+
+    def snapshot(self, request: JobRequest) -> JobRequest:
+        """Returns a request that later changes to its content do not reach."""
 
     async def sleep(self, name: str, duration: float) -> Ended[None] | None: ...
 
@@ -75,6 +78,9 @@ class GatewayFlows:
     pages: StepPages | None
     """Is `None` at a gateway without pending waits."""
 
+    def snapshot(self, request: JobRequest) -> JobRequest:
+        return replace(request, content=immutable(_wire.either(request.content, request.json)), json=ABSENT)
+
     async def sleep(self, name: str, duration: float) -> Ended[None] | None:
         past = await self.pages.take(name) if self.pages else {}
         if "ended_ms" in past and "answer" not in past:
@@ -87,9 +93,10 @@ class GatewayFlows:
         spawned: list[ChildJob] = []
         with Copies(link) as copies:
             encoded = [
-                {"name": child_name, **own, **await job_body(link, copies, _wire.either(child.content, child.json))}
+                {"name": child_name, **own, **job_body(link, copies, child.content)}
                 for (child_name, child), own in zip(children.items(), options, strict=True)
             ]
+            await copies.complete()
             for batch in batches(encoded):
                 ended = await self._look("children.spawn", {"name": name, "children": batch})
                 if ended is None:

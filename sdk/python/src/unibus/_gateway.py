@@ -26,8 +26,11 @@ _log = logging.getLogger("unibus")
 _decode = json.JSONDecoder().raw_decode
 
 _PROTOCOL = 1
-_HANDOVER_SECONDS = 10.0
+HANDOVER_SECONDS = 10.0
 _CANCEL_SECONDS = 5.0
+_MIN_FLUSH_SECONDS = 1.0
+_MAX_FLUSH_SECONDS = 86_400.0
+_UNCOUNTED = frozenset({"hello", "stage", "runs.watch", "flush"})
 _LISTENERS = frozenset({"subscribe", "presence", "events", "serve", "work", "values.watch"})
 _STREAMS = (_LISTENERS - {"values.watch"}) | {"history", "call", "files.read"}  # the gateway counts watches and output apart
 _PARTS = frozenset({"send", "finish", "progress", "steps.find", "steps.store", "sleep", "reply", "files.get"})
@@ -71,6 +74,11 @@ class Gateway:
         self._limits = {"line_bytes": 1024, "requests": 4, "request_bytes": 4096, "streams": 0}  # enough for hello
         self.has_half_close = False
         self._takes_starts = False
+        self._flushes = False
+        self._has_had_jobs = False
+        self._last_failure: Exchange | None = None
+        self.flush_deadline = 0.0
+        """The time of the loop at which the grace of the services ends that were closed before their bus."""
         self._service_error: UnibusError | None = None
         self._run_may_end = asyncio.Event()
         self._failure: GatewayError | None = None
@@ -96,12 +104,32 @@ class Gateway:
             self.has_half_close = bool(hello.get("ports"))
             self._takes_starts = bool(hello.get("flows"))
             self._waiting_calls = WaitingCalls(self.home.loop, limits.get("waiting_calls", 0), limits.get("waiting_bytes", 0))
-        while self._kept_offers:
-            self._requests.appendleft(self._kept_offers.pop())
-        self._write_waiting()
+        self._flushes = bool(hello.get("flushes"))
+        self.renew_offers()
+        for held in self._kept_offers:
+            _log.warning("%r is offered again when one of its cancelled handlers has ended", json.loads(held.offer)["params"]["service"])
         if transport is self.transport:
             self._reads.resume()
         return hello
+
+    def renew_offers(self) -> None:
+        self._requests.extendleft(each for each in reversed(self._kept_offers) if not each.is_held)
+        self._kept_offers = [each for each in self._kept_offers if each.is_held]
+        self._write_waiting()
+
+    async def flush(self, deadline: float) -> None:
+        """Waits until the outcomes of this program's jobs are stored, and names those that are not by then."""
+        if self._failure or not (self._flushes and self._has_had_jobs):
+            return
+        deadline, self.flush_deadline = max(deadline, self.flush_deadline), 0.0
+        seconds = min(max(deadline - self.home.loop.time(), _MIN_FLUSH_SECONDS), _MAX_FLUSH_SECONDS)
+        exchange = self.begin("flush", {"timeout_ms": _wire.millis(seconds)})
+        await exchange.at_most(seconds + _CANCEL_SECONDS)
+        if exchange.result is None and not (self._failure and self._failure.code == "closed"):
+            _log.warning("the gateway has not confirmed that the last outcomes are stored, so their jobs may run again: see its log")
+        for job in (exchange.result or {}).get("unstored", ()):
+            message = "no node has stored the outcome of job %s of %r within the grace, so it may run again: give the drain more time"
+            _log.warning(message, job["id"], job["service"])
 
     async def close(self, reason: GatewayError | None = None) -> None:
         """Hands over the publishes that wait here, and ends the input of the gateway, which still answers what it can."""
@@ -109,7 +137,9 @@ class Gateway:
         self._reads.end()
         try:
             if last := next((each for each in reversed(self._requests) if each.method == "publish"), None):
-                await last.at_most(_HANDOVER_SECONDS, lambda: not last.unwritten)
+                await last.at_most(HANDOVER_SECONDS, lambda: not last.unwritten)
+            if self._last_failure:
+                await self._last_failure.at_most(_CANCEL_SECONDS)
         finally:
             await self.transport.stop()
 
@@ -133,6 +163,8 @@ class Gateway:
     async def _request_once(self, method: str, params: Json) -> Json:
         if self.translate and (translated := self.translate(method, params)):
             return await translated
+        if turn := params.pop("turn", None):
+            turn.end()
         exchange = self.begin(method, params)
         try:
             await exchange.until()
@@ -185,10 +217,21 @@ class Gateway:
             self._write_from(queue)
         return exchange
 
-    def adopt(self, stream: str) -> Exchange:
+    def adopt(self, stream: str, *, is_job: bool) -> Exchange:
         """Begins to collect the parts of an incoming call or job, until `release`."""
+        if is_job:
+            self._has_had_jobs, self.flush_deadline = True, 0.0
         self._incoming[stream] = Exchange(self.home, stream)
         return self._incoming[stream]
+
+    def awaits_outcome(self, incoming: Exchange) -> bool:
+        return incoming.id in self._incoming and not incoming.cancelled
+
+    def fail(self, job: Exchange, message: str) -> None:
+        """Ends an attempt without its handler."""
+        if not self._failure:
+            self._last_failure = self.begin("finish", {"stream": job.id, "error": {"message": message}})
+            job.cancelled = True
 
     def release(self, exchange: Exchange) -> None:
         self._incoming.pop(exchange.id, None)
@@ -196,8 +239,9 @@ class Gateway:
         if self._service_error:
             self._run_may_end.set()
 
-    def acknowledge(self, exchange: Exchange, seq: int) -> None:
-        self.transport.write(_wire.line({"method": "ack", "params": {"stream": exchange.id, "seq": seq}}))
+    def acknowledge(self, exchange: Exchange, seq: int, confirmed: int | None = None) -> None:
+        position = {} if confirmed is None else {"confirmed": confirmed}
+        self.transport.write(_wire.line({"method": "ack", "params": {"stream": exchange.id, "seq": seq, **position}}))
 
     def report_start(self, job: Exchange) -> None:
         if self._failure:
@@ -240,7 +284,7 @@ class Gateway:
 
     def _is_uncounted(self, exchange: Exchange) -> bool:
         """Returns whether a request waits for no other. `ResultWaits` and `Transfers` keep to limits of their own."""
-        return exchange.method in ("hello", "stage", "runs.watch") or (exchange.method == "jobs.wait" and "waiting_results" in self._limits)
+        return exchange.method in _UNCOUNTED or (exchange.method == "jobs.wait" and "waiting_results" in self._limits)
 
     def _queue_of(self, exchange: Exchange) -> deque[Exchange]:
         return self._parts if exchange.method in _PARTS else self._calls if exchange.method == "call" else self._requests
@@ -342,6 +386,7 @@ class Gateway:
 
     def _on_end(self, how: str) -> None:
         lost = GatewayError("gateway-lost", f"the gateway {how}")
+        self._has_had_jobs = False
         if self.on_lost and not (self._failure or self.home.forked):
             self.on_lost(self.transport, how)
             was_reached = not self.transport.holds_back

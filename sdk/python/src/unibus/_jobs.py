@@ -11,6 +11,7 @@ from typing import Any
 from . import _wire
 from ._contents import Downloads
 from ._errors import UnibusError
+from ._group_turns import GroupTurn
 from ._step_values import decode_step
 from ._streams import Stream
 from ._values import ABSENT, JobContent, JobInfo, JobQuestion, JobResult, OutputPart, Payload
@@ -120,11 +121,13 @@ class BulkSubmitError(UnibusError):
         """The jobs that were stored, which are the first ones of the list."""
 
 
-async def submit_all(room: Downloads, encoded: list[Json]) -> list[Job]:
+async def submit_all(room: Downloads, encoded: list[Json], turn: GroupTurn) -> list[Job]:
+    await turn.wait()
     accepted: list[Job] = []
     try:
         for batch in batches(encoded):
-            accepted += [Job(room, each) for each in (await room.request("jobs.submit_all", {"jobs": batch}))["jobs"]]
+            params = {"jobs": batch, "turn": turn if batch[-1] is encoded[-1] else None}
+            accepted += [Job(room, each) for each in (await room.request("jobs.submit_all", params))["jobs"]]
     except (UnibusError, TypeError, ValueError) as error:
         reason = error if isinstance(error, UnibusError) else UnibusError("invalid-params", str(error))
         accepted += [Job(room, each) for each in reason._accepted]

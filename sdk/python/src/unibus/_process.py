@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import asyncio
-import io
+import contextlib
 import logging
 import os
+import socket
 import subprocess
 from collections import deque
 from collections.abc import Callable
@@ -30,6 +31,7 @@ class GatewayProcess(Transport, asyncio.SubprocessProtocol):
         super().__init__(on_lines, on_end)
         self._launch = launch
         self._child: asyncio.SubprocessTransport | None = None
+        self._stdin: asyncio.WriteTransport | None = None
         self._partial = {_STDOUT: bytearray(), _STDERR: bytearray()}
         self._last_words: deque[str] = deque(maxlen=10)
         self._exited = asyncio.Event()
@@ -41,7 +43,7 @@ class GatewayProcess(Transport, asyncio.SubprocessProtocol):
             if LOOPS_HAVE_PIPES:
                 await self._start_on_loop(command, environment)
             else:
-                self._input = ThreadedChild(self, command, environment).input
+                self._stdin = ThreadedChild(self, command, environment).input
         except OSError as error:
             raise GatewayError(
                 "gateway-missing",
@@ -49,36 +51,38 @@ class GatewayProcess(Transport, asyncio.SubprocessProtocol):
                 "which contains it, or another package (docs/operation/install.md). "
                 "Put it on the PATH, or give connect(executable=...) its path",
             ) from None
+        self._input = self._stdin
         self._flush()
 
     async def _start_on_loop(self, command: list[str], environment: dict[str, str]) -> None:
-        theirs, ours = os.pipe()
-        pipe = io.FileIO(ours, "w")
-        keep_from_children(pipe)
-        try:
-            self._input, _ = await self._loop.connect_write_pipe(asyncio.Protocol, pipe)
+        theirs, ours = socket.socketpair()
+        keep_from_children(ours)
+        with theirs:
+            os.set_blocking(theirs.fileno(), True)  # which a socket of gevent is not
+            self._stdin, _ = await self._loop.create_unix_connection(asyncio.Protocol, sock=ours)
             # In a session of its own the gateway gets no Ctrl-C from the terminal, so the program can still use it while it ends.
             await self._loop.subprocess_exec(
                 lambda: self,
                 *command,
-                stdin=theirs,
+                stdin=theirs.fileno(),
                 stdout=subprocess.PIPE,
                 stderr=subprocess.PIPE,
                 start_new_session=True,
                 env=environment,
             )
-        finally:
-            os.close(theirs)
 
     async def stop(self) -> None:
         self._flush()
-        if self._input:
-            self._input.close()
+        self._input = None
+        if self._stdin and not self._stdin.is_closing():
+            with contextlib.suppress(OSError):  # the gateway has gone
+                self._stdin.write_eof()  # unlike a close, this takes effect while a forked child has the socket too
         if self._child:
             overdue = self._loop.call_later(EXIT_SECONDS, self.kill)
             await self._ended.wait()
             overdue.cancel()
         else:
+            self._drop_stdin()
             self.give_up("did not start")
 
     def kill(self) -> None:
@@ -117,6 +121,10 @@ class GatewayProcess(Transport, asyncio.SubprocessProtocol):
             self._last_words.append(text)
             _log.warning("%s", text)
 
+    def _drop_stdin(self) -> None:
+        if self._stdin and (not self._stdin.is_closing() or self._stdin.get_write_buffer_size()):
+            self._stdin.abort()
+
     def _end(self) -> None:
         if self._ended.is_set():
             return
@@ -126,7 +134,6 @@ class GatewayProcess(Transport, asyncio.SubprocessProtocol):
         if self._child:
             status = self._child.get_returncode()
             self._child.close()
-        if self._input and (not self._input.is_closing() or self._input.get_write_buffer_size()):
-            self._input.abort()
+        self._drop_stdin()
         how = f"was killed by signal {-status}" if status and status < 0 else f"ended with status {status}"
         self.give_up("\n  ".join([f"{how}, after it wrote:", *self._last_words]) if self._last_words else how)

@@ -85,7 +85,7 @@ class Room:
         """Reads messages from now on, or, in a room with history, from `start`, `after` a cursor or position, or from some time `ago`.
 
         With `saved`, reading goes on after the last message that was confirmed under this name, if there is one. A message is confirmed
-        when the next is asked for, or when the stream's ``async with`` block is left without an exception.
+        when the next is asked for, by `Stream.confirm`, or when the stream's ``async with`` block is left without an exception.
         """
         return self._begin("subscribe", _start(start, after, ago, saved, max_age), _wire.message, confirming=saved is not None)
 
@@ -233,7 +233,8 @@ class Room:
             delay: How long the job waits.
             at: The time until which the job waits, with a time zone, in place of `delay`.
             priority: Higher ones start first; 0 by default.
-            group: The jobs of a group run one at a time, in the order in which they were stored.
+            group: The jobs of a group run one at a time, in the order in which they were stored. Concurrent submissions are stored
+                in the order in which they began.
             time_limit: How long each run of the handler may take.
             backoff: The delay after the first failed attempt; 1 s by default. Later delays double up to one hour.
             inline_limit: The size in bytes above which the content becomes a file, which only its worker downloads; 896 KiB by default.
@@ -259,19 +260,27 @@ class Room:
         params = _wire.job_options(request)
         operation = self._operation("submit", params)
         with scope_of(self._hook, operation) if self._hook else NO_SCOPE, Copies(self._link) as copies:
-            body = await self._body(request, copies)
-            job = Job(self._downloads, await self._request("jobs.submit", self._with_headers(params, operation) | body))
+            params = self._with_headers(params, operation) | self._body(request, copies)
+            with self._link.take_turn(self.id, [params]) as turn:
+                await copies.complete()
+                await turn.wait()
+                job = Job(self._downloads, await self._request("jobs.submit", params | {"turn": turn}))
             operation.job_id = job.id
             return job
 
     async def submit_all(self, requests: Iterable[JobRequest]) -> list[Job]:
         """Stores any number of jobs in their order. At the first that is refused, `BulkSubmitError` says which were accepted."""
         with Copies(self._link) as copies:  # all are encoded first, so that a TypeError leaves nothing stored
-            encoded = [_wire.job_options(each) | await self._body(each, copies) for each in requests]
-            with self._submitting(encoded):
-                return await submit_all(self._downloads, encoded)
+            encoded, is_lazy = [], isinstance(requests, Iterator)
+            for each in requests:
+                encoded.append(_wire.job_options(each) | self._body(each, copies))
+                if is_lazy and copies.holds_much:  # a generator's contents may not fit into memory
+                    await copies.complete()
+            with self._submitting(encoded), self._link.take_turn(self.id, encoded) as turn:
+                await copies.complete()
+                return await submit_all(self._downloads, encoded, turn)
 
-    def _body(self, request: JobRequest, copies: Copies) -> Awaitable[Json]:
+    def _body(self, request: JobRequest, copies: Copies) -> Json:
         return job_body(self._link, copies, _wire.either(request.content, request.json))
 
     def _read_file(self, name: str) -> Stream[bytes]:
@@ -351,7 +360,8 @@ class Room:
         )
         params = {"name": name, "cron": cron, "zone": zone, **_wire.job_options(request)}
         with Copies(self._link) as copies:
-            body = await self._body(request, copies)
+            body = self._body(request, copies)
+            await copies.complete()
             return _wire.schedule(await self._request("schedules.set", params | body))
 
     async def schedules(self) -> list[JobSchedule]:
@@ -398,9 +408,10 @@ class Room:
             gateway.report_start(exchange)  # without a response, since another handler could come in between
             result = await run_handler(handler, job, self._handler_scope("work", item, item["submitter"]), input)
             with Copies(self._link) as copies:
-                body = await job_body(self._link, copies, result)
+                body = job_body(self._link, copies, result)
                 if "path" not in body:
                     return body
+                await copies.complete()
                 await job.reply_file(body["path"], type=body.get("type"))
                 return {}
 

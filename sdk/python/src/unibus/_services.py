@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import contextvars
 import logging
+import math
 import time
 from collections.abc import AsyncGenerator, AsyncIterable, AsyncIterator, Awaitable, Callable, Generator, Mapping
 from types import MappingProxyType, TracebackType
@@ -13,8 +14,10 @@ from typing import Any
 from . import _typed, _wire
 from ._errors import CallError, GatewayError, PermanentError, RetryAfterError, UnibusError
 from ._exchange import Exchange
+from ._exits import EXITS, blame_caller, exiting_handler, is_orderly, watch_stops
 from ._failures import chosen_error, describe, handler_task, is_cancelling, is_wrong_argument
 from ._gateway import Gateway
+from ._handler_slot import HandlerSlot, current_slot
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
 from ._slots import SlotWatch
 from ._streams import Reader
@@ -25,9 +28,7 @@ _log = logging.getLogger("unibus")
 
 GRACE_SECONDS = 5.0
 _WHOLE_BYTES = 16 << 20
-
-serving_gateway: contextvars.ContextVar[Gateway] = contextvars.ContextVar("serving_gateway")
-"""The gateway that has brought the call or job of the current task."""
+_STILL_RUNNING = "new work of %r waits for handlers or steps that were cancelled and still run: let them notice a cancellation"
 
 
 class IncomingCall:
@@ -117,15 +118,14 @@ def _handler_error(error: CallError) -> Json:
     return {**fields, "retry_after_ms": _wire.millis(max(error.delay, 0))} if isinstance(error, RetryAfterError) else fields
 
 
-def _stop(handler: asyncio.Task[None], incoming: Exchange) -> None:
-    incoming.is_stopping = True
-    handler.cancel()
+def end_of(grace: float | None) -> float:
+    return math.inf if grace is None else asyncio.get_running_loop().time() + grace
 
 
 class Service:
     """An offer that lasts until it or its bus is closed. ``await`` and ``async with`` wait until it is in effect.
 
-    Each call or job has a task, which is cancelled when nobody wants its outcome any more. Its slot is free when the task has ended.
+    Each call or job has a task, which is cancelled when nobody wants its outcome any more. It keeps its slot until it and its steps end.
     """
 
     def __init__(self, gateway: Gateway, method: str, offer: Json, handle: Handle, owner: set[Service], error_details: bool) -> None:
@@ -134,14 +134,18 @@ class Service:
         self._handle = handle
         self._owner = owner
         self._error_details = error_details
-        self._slots = SlotWatch(offer) if method == "work" else None
+        self._watch = SlotWatch(offer) if method == "work" else None
         self._context = contextvars.copy_context()
-        self._context.run(serving_gateway.set, gateway)
-        self._tasks: dict[asyncio.Task[None], Exchange] = {}
+        self._concurrency: int = offer["concurrency"] or 16
+        self._slots: set[HandlerSlot] = set()
+        self._started: set[HandlerSlot] = set()
+        self._uncounted: set[HandlerSlot] = set()  # they still work, but the gateway takes them for free
         self._exchange = gateway.begin(method, offer)
         self._exchange.on_item = self._on_item
         self._exchange.on_error = self._on_error
         owner.add(self)
+        if method == "work":
+            watch_stops(gateway.home.loop)
 
     def __await__(self) -> Generator[Any, None, Service]:
         yield from self._gateway.until_open(self._exchange).__await__()
@@ -164,34 +168,93 @@ class Service:
         await self._close(grace, asyncio.current_task())
 
     def _withdraw(self) -> None:
+        if self._watch and self._slots and (culprit := exiting_handler()):
+            culprit.has_caused_exit = True
+            self._fail_culprits()  # at once, since the loop may not run for long
+            if not culprit.job:  # any job may have made that call, so the queue finds the cause as after a crash
+                for slot in self._slots:
+                    slot.stop()
+                    self._gateway.cancel(slot.incoming)
         self._gateway.cancel(self._exchange)
+        for slot in self._slots - self._started:
+            if self._must_wait(slot):
+                slot.stop()
 
     async def _close(self, grace: float, closer: asyncio.Task[Any] | None) -> None:
         self._gateway.home.check()
-        spared = {closer}  # a handler may close its own service
+        if current_slot.get() in self._slots:
+            blame_caller()
+        deadline = end_of(grace)
+        self._withdraw()
+        await self._drain(grace, closer)
+        if self._watch:
+            self._gateway.flush_deadline = max(self._gateway.flush_deadline, deadline)
+
+    async def _drain(self, grace: float, closer: asyncio.Task[Any] | None) -> None:
+        def others() -> list[HandlerSlot]:
+            return [slot for slot in self._slots if slot.task is not closer]  # a handler may close its own service
+
+        async def wait(seconds: float) -> None:
+            if ends := [slot.task if slot in self._uncounted else slot.freed for slot in others()]:
+                await asyncio.wait(ends, timeout=seconds)
+
         try:
             await self._gateway.end(self._exchange)
-            if running := self._tasks.keys() - spared:
-                await asyncio.wait(running, timeout=grace)
+            await wait(grace)
         finally:
-            for task in self._tasks.keys() - spared:
-                _stop(task, self._tasks[task])
-        if running := self._tasks.keys() - spared:
-            await asyncio.wait(running, timeout=GRACE_SECONDS)
-        for task in self._tasks.keys() - spared:  # such as a thread that is stuck in I/O
-            self._gateway.cancel(self._tasks[task])
+            for slot in others():
+                slot.stop()
+        await wait(GRACE_SECONDS)
+        for slot in others():  # such as a thread that is stuck in I/O
+            self._give_up(slot)
+
+    def _fail_culprits(self) -> None:
+        for slot in self._slots:
+            if slot.job and slot.has_caused_exit:
+                self._give_up(slot)
+
+    def _give_up(self, slot: HandlerSlot) -> None:
+        """Ends a call or job that has no outcome."""
+        if not self._gateway.awaits_outcome(slot.incoming):
+            return
+        if slot.job and not slot.incoming.error and (slot.has_caused_exit or exiting_handler() is slot):
+            _log.error("the handler of %r has stopped its worker, so this attempt of job %s fails", self.name, slot.job)
+            self._gateway.fail(slot.incoming, "the handler has stopped its worker")
+        self._gateway.cancel(slot.incoming)
 
     def _on_item(self, item: Json) -> None:
-        incoming = self._gateway.adopt(item["stream"])
-        task = self._context.run(handler_task, self._serve(incoming, item), name=f"unibus {self.name} {incoming.id}")
-        incoming.on_error = lambda _: _stop(task, incoming)
-        self._tasks[task] = incoming
-        task.add_done_callback(lambda _: self._on_done(task, incoming))
+        job = item["id"] if self._watch else None
+        incoming = self._gateway.adopt(item["stream"], is_job=job is not None)
+        slot = HandlerSlot(self._gateway, self._exchange, incoming, job)
+        slot.task = self._context.run(handler_task, self._serve(slot, item), name=f"unibus {self.name} {incoming.id}")
+        incoming.on_error = lambda error: self._on_cancelled(slot, error)
+        self._slots.add(slot)
+        slot.task.add_done_callback(lambda _: self._on_done(slot))
 
-    def _on_done(self, task: asyncio.Task[None], incoming: Exchange) -> None:
-        self._gateway.cancel(incoming)  # no effect after a finish
-        self._gateway.release(incoming)
-        del self._tasks[task]
+    def _on_cancelled(self, slot: HandlerSlot, error: UnibusError) -> None:
+        slot.stop()
+        if isinstance(error, GatewayError):
+            self._uncounted.add(slot)
+            self._exchange.is_held = len(self._uncounted) >= self._concurrency
+
+    def _on_done(self, slot: HandlerSlot) -> None:
+        if slot.freed.done():
+            return
+        slot.on_work_ended = lambda: self._on_done(slot)
+        if not slot.is_working:
+            self._free(slot)
+
+    def _free(self, slot: HandlerSlot) -> None:
+        self._give_up(slot)
+        self._gateway.release(slot.incoming)
+        slot.on_work_ended = slot.incoming.on_error = None
+        for slots in self._slots, self._started, self._uncounted:
+            slots.discard(slot)
+        slot.freed.set_result(None)
+        del slot.task  # whose context has the slot, so that only a collection of cycles would free both
+        if self._exchange.is_held and len(self._uncounted) < self._concurrency:
+            self._exchange.is_held = False
+            self._gateway.renew_offers()
         self._retire()
 
     def _on_error(self, error: UnibusError) -> None:
@@ -201,16 +264,31 @@ class Service:
         self._retire()
 
     def _retire(self) -> None:
-        if self._exchange.ended and not self._tasks:
+        if self._exchange.ended and not self._slots:
             self._owner.discard(self)
 
-    async def _serve(self, incoming: Exchange, item: Json) -> None:
-        if self._slots:
-            self._slots.enter()
+    def _must_wait(self, slot: HandlerSlot) -> bool:
+        is_full = len(self._started) >= self._concurrency
+        return any(is_full or (slot.job and each.job == slot.job) for each in self._uncounted & self._started)
+
+    async def _await_place(self, slot: HandlerSlot) -> None:
+        """The gateway ends this wait: it hands back a job that does not start, and a call has its deadline."""
+        _log.warning(_STILL_RUNNING, self.name)
+        while self._must_wait(slot):
+            await asyncio.wait([each.freed for each in self._started], return_when=asyncio.FIRST_COMPLETED)
+
+    async def _serve(self, slot: HandlerSlot, item: Json) -> None:
+        incoming = slot.incoming
+        current_slot.set(slot)
+        if self._uncounted and self._must_wait(slot):
+            await self._await_place(slot)
+        self._started.add(slot)
+        if self._watch:
+            self._watch.enter()
         try:
             try:
                 outcome = await self._handle(self._gateway, incoming, item)
-                await self._finish_with_result(incoming, outcome)
+                await self._finish_with_result(slot, outcome)
             except Exception as error:
                 if (chosen := chosen_error(error)) is None:
                     raise
@@ -218,13 +296,17 @@ class Service:
                     if chosen.code == "invalid-value" and "caller" in item:  # a call needs no code that prevents a retry
                         raise
                     _log.warning("the handler of %r has failed: %s", self.name, chosen)
-                await self._finish(incoming, {"error": _handler_error(chosen)})
+                await self._finish(slot, {"error": _handler_error(chosen)})
+        except EXITS as error:
+            if slot.job and is_orderly(error):
+                slot.withdraw_service()
+            raise
         except (Exception, asyncio.CancelledError) as error:
             if isinstance(error, asyncio.CancelledError) and (incoming.error or is_cancelling()):
                 raise
             try:
                 told = {"message": describe(error, self._error_details), "permanent": is_wrong_argument(error)}
-                await self._finish(incoming, {"error": told})
+                await self._finish(slot, {"error": told})
             except UnibusError:
                 pass  # the other side has gone
             finally:
@@ -232,14 +314,16 @@ class Service:
                     job = f" in attempt {item['attempt']} of job {item['id']}" if "attempt" in item else ""
                     _log.error("the handler of %r has failed%s", self.name, job, exc_info=error)
 
-    async def _finish_with_result(self, incoming: Exchange, outcome: Json) -> None:
+    async def _finish_with_result(self, slot: HandlerSlot, outcome: Json) -> None:
         try:
-            await self._finish(incoming, outcome)
+            await self._finish(slot, outcome)
         except UnibusError as error:
             if error.code == "invalid-params":
                 raise _typed.InvalidValueError("invalid-value", f"the result is refused: {error.message}") from error
             raise
 
-    async def _finish(self, incoming: Exchange, outcome: Json) -> None:
-        await self._gateway.request("finish", {"stream": incoming.id, **outcome})
-        self._gateway.release(incoming)
+    async def _finish(self, slot: HandlerSlot, outcome: Json) -> None:
+        if slot.is_working:  # the next job may come before the answer
+            self._uncounted.add(slot)
+        await self._gateway.request("finish", {"stream": slot.incoming.id, **outcome})
+        self._gateway.release(slot.incoming)

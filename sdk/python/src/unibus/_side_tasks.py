@@ -64,13 +64,14 @@ class BranchPause:
 
 def _has_other_tasks(waits: list[StepUse]) -> bool:
     callers = {use.caller for wait in waits for use in (wait, *wait.outer)}
-    return any(not _is_ours(task) and _run_of(task) is waits[0].run for task in asyncio.all_tasks() - callers)
+    return any(not _is_ours(task) and context_of(task).get(current_run) is waits[0].run for task in asyncio.all_tasks() - callers)
 
 
 def _is_ours(task: asyncio.Task[Any] | None) -> bool:
     return task is None or task.get_name().startswith("unibus ")
 
 
-def _run_of(task: Any) -> object:
+def context_of(task: Any) -> contextvars.Context:
+    """Returns the context of a task, or of a callback's handle."""
     held = [task.get_context()] if hasattr(task, "get_context") else gc.get_referents(task)  # the method came with Python 3.12
-    return next((each.get(current_run) for each in held if isinstance(each, contextvars.Context)), None)
+    return next((each for each in held if isinstance(each, contextvars.Context)), contextvars.Context())

@@ -5,8 +5,10 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import os
+import re
 import socket
 from collections.abc import Callable, Mapping, Sequence
+from pathlib import Path
 
 from . import _wire
 from ._errors import GatewayError, UnibusError
@@ -17,14 +19,15 @@ from ._wire import Json
 
 _PATIENCE_SECONDS = 10
 _RETRY_SECONDS = 0.05
+_ADDRESS_BYTES = 103  # on macOS; Linux has 107
 _PULSE = _wire.line({"method": "pulse", "params": {}})
 
 
 class SharedGateway:
     """The socket of one bus, and the identity that each gateway there must have."""
 
-    def __init__(self, environment: Mapping[str, str]) -> None:
-        self.path = environment["UNIBUS_GATEWAY"]
+    def __init__(self, path: str, environment: Mapping[str, str]) -> None:
+        self.path = path
         self._environment = environment
         self._variable = naming_variable(environment)
         self._digest = ""
@@ -34,7 +37,8 @@ class SharedGateway:
     def chosen(named: Mapping[str, str], options: Sequence[str]) -> SharedGateway | None:
         """Returns nothing if these arguments of `connect` lead to a private gateway."""
         flags = {f"--{name}" for name in named} | {str(each).partition("=")[0] for each in options}
-        if not os.environ.get("UNIBUS_GATEWAY") or flags & {"--profile", "--identity"}:
+        path = _path_of(os.environ.get("UNIBUS_GATEWAY", ""))
+        if not path or flags & {"--profile", "--identity"}:
             return None
         require_posix("bad-options", "UNIBUS_GATEWAY", "unset it to get a private gateway")
         if flags:
@@ -43,7 +47,7 @@ class SharedGateway:
                 f"connect() cannot set the {next(iter(named), 'options')} of the shared gateway in UNIBUS_GATEWAY: "
                 "give that to `unibus gateway`, or name a profile to get a private gateway",
             )
-        return SharedGateway(dict(os.environ))
+        return SharedGateway(str(Path(path).absolute()), dict(os.environ))
 
     async def prepare(self) -> None:
         if self._variable and not self._digest:
@@ -96,7 +100,7 @@ class GatewaySocket(Transport, asyncio.Protocol):
             keep_from_children(attempt)
             attempt.setblocking(False)
             try:
-                attempt.connect(self._shared.path)
+                attempt.connect(_address(self._shared.path))
             except OSError as error:
                 attempt.close()
                 self.missing = _missing(self._shared.path, error)
@@ -147,6 +151,21 @@ class GatewaySocket(Transport, asyncio.Protocol):
         if self._pulse:
             self._pulse.cancel()
         self.give_up(f"closed the connection at {self._shared.path}")
+
+
+def _path_of(typed: str) -> str:
+    """Reads the variable as ``--socket`` reads its value, since no shell expands a file of variables."""
+    with contextlib.suppress(OSError):
+        if Path(typed).is_socket():
+            return typed
+    path = re.sub(r"""^(["'])(.*)\1$""", r"\2", typed.strip()).strip()
+    path = re.sub(r"^unix:(//)?(?=.)", "", path)
+    return re.sub(r"^(~|\$HOME|\$\{HOME\})/", lambda _: os.path.expanduser("~/"), path)
+
+
+def _address(path: str) -> str:
+    """A socket in a deep directory can be reached only by a relative path."""
+    return path if len(os.fsencode(path)) <= _ADDRESS_BYTES else min(path, os.path.relpath(path), key=len)
 
 
 def _missing(path: str, error: OSError) -> GatewayError:

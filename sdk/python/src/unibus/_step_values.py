@@ -12,6 +12,7 @@ from typing import Protocol, TypeVar
 
 from . import _typed
 from ._contents import RECORD_BYTES
+from ._cut_pairs import CutPairs
 from ._errors import CallError, PermanentError, RetryAfterError
 from ._failures import chosen_error
 from ._step_failures import REFUSALS, StepFailures, failure_text, kept_error
@@ -20,6 +21,7 @@ from ._values import Content, json_content
 
 _JSON = "application/json"
 _TEXT = "text/plain"
+_TO_THREAD = inspect.unwrap(asyncio.threads.to_thread).__code__
 
 _T = TypeVar("_T")
 
@@ -37,6 +39,7 @@ class Steps(Protocol):
     """A run, as the event loop or a thread uses it."""
 
     failures: StepFailures
+    cut_pairs: CutPairs
 
     @property
     def asleep(self) -> bool: ...
@@ -71,9 +74,20 @@ class Steps(Protocol):
     async def skip_inner(self, step: StepUse, note: str) -> None: ...
 
 
-async def call_work(work: Callable[[], object]) -> object:
-    value = work()
-    return await value if inspect.isawaitable(value) else value
+async def call_work(step: StepUse, work: Callable[[], object]) -> object:
+    with step.keeping_slot():
+        value = work()
+        if inspect.iscoroutine(value) and value.cr_code is _TO_THREAD:
+            with contextlib.closing(value):
+                call = dict(inspect.getcoroutinelocals(value))
+            return await asyncio.to_thread(_call_on_thread, step, lambda: call["func"](*call["args"], **call["kwargs"]))
+        return await value if inspect.isawaitable(value) else value
+
+
+def _call_on_thread(step: StepUse, work: Callable[[], object]) -> object:
+    """Keeps the slot itself, since a cancelled ``asyncio.to_thread`` returns while its thread goes on."""
+    with step.keeping_slot():
+        return work()
 
 
 @dataclass
@@ -98,7 +112,7 @@ class StepWork:
     async def _do(self, run: Steps, step: StepUse) -> object:
         failures, timeout = run.failures, self.options.timeout
         try:
-            done = Ended(await call_work(self.work)) if timeout is None else await run.call_within(step, self.work, timeout)
+            done = Ended(await call_work(step, self.work)) if timeout is None else await run.call_within(step, self.work, timeout)
         except Exception as error:
             if not self.options.keep_failure or failures.fatal or isinstance(chosen_error(error), RetryAfterError):
                 raise

@@ -10,8 +10,11 @@ import time
 from collections.abc import Awaitable, Callable
 from typing import TypeVar, cast
 
+from ._cut_pairs import CutPairs
 from ._errors import CallError, JobSleep, PermanentError, RetryAfterError
+from ._exits import EXITS, interruption_of
 from ._failures import chosen_error
+from ._handler_slot import current_slot
 from ._kept_retries import KeptRetries, replayed_retry
 from ._run_events import RunEvents
 from ._run_host import RunHost
@@ -61,9 +64,11 @@ class StepRun:
         self.host = host
         self.names = StepNames()
         self.failures = StepFailures(service)
+        self.cut_pairs = CutPairs()
         self.is_blocking = False
         self.asks_in_turn = True
         self._advises = advises
+        self._slot = current_slot.get()
         self._start = time.monotonic()
         self._has_uses = False  # most handlers have none, and need no order
         self._repeatable: dict[str, StepUse] = {}  # the steps that threw and that a replay would run again, by their stored names
@@ -135,7 +140,7 @@ class StepRun:
 
     async def call_within(self, step: StepUse, work: Callable[[], object], seconds: float) -> Ended[object] | None:
         end = time.monotonic() + seconds
-        task = asyncio.create_task(call_work(work), name=f"unibus {step.stored}")
+        task = asyncio.create_task(_call_in_task(step, work), name=f"unibus {step.stored}")
         task.add_done_callback(lambda _: task.cancelled() or task.exception())
         try:
             await asyncio.wait([task], timeout=seconds)
@@ -146,12 +151,15 @@ class StepRun:
         if task.done():
             if time.monotonic() > end + _BLOCKED_SECONDS:
                 _log.warning("the step %r has outlasted its timeout while the event loop was blocked: use asyncio.to_thread", step.stored)
-            return Ended(task.result())
+            if isinstance(outcome := task.result(), BaseException):
+                raise outcome
+            return outcome
         task.cancel()
         await self.seal(step)
         return None
 
     async def seal(self, step: StepUse) -> None:
+        step.is_given_up = True
         self._order.seal(step)
 
     async def find_step(self, name: str) -> Content | None:
@@ -205,12 +213,14 @@ class StepRun:
 
     async def _use(self, use: StepUse) -> object:
         use.outer = tuple(step for step in enclosing_steps.get() if step.run is self)
+        use.slot = self._slot
         await self._admit(use)
         self._begin(use)
         try:
             outcome = await use.handed
         except asyncio.CancelledError:
             if self._order.cancel(use) and use.task:
+                use.is_given_up |= not (self._is_over or self.host.is_stopping())
                 await asyncio.wait([use.task])
             raise
         is_withdrawn = use.is_abandoned
@@ -287,6 +297,16 @@ class StepRun:
         message = "a job of %r waits, but its handler has not ended, so it is cancelled: beside a wait, put slow work into steps"
         _log.warning(message, self.service)
         handler.cancel()
+
+
+async def _call_in_task(step: StepUse, work: Callable[[], object]) -> Ended[object] | BaseException:
+    """Returns an exit of the work, since a task that raises one stops its event loop."""
+    try:
+        return Ended(await call_work(step, work))
+    except EXITS as error:
+        if interruption_of(error):
+            raise
+        return error
 
 
 async def _await_cancelled(earlier: StepUse, name: str) -> None:

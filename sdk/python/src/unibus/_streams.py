@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import functools
 from collections.abc import AsyncIterator, Callable, Generator
 from types import TracebackType
@@ -31,6 +32,7 @@ class Reader:
         self._taken = 0
         self._acknowledged = 0
         self._waiting = False
+        self._taker: asyncio.Task[Any] | None = None  # the first of this turn of the loop
 
     async def take(self, timeout: float | None = None) -> Json:
         self._gateway.home.check()
@@ -38,7 +40,7 @@ class Reader:
         if self._waiting:
             raise RuntimeError("another task or thread is already reading this stream")
         if self._confirming:
-            self.acknowledge()
+            self._confirm_seen()
         self._waiting = True
         try:
             await (exchange.until(self._is_ready) if timeout is None else exchange.at_most(timeout, self._is_ready))
@@ -55,9 +57,24 @@ class Reader:
             raise StopAsyncIteration
         item = exchange.items.popleft()
         self._taken += 1
+        if self._confirming and self._taker is None:
+            self._taker = asyncio.current_task()
+            self._gateway.home.loop.call_soon(setattr, self, "_taker", None)
         if not self._confirming and (not exchange.items or self._taken - self._acknowledged >= _ACK_EVERY):
             self.acknowledge()
         return item
+
+    def _confirm_seen(self) -> None:
+        """Confirms nothing if another task has only just read, as in a ``gather`` of reads."""
+        if self._taker in (None, asyncio.current_task()):
+            self.acknowledge()
+        elif not self._exchange.items:
+            self._gateway.acknowledge(self._exchange, self._taken, self._acknowledged)  # only opens the window
+
+    def put_back(self, item: Json) -> None:
+        """Undoes the last `take`, whose reader has gone."""
+        self._exchange.items.appendleft(item)
+        self._taken -= 1
 
     def _is_ready(self) -> bool:
         return bool(self._exchange.items) or self._exchange.cancelled or self._exchange.half_closed
@@ -102,6 +119,15 @@ class Stream(Generic[_T]):
 
     async def __anext__(self) -> _T:
         return self._parse(await self._reader.take())
+
+    async def next(self, timeout: float | None = None) -> _T:
+        """Returns the next value like ``anext(stream)``. After `timeout` seconds it raises `TimeoutError`, and the stream stays open."""
+        return self._parse(await self._reader.take(timeout))
+
+    def confirm(self) -> None:
+        """Confirms the messages that were read, so that a saved position moves past them. On other streams it has no effect."""
+        self._gateway.home.check()
+        self._reader.acknowledge()
 
     async def aclose(self) -> None:
         """Ends the stream, without confirming the last message."""
@@ -176,11 +202,16 @@ class Call(ReplyStream):
         await self._exchange.until()
         self._exchange.check()
 
+    @functools.cached_property
+    def _order_lock(self) -> asyncio.Lock:
+        return asyncio.Lock()
+
     async def _say(self, method: str, content: Payload | None) -> None:
-        exchange = self._exchange
-        await exchange.until(lambda: not exchange.unwritten)
+        exchange, body = self._exchange, _wire.payload(content)
+        async with self._order_lock:  # a new part must not pass those that have waited for the call to begin
+            await exchange.until(lambda: not exchange.unwritten)
         try:
-            await self._gateway.request(method, {"stream": exchange.id, **_wire.payload(content)})
+            await self._gateway.request(method, {"stream": exchange.id, **body})
         except UnibusError as error:
             exchange.check()  # the end of the call is the better reason
             is_over = exchange.ended or error.code in ("ended", "unknown-stream")

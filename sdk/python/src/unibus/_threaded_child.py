@@ -90,6 +90,9 @@ class _Input(asyncio.WriteTransport):
     def write(self, data: bytes | bytearray | memoryview) -> None:
         self._pending.put(bytes(data))
 
+    def write_eof(self) -> None:
+        self.close()
+
     def is_closing(self) -> bool:
         return self._closing
 

@@ -10,23 +10,30 @@ import socket
 from collections.abc import Callable
 
 from ._errors import GatewayError
-from ._platform import at_fork
+from ._forks import notice_fork, reset_after_fork
 from ._wire import Json
 
 EXIT_SECONDS = 15.0  # the gateway promises 10
 _BATCH_LINES = 32  # the gateway works on these while the program makes more
 
-_inputs: set[io.FileIO | socket.socket] = set()
+_inputs: dict[io.FileIO | socket.socket, os.stat_result] = {}
 
 
 def keep_from_children(channel: io.FileIO | socket.socket) -> None:
     """Takes a pipe or socket from each forked child, which would hide the death of this process from the gateway."""
-    _inputs.difference_update([old for old in list(_inputs) if not _is_open(old)])
-    _inputs.add(channel)
+    notice_fork()
+    for old in list(_inputs):
+        if not _is_open(old):
+            _inputs.pop(old, None)
+    _inputs[channel] = os.fstat(channel.fileno())
 
 
 def _is_open(channel: io.FileIO | socket.socket) -> bool:
-    return not channel.closed if isinstance(channel, io.FileIO) else channel.fileno() >= 0
+    """A child that notices its fork late may have given the descriptor to another file."""
+    try:
+        return os.path.samestat(os.fstat(channel.fileno()), _inputs[channel])
+    except (OSError, ValueError, KeyError):
+        return False
 
 
 def _disown_inputs() -> None:
@@ -36,7 +43,7 @@ def _disown_inputs() -> None:
     _inputs.clear()
 
 
-at_fork(after_in_child=_disown_inputs)
+reset_after_fork(_disown_inputs)
 
 
 def whole_lines(partial: bytearray, data: bytes) -> list[bytes]:

@@ -11,6 +11,8 @@ from collections.abc import Awaitable, Callable, Iterator
 from dataclasses import dataclass, field
 from typing import Generic, Literal, TypeVar
 
+from ._handler_slot import HandlerSlot
+
 _T_co = TypeVar("_T_co", covariant=True)
 _DERIVED = re.compile(r" ↻[0-9]+\Z")
 
@@ -60,6 +62,7 @@ class StepUse:
     """The names that were used inside it, each with its count before that."""
     has_uses_inside: bool = False
 
+    slot: HandlerSlot | None = None
     caller: asyncio.Task[object] | None = field(default_factory=asyncio.current_task)
     context: contextvars.Context = field(default_factory=contextvars.copy_context)
     task: asyncio.Task[Ended[object] | BaseException | None] | None = None
@@ -74,6 +77,8 @@ class StepUse:
     """Its work is done, so a cancel no longer interrupts it."""
     is_sealed: bool = False
     """Its work has timed out or lost a wait. It can begin no use, and its value does not count."""
+    is_given_up: bool = False
+    """The handler has chosen to go on without its work, which may hang for ever, and so keeps no slot."""
 
     @property
     def is_wait(self) -> bool:
@@ -82,6 +87,11 @@ class StepUse:
     @property
     def is_cut_off(self) -> bool:
         return any(step.is_sealed for step in self.outer)
+
+    def keeping_slot(self) -> contextlib.AbstractContextManager[None]:
+        if self.slot is None:
+            return contextlib.nullcontext()
+        return self.slot.working(lambda: not any(step.is_given_up for step in (*self.outer, self)))
 
     @contextlib.contextmanager
     def enclosing(self) -> Iterator[None]:

@@ -6,10 +6,8 @@ import asyncio
 import builtins
 import concurrent.futures
 import contextlib
-import contextvars
 import inspect
 import logging
-import threading
 from collections.abc import Awaitable, Callable, Generator, Iterable, Iterator, Mapping, Sequence
 from typing import Any, Literal, TypeVar, overload
 
@@ -17,13 +15,15 @@ from .. import _attempts, _services, _typed, _wire
 from .._chunks import Chunks
 from .._errors import CallError, UnibusError
 from .._exchange import Home
+from .._exits import as_failure
+from .._handler_slot import current_slot
 from .._hooks import NO_SCOPE, Scope, ScopedHandler
 from .._steps import StepRun
 from .._uses import StepUse
 from .._values import ChildJob, Content, Instance, JobAnswer, JobPayload, JobResult, JobSignal, Payload
 from ._steps import BlockingSteps
 from ._twins import _HandlerBound, _Twinned, blocking, run_here
-from ._waits import Cancellation, CancelledError, this_thread
+from ._waits import Cancellation, CancelledError, start_thread, this_thread
 
 _log = logging.getLogger("unibus")
 
@@ -240,9 +240,12 @@ class _ThreadHandler(ScopedHandler):
         outcome: concurrent.futures.Future[JobPayload | None] = concurrent.futures.Future()
         outcome.set_running_or_notify_cancel()
         ended = asyncio.wrap_future(outcome)
-        arguments = self._run_thread, given, scope, input, outcome
         # A pool would keep the program from ending while a handler ignores its cancellation.
-        threading.Thread(target=contextvars.copy_context().run, args=arguments, name=f"unibus {given.service}", daemon=True).start()
+        if not start_thread(f"unibus {given.service}", self._run_thread, given, scope, input, outcome):
+            if slot := current_slot.get():
+                slot.withdraw_service()
+                slot.stop()
+            raise CancelledError
         try:
             await asyncio.wait([ended])
         except CancelledError:
@@ -269,9 +272,7 @@ class _ThreadHandler(ScopedHandler):
                 given._cancellation.check()
             outcome.set_result(result)
         except (SystemExit, KeyboardInterrupt, StopIteration) as error:  # these would end the loop, or never arrive
-            failure = RuntimeError(f"the handler has raised {type(error).__name__}")
-            failure.__cause__ = error
-            outcome.set_exception(failure)
+            outcome.set_exception(as_failure(error))
         except BaseException as error:
             outcome.set_exception(error)
 
@@ -292,8 +293,8 @@ class _ThreadHandler(ScopedHandler):
 
 async def _keep_slot(thread_ended: asyncio.Future[Any]) -> None:
     """Keeps a cancelled task, and so its slot, until its thread or its gateway has ended."""
-    gateway = _services.serving_gateway.get(None)
-    ends = [thread_ended, gateway.ended] if gateway else [thread_ended]
+    slot = current_slot.get()
+    ends = [thread_ended, slot.gateway.ended] if slot else [thread_ended]
     while not any(end.done() for end in ends):
         with contextlib.suppress(CancelledError):
             await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED)

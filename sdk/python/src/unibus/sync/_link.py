@@ -11,7 +11,8 @@ from typing import TypeVar
 
 from .._connection import Connection, Settings
 from .._errors import GatewayError
-from .._platform import at_fork
+from .._forks import notice_fork, reset_after_fork
+from .._group_turns import NO_TURN, GroupTurn
 from .._services import GRACE_SECONDS
 from .._wire import Json
 from ._green import new_loop
@@ -27,9 +28,10 @@ class _LoopThread:
 
     def __init__(self) -> None:
         self._forget()
-        at_fork(after_in_child=self._forget)
+        reset_after_fork(self._forget)
 
     def loop(self) -> asyncio.AbstractEventLoop:
+        notice_fork()
         with self._lock:
             if self._loop is None:
                 self._loop = new_loop()  # first, since other greenlets pass a lock that is older than gevent's patch
@@ -41,6 +43,7 @@ class _LoopThread:
             return self._loop
 
     def started(self) -> asyncio.AbstractEventLoop | None:
+        notice_fork()
         return self._loop
 
     def _forget(self) -> None:
@@ -69,6 +72,9 @@ class BlockingLink:
 
     async def request(self, method: str, params: Json) -> Json:
         return self._wait(lambda connection: connection.request(method, params))
+
+    def take_turn(self, room: str, jobs: list[Json]) -> GroupTurn:
+        return NO_TURN  # a thread makes its next call only after the answer
 
     def on_loop(self, work: Callable[[Connection], _T]) -> _T:
         async def call(connection: Connection) -> _T:

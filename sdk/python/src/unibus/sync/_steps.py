@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import concurrent.futures
 import contextlib
-import contextvars
 import functools
 import logging
 import queue
@@ -19,7 +18,7 @@ from .._steps import StepRun
 from .._uses import Ended, StepUse, UseKind, stored_name
 from .._values import Content
 from ._twins import _HandlerBound, run_here
-from ._waits import Cancellation, this_thread
+from ._waits import Cancellation, start_thread, this_thread
 
 _log = logging.getLogger("unibus")
 
@@ -76,6 +75,7 @@ class BlockingSteps(_HandlerBound[StepRun]):
         super().__init__(twin, cancellation)
         twin.is_blocking = True
         self.failures = twin.failures
+        self.cut_pairs = twin.cut_pairs
         self._own: list[StepUse] = []
         """The running steps of the handler's own thread, the innermost last."""
 
@@ -115,15 +115,15 @@ class BlockingSteps(_HandlerBound[StepRun]):
         def call(handler: Cancellation | None) -> None:
             this_thread.handler = handler
             try:
-                outcome.set_result(run_here(call_work(work)))
+                outcome.set_result(run_here(call_work(step, work)))
             except BaseException as error:
                 outcome.set_exception(error)
             ended.put(None)
 
         outcome: concurrent.futures.Future[object] = concurrent.futures.Future()
         ended: queue.SimpleQueue[None] = queue.SimpleQueue()
-        arguments = call, this_thread.handler
-        threading.Thread(target=contextvars.copy_context().run, args=arguments, name=f"unibus {step.stored}", daemon=True).start()
+        if not start_thread(f"unibus {step.stored}", call, this_thread.handler):
+            call(this_thread.handler)  # the grace of the closing bus limits it
         with self._cancellation.interrupting(ended), contextlib.suppress(queue.Empty):
             ended.get(timeout=min(seconds, threading.TIMEOUT_MAX))
         if outcome.done():

@@ -8,6 +8,7 @@ from typing import Any, TypeVar
 
 from .. import _streams
 from .._values import Content, Instance
+from .._wire import Json
 from ._twins import _LoopBound, blocking
 
 _T = TypeVar("_T")
@@ -40,10 +41,29 @@ class Stream(_LoopBound[_streams.Stream[_T]]):
 
     def next(self, timeout: float | None = None) -> _T:
         """Returns the next value like ``next(stream)``. After `timeout` seconds it raises `TimeoutError`, and the stream stays open."""
+        reader = self._twin._reader
+        taken: list[Json] = []
+
+        async def take() -> None:
+            taken.append(await reader.take(timeout))
+
         try:
-            return self._twin._parse(self._run(lambda: self._twin._reader.take(timeout)))
+            self._run(take)
         except StopAsyncIteration:
             raise StopIteration from None
+        except BaseException:  # such as Ctrl-C or a time-out of gevent, just when a value has come
+            if not self._home.forked:
+                self._home.loop.call_soon_threadsafe(lambda: reader.put_back(taken[0]) if taken else None)
+            raise
+        return self._twin._parse(taken[0])
+
+    def confirm(self) -> None:
+        """Confirms the messages that were read, so that a saved position moves past them. On other streams it has no effect."""
+
+        async def confirm() -> None:
+            self._twin.confirm()
+
+        self._run(confirm)
 
     def close(self) -> None:
         """Ends the stream, without confirming the last message."""

@@ -78,6 +78,17 @@ class _ThisThread:
 this_thread = _ThisThread()
 
 
+def start_thread(name: str, work: Callable[..., None], *arguments: object) -> bool:
+    """Starts a daemon with a copy of this context. Returns false in `atexit`, where Python starts no thread from 3.12 on."""
+    try:
+        threading.Thread(target=contextvars.copy_context().run, args=(work, *arguments), name=name, daemon=True).start()
+    except RuntimeError as error:
+        if "interpreter shutdown" not in str(error):
+            raise
+        return False
+    return True
+
+
 def wait_on(loop: asyncio.AbstractEventLoop, work: Callable[[], Awaitable[_T]], cancellation: Cancellation | None = None) -> _T:
     """Runs `work` in a task with a copy of this thread's context. Whatever interrupts the wait, such as Ctrl-C, cancels the task."""
     if running_loop() is loop:

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import contextlib
+import copy
 import inspect
 import uuid
 from collections.abc import Mapping
+from dataclasses import replace
 
 from .. import _wire
+from .._contents import immutable
 from .._errors import CallError, PermanentError, UnibusError
 from .._flows import AskedQuestion
 from .._hooks import NO_SCOPE, Scope
@@ -40,6 +44,11 @@ class FakeFlows:
 
     def submitting(self, options: list[Json]) -> Scope:
         return NO_SCOPE
+
+    def snapshot(self, request: JobRequest) -> JobRequest:
+        with contextlib.suppress(TypeError):  # not all that has a form in JSON can be copied
+            request = replace(request, json=copy.deepcopy(request.json))
+        return replace(request, content=immutable(request.content), headers=request.headers and dict(request.headers))
 
     async def sleep(self, name: str, duration: float) -> Ended[None] | None:
         if name not in self.sleeps:

@@ -30,7 +30,7 @@ class _Watch(Gateway):
         self.exchange = Exchange(self.home, 1)
         self.exchange.opened = True
 
-    def acknowledge(self, exchange: Exchange, seq: int) -> None:
+    def acknowledge(self, exchange: Exchange, seq: int, confirmed: int | None = None) -> None:
         pass
 
     def cancel(self, exchange: Exchange) -> None:

@@ -24,6 +24,7 @@ final class PythonSdkIT {
             "test_flows",
             "test_gateway",
             "test_hook",
+            "test_order",
             "test_package",
             "test_platform",
             "test_questions",
@@ -32,6 +33,7 @@ final class PythonSdkIT {
             "test_socket",
             "test_steps",
             "test_step_errors",
+            "test_stops",
             "test_sync",
             "test_testing");
 

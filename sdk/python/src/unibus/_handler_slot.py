@@ -1,0 +1,55 @@
+"""The place that one call or job takes in its service."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import contextvars
+from collections.abc import Callable, Iterator
+
+from ._exchange import Exchange
+from ._gateway import Gateway
+
+current_slot: contextvars.ContextVar[HandlerSlot | None] = contextvars.ContextVar("current_slot", default=None)
+"""The slot of the handler that has started the current task, callback or thread."""
+
+
+class HandlerSlot:
+    """Is taken until the handler's task and the work of its steps have ended."""
+
+    task: asyncio.Task[None]
+
+    def __init__(self, gateway: Gateway, offer: Exchange, incoming: Exchange, job: str | None) -> None:
+        self.gateway = gateway
+        self.incoming = incoming
+        self.job = job
+        self.freed: asyncio.Future[None] = gateway.home.loop.create_future()
+        self.has_caused_exit = False
+        """The handler has begun to stop its worker, so its job must not return to the queue for free."""
+        self.on_work_ended: Callable[[], None] | None = None
+        self._offer = offer
+        self._works: dict[object, Callable[[], bool]] = {}
+
+    @property
+    def is_working(self) -> bool:
+        return bool(self._works) and any(counts() for counts in self._works.copy().values())
+
+    @contextlib.contextmanager
+    def working(self, counts: Callable[[], bool]) -> Iterator[None]:
+        """Surrounds the work of a step, on any thread."""
+        self._works[key := object()] = counts
+        try:
+            yield
+        finally:
+            del self._works[key]
+            if on_work_ended := self.on_work_ended:
+                with contextlib.suppress(RuntimeError):  # the loop is closed
+                    self.gateway.home.loop.call_soon_threadsafe(on_work_ended)
+
+    def withdraw_service(self) -> None:
+        """Marks an orderly stop, after which an unfinished job costs no attempt."""
+        self.gateway.cancel(self._offer)
+
+    def stop(self) -> None:
+        self.incoming.is_stopping = True
+        self.task.cancel()
