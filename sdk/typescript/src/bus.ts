@@ -1,6 +1,7 @@
 import process from 'node:process';
 import { GatewayError, UnibusError } from './errors.js';
-import { Gateway, type Hello } from './gateway.js';
+import { noteStopSignal } from './exits.js';
+import { DRAIN_MS, Gateway, type Hello } from './gateway.js';
 import type { Hook } from './hook.js';
 import { namedIdentity } from './identity.js';
 import { withPipedProfile } from './pipe.js';
@@ -9,15 +10,17 @@ import { GatewayProcess } from './process.js';
 import { keepRunning } from './restarts.js';
 import { type Policy, Room } from './room.js';
 import { type ErrorListener, Services } from './services.js';
-import { GatewaySocket, SharedGateway } from './socket.js';
+import { GatewaySocket, SharedGateway, socketPathIn } from './socket.js';
 import { RequestedStream, type Stream } from './streams.js';
 import { Transfers } from './transfers.js';
 import type { Transport } from './transport.js';
 import type { Abortable, BusEvent, CreateRoomOptions, Invitation, InvitationString, InvitationStringOptions, RoomInfo } from './types.js';
-import { deferred, onAbort } from './waiting.js';
+import { deferred, onAbort, settled } from './waiting.js';
 
 /** How long a gateway that has not connected may take to end. It has nothing to send. */
 const UNCONNECTED_EXIT_MS = 1000;
+/** A SIGINT that follows another so soon is the same one, which a parent such as npm has passed on. */
+const SAME_SIGNAL_MS = 1000;
 
 /** The signal gives up connecting; it has no effect on a bus that is connected. */
 export interface ConnectOptions extends Abortable {
@@ -86,13 +89,14 @@ export async function connect(options: ConnectOptions = {}): Promise<Bus> {
 /** Returns nothing if the options lead to a private gateway. */
 async function sharedGateway(options: ConnectOptions, env: Environment): Promise<(() => Transport) | undefined> {
   const flags = flagsOf(options);
-  if (!env.UNIBUS_GATEWAY || flags.some((flag) => /^--(profile|identity)(=|$)/.test(flag))) return undefined;
+  const path = socketPathIn(env);
+  if (!path || flags.some((flag) => /^--(profile|identity)(=|$)/.test(flag))) return undefined;
   requirePosix('bad-options', 'UNIBUS_GATEWAY', 'unset it to get a private gateway');
   if (flags.length > 0) {
     const advice = "give that to 'unibus gateway', or name a profile to get a private gateway";
     throw new UnibusError('bad-options', `Cannot set ${flags[0]?.split('=')[0]} for the shared gateway in UNIBUS_GATEWAY: ${advice}`);
   }
-  const shared = new SharedGateway(env.UNIBUS_GATEWAY, await namedIdentity(env, options.signal));
+  const shared = new SharedGateway(path, await namedIdentity(env, options.signal));
   return () => new GatewaySocket(shared);
 }
 
@@ -189,16 +193,24 @@ export class Bus implements AsyncDisposable {
   /**
    * Waits until the bus is closed, which aborting the signal does. Rejects if the gateway dies, and no other follows.
    * If the last service ends with an error such as `removed`, this rejects with it once no handler runs and no stream listens.
-   * With `drainMs`, SIGTERM and SIGINT close the bus too, and closing gives running handlers that time. A second SIGINT ends the program.
-   * On Windows, Ctrl-Break takes the place of SIGTERM.
+   * With `drainMs`, SIGTERM and SIGINT close the bus too, and closing gives running handlers that time.
+   * Another SIGINT after more than a second ends the program. On Windows, Ctrl-Break takes the place of SIGTERM.
    */
   async run({ signal, drainMs }: Abortable & { drainMs?: number | undefined } = {}): Promise<void> {
     const close = () => void this.close();
+    const stop = () => {
+      noteStopSignal();
+      close();
+    };
+    const interrupt = () => {
+      setTimeout(() => process.off('SIGINT', interrupt), SAME_SIGNAL_MS).unref();
+      stop();
+    };
     if (drainMs !== undefined) {
       if (!(drainMs >= 0)) throw new RangeError(`The option drainMs must be 0 or more milliseconds, not ${drainMs}`);
       this.#graceMs = drainMs;
       // SIGTERM may come twice: from the service manager, and from a parent that passes it on.
-      process.on(STOP_SIGNAL, close).once('SIGINT', close);
+      process.on(STOP_SIGNAL, stop).on('SIGINT', interrupt);
     }
     const stopListening = onAbort(signal, close);
     const failed = deferred();
@@ -208,17 +220,24 @@ export class Bus implements AsyncDisposable {
     } finally {
       stopWatching();
       stopListening();
-      process.off(STOP_SIGNAL, close).off('SIGINT', close);
+      process.off(STOP_SIGNAL, stop).off('SIGINT', interrupt);
     }
   }
 
   /**
-   * Gives running handlers 5 s or the `drainMs` of {@link run}, sends what was published, and waits for the gateway's end.
+   * Gives running handlers 5 s or the `drainMs` of {@link run}, and waits within that time until the results of jobs are stored.
+   * Then it sends what was published, and waits for the gateway's end.
    * Loops over messages, presence and events end; whatever else still waits rejects. Never rejects itself.
    */
   close(): Promise<void> {
-    this.#closed ??= this.#services.close(this.#graceMs).then(() => this.#gateway.close());
+    this.#closed ??= this.#close();
     return this.#closed;
+  }
+
+  async #close(): Promise<void> {
+    await this.#services.close(this.#graceMs);
+    await settled(this.#gateway.writeOrder.drained(), DRAIN_MS);
+    await this.#gateway.close();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

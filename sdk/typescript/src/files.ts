@@ -6,6 +6,7 @@ import { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import type { Gateway } from './gateway.js';
 import { DIRECTORY_ENDING } from './platform.js';
+import { snapshotBody } from './snapshots.js';
 import { RequestedStream } from './streams.js';
 import type { Abortable, Content, ListFilesOptions, PutOptions, StoredFile } from './types.js';
 import { ignore } from './waiting.js';
@@ -38,8 +39,9 @@ export function filesOf(gateway: Gateway, room: string): Files {
         const isPath = typeof source === 'string' || source instanceof URL;
         const name = options?.name ?? (isPath ? basename(absolute(source)) : undefined);
         if (name === undefined) throw new TypeError('A file that is no path needs the option name');
-        const path = isPath ? absolute(source) : await copies.of(source, options?.signal);
-        return await request<StoredFile>('files.put', { ...options, name, path });
+        const params = { ...options, name };
+        const path = isPath ? absolute(source) : await copies.of(snapshotBytes(source), params.signal);
+        return await request<StoredFile>('files.put', { ...params, path });
       }),
     get: async (name, to = '.', options = {}) =>
       (await request<{ path: string }>('files.get', { ...options, name, path: absolute(to) })).path,
@@ -56,6 +58,12 @@ export function filesOf(gateway: Gateway, room: string): Files {
       await request('files.delete', { ...options, name });
     },
   };
+}
+
+/** Streams and generators are read piece by piece, and so cannot be copied. */
+function snapshotBytes(source: Bytes): Bytes {
+  if (Array.isArray(source)) return source.map((piece) => snapshotBody(piece));
+  return source instanceof Uint8Array ? snapshotBody(source) : source;
 }
 
 /** Resolves a path here, since the gateway does not follow this program's directory. A final slash stays. */

@@ -4,6 +4,7 @@ import { wrongArgument } from './failures.js';
 import type { WithJson } from './json.js';
 import type { Look } from './run/host.js';
 import type { PartSource, StepRun } from './run/run.js';
+import { listSnapshots, snapshotJob } from './snapshots.js';
 import type { Body, ChildJob, ChildRequest, JobAnswer, JobBody, JobResult, JobSignal, LargeContent } from './types.js';
 import { handled } from './waiting.js';
 
@@ -95,8 +96,10 @@ export function flowsOf(
   currentRun: () => StepRun,
 ): JobFlows & JobQuestions & { withdraw(name: string): Promise<boolean> } {
   const emit = async (body: Body) => {
-    currentRun().abort.signal.throwIfAborted();
-    await queue.emit(body, currentRun().emittingStep()).catch(refuse);
+    const run = currentRun();
+    run.abort.signal.throwIfAborted();
+    const source = run.emittingStep();
+    await run.output.emit(body, source.stepTry, (whole) => queue.emit(whole, source)).catch(refuse);
   };
   const joinSettled = async (children: readonly ChildJob[], options?: WaitOptions) => {
     const names = children.map(({ name }) => name);
@@ -106,7 +109,7 @@ export function flowsOf(
     return names.length === 0 ? [] : await currentRun().wait(`join ${names[0]}`, 'join', (stored) => queue.join(stored, names, wait));
   };
   const waitForSignal = async (name: string, options?: SignalOptions) => {
-    const wait = { ...checked(options), allow: options?.allow };
+    const wait = { ...checked(options), allow: Array.isArray(options?.allow) ? [...options.allow] : options?.allow };
     return await currentRun().wait(`signal ${name}`, 'signal', (stored) => queue.waitForSignal(stored, name, wait));
   };
   const ask = async (name: string, text: string, options: AskOptions = {}) => {
@@ -124,9 +127,8 @@ export function flowsOf(
   return {
     emit: (body) => handled(emit(body)), // a callback for tokens may be unable to await it
     async spawn(name, service, body, options) {
-      const [child] = await currentRun().wait(name, 'spawn', (stored) =>
-        queue.spawn(stored, [{ ...options, service, body, name: stored }]),
-      );
+      const job = snapshotJob({ ...options, service, body });
+      const [child] = await currentRun().wait(name, 'spawn', (stored) => queue.spawn(stored, [{ ...job, name: stored }]));
       return child as ChildJob;
     },
     async spawnAll(name, requests) {
@@ -159,7 +161,8 @@ function isStrings(list: unknown): boolean {
 function keyed(requests: Parameters<JobFlows['spawnAll']>[1]): [string | number, ChildRequest][] {
   if (requests instanceof Promise) throw wrongArgument(new TypeError('spawnAll needs the requests, not a promise: await it'));
   const entries: Iterable<ChildRequest | [string, ChildRequest]> = Symbol.iterator in requests ? requests : Object.entries(requests);
-  return Array.from(entries, (entry, index) => (Array.isArray(entry) ? [entry[0], { ...entry[1] }] : [index, { ...entry }]));
+  const snapshot = listSnapshots();
+  return Array.from(entries, (entry, index) => (Array.isArray(entry) ? [entry[0], snapshot(entry[1])] : [index, snapshot(entry)]));
 }
 
 function resultOrThrow({ result, error }: ChildOutcome): ChildResult {

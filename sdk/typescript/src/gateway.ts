@@ -9,12 +9,13 @@ import type { Greeting, Transport } from './transport.js';
 import type { Abortable } from './types.js';
 import { deferred, ignore, onAbort, settled } from './waiting.js';
 import { decode, decodeError, encode, type Fields, isObject, type WireError } from './wire.js';
+import { ON_QUEUED, type QueuedParams, WriteOrder } from './writeorder.js';
 
 const PROTOCOL = 1;
 /** How long closing waits for the turn of requests that are still queued. */
-const DRAIN_MS = 10_000;
+export const DRAIN_MS = 10_000;
 /** Other lines are written at once: a program may exit or compute right after a `publish`, `confirm`, `progress` or `finish`. */
-const BATCHED_METHODS = new Set(['request', 'call']);
+const BATCHED_METHODS = new Set(['request', 'call', 'steps.store']);
 const OFFERS = new Set(['serve', 'work']);
 const FLOW_METHODS = /^(children\.|signals\.|values\.|emit$|jobs\.(signal|output)$|rooms\.upgrade$)/;
 /** The gateway's default for `request`. Other calls have no limit by default. */
@@ -28,6 +29,10 @@ export interface Receiver {
   item?(value: Fields, seq: number): void;
   /** No further item follows. */
   endItems?(): void;
+  /** The gateway of a service was lost. */
+  interrupt?(): void;
+  /** Returns a promise if the next gateway must not get the service yet. */
+  vacancy?(): Promise<void> | undefined;
   end(result: Fields): void;
   fail(error: unknown): void;
 }
@@ -49,6 +54,7 @@ export interface Hello extends Greeting {
   rights?: boolean;
   flows?: boolean;
   files?: boolean;
+  flushes?: boolean;
   limits: {
     lineBytes: number;
     requests: number;
@@ -85,6 +91,7 @@ export class Gateway {
   onLost: ((reason: GatewayError, next: Transport) => void) | undefined;
   /** The endpoints whose invitations are accepted. */
   readonly inviters = new Set<string>();
+  readonly writeOrder = new WriteOrder();
   /** If it is set, it may carry out a request by means of others. */
   translator: { translate(method: string, params: Abortable & Fields, lane: Lane): Promise<unknown> | undefined } | undefined;
   readonly #newTransport: () => Transport;
@@ -103,6 +110,8 @@ export class Gateway {
   #hasRights = false;
   #hasFlows = false;
   hasFiles = false;
+  /** Whether a gateway is connected that knows `flush`. */
+  flushes = false;
   #lastId = 0;
   #refusal: GatewayError | undefined;
 
@@ -137,13 +146,22 @@ export class Gateway {
     }
     transport.admit?.(hello);
     if (!this.onLost) this.#adoptLimits(hello);
-    for (const exchange of this.#exchanges.values()) {
-      if (!exchange.offer || exchange.isWritten) continue;
+    if (transport !== this.#transport) return hello;
+    this.flushes = hello.flushes ?? false;
+    for (const exchange of this.#exchanges.values()) this.#offerAgain(exchange, transport);
+    this.#reads.resume();
+    return hello;
+  }
+
+  #offerAgain(exchange: Exchange, transport: Transport): void {
+    if (!exchange.offer || exchange.isWritten || transport !== this.#transport) return;
+    const vacancy = exchange.receiver.vacancy?.();
+    if (vacancy) {
+      void vacancy.then(() => this.#offerAgain(exchange, transport));
+    } else {
       exchange.isWritten = true;
       this.#lines.add(exchange.offer, true);
     }
-    if (transport === this.#transport) this.#reads.resume();
-    return hello;
   }
 
   #adoptLimits(hello: Hello): void {
@@ -170,6 +188,7 @@ export class Gateway {
   }
 
   #end(reason: GatewayError): void {
+    this.flushes = false;
     this.#refusal ??= reason;
     this.#reads.end();
     if (this.isClosed) this.#ended.resolve();
@@ -182,7 +201,9 @@ export class Gateway {
     const unknown = new GatewayError('outcome-unknown', `The operation may or may not have taken effect. ${lost.message}`);
     const ofWritten = this.#transport.holdsBack ? lost : unknown;
     const failures = new Map<StreamId, GatewayError>();
+    this.flushes = false;
     for (const [id, exchange] of this.#exchanges) {
+      exchange.receiver.interrupt?.();
       if (exchange.offer) exchange.isWritten = false;
       else failures.set(id, exchange.isWritten && exchange.lane && exchange.lane !== 'endless' ? ofWritten : lost);
     }
@@ -261,7 +282,7 @@ export class Gateway {
   }
 
   /** Writes a request as soon as its lane has room. The receiver is not called before this returns. */
-  start(method: string, params: Abortable, lane: Lane, receiver: Receiver): StreamId {
+  start(method: string, params: QueuedParams, lane: Lane, receiver: Receiver): StreamId {
     params.signal?.throwIfAborted();
     if (this.#refusal) throw this.#refusal;
     if (lane === 'waiting') this.checkWaiting();
@@ -297,6 +318,7 @@ export class Gateway {
     } else {
       start();
     }
+    params[ON_QUEUED]?.();
     return id;
   }
 
@@ -313,8 +335,8 @@ export class Gateway {
     return exchange?.receiver;
   }
 
-  ack(stream: StreamId, seq: number): void {
-    if (this.#exchanges.has(stream)) this.notify('ack', { stream, seq });
+  ack(stream: StreamId, seq: number, confirmed?: number): void {
+    if (this.#exchanges.has(stream)) this.notify('ack', { stream, seq, confirmed });
   }
 
   /** Cancels a request. One that was written stays open until the gateway has answered. */

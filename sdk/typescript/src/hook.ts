@@ -22,6 +22,7 @@ export interface Operation {
 /**
  * Surrounds each call and job, for logs, metrics and traces. `next` runs the operation once, and settles at its end.
  * A hook can neither change a result nor hide an error. If it throws before `next`, the operation fails without starting.
+ * A submission to a group enters the hook only when that of the one before has called `next`.
  */
 export type Hook = (operation: Operation, next: () => Promise<void>) => Promise<unknown>;
 

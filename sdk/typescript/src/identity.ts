@@ -43,13 +43,20 @@ function placeOf(variable: string, env: Environment): string {
   return LIKE_A_SECRET.test(String(env[variable])) && !existsSync(path) ? ', whose value looks like a secret' : ` in ${path}`;
 }
 
-/** Reads quotes and the home directory, since no shell has seen a value in a unit or an env file. */
+/** Drops one pair of quotes, since no shell has seen a value in a unit or an env file. */
+export function unquoted(value: string): string {
+  return value.replace(/^(["'])(.*)\1$/, '$2');
+}
+
+export function withHome(path: string, env: Environment): string {
+  return path.replace(/^(~|\$HOME|\$\{HOME\})(?=\/)/, () => env.HOME || homedir());
+}
+
 function fileOf(variable: string, env: Environment): string {
-  const home = () => env.HOME || homedir();
-  const value = String(env[variable]).replace(/^(["'])(.*)\1$/, '$2');
-  if (variable !== 'UNIBUS_PROFILE' || !/^[\p{L}\p{N}_-]+$/u.test(value)) return value.replace(/^(~|\$HOME|\$\{HOME\})(?=\/)/, home);
+  const value = unquoted(String(env[variable]));
+  if (variable !== 'UNIBUS_PROFILE' || !/^[\p{L}\p{N}_-]+$/u.test(value)) return withHome(value, env);
   const config = env.XDG_CONFIG_HOME ?? '';
-  return join(isAbsolute(config) ? config : join(home(), '.config'), 'unibus', value);
+  return join(isAbsolute(config) ? config : withHome('~/.config', env), 'unibus', value);
 }
 
 async function read(path: string, signal: AbortSignal | undefined): Promise<string> {

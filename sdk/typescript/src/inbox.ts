@@ -1,5 +1,6 @@
 import type { Gateway, Receiver, StreamId } from './gateway.js';
-import { type Deferred, deferred } from './waiting.js';
+import { SavedPosition } from './position.js';
+import { ChangeWaits } from './waiting.js';
 import { decode, type Fields } from './wire.js';
 
 /** A quarter of the gateway's window, so that a reader that is behind does not run dry. */
@@ -10,68 +11,67 @@ export class Inbox<T> implements Receiver {
   /** Is set as soon as the stream has an id. */
   id: StreamId = 0;
   readonly #gateway: Gateway;
-  readonly #isSaved: boolean;
+  readonly #position: SavedPosition | undefined;
   readonly #items: { value: Fields; seq: number }[] = [];
-  #changed: Deferred<void> | undefined;
+  readonly #waits = new ChangeWaits();
   #outcome: 'open' | 'ended' | { error: unknown } = 'open';
-  #taken = 0;
   #acknowledged = 0;
 
   /** With `isSaved`, an acknowledgement moves a saved position, so it waits until the program comes back for the next item. */
   constructor(gateway: Gateway, isSaved = false) {
     this.#gateway = gateway;
-    this.#isSaved = isSaved;
+    if (isSaved) this.#position = new SavedPosition((seq, confirmed) => this.#acknowledge(seq, confirmed), gateway.log);
   }
 
   item(value: Fields, seq: number): void {
     if (this.#outcome !== 'open') return;
     this.#items.push({ value, seq });
-    this.#wake();
+    this.#waits.wake();
   }
 
   end(): void {
     if (this.#outcome === 'open') this.#outcome = 'ended';
-    this.#wake();
+    this.#waits.wake();
   }
 
   /** Ends with an error, after the items that have come. */
   fail(error: unknown): void {
-    if (this.#isSaved) this.#items.length = 0; // they cannot be confirmed any more, and go to the next reader
+    if (this.#position) this.#items.length = 0; // they cannot be confirmed any more, and go to the next reader
     if (this.#outcome === 'open') this.#outcome = { error };
-    this.#wake();
+    this.#waits.wake();
   }
 
   /** Ends at once, and drops what has come. */
   discard(outcome: 'ended' | { error: unknown }): void {
     this.#items.length = 0;
     this.#outcome = outcome;
-    this.#wake();
+    this.#waits.wake();
   }
 
-  async next(): Promise<IteratorResult<T, undefined>> {
-    if (this.#isSaved) this.acknowledge();
-    for (;;) {
-      const item = this.#items.shift();
-      if (item) {
-        this.#taken = item.seq;
-        if (!this.#isSaved && (this.#items.length === 0 || item.seq - this.#acknowledged >= ACK_EVERY)) this.acknowledge();
-        return { done: false, value: decode(item.value) };
-      }
-      if (this.#outcome === 'ended') return { done: true, value: undefined };
-      if (this.#outcome !== 'open') throw this.#outcome.error;
-      this.#changed ??= deferred();
-      await this.#changed.promise;
+  next(): Promise<IteratorResult<T, undefined>>;
+  next(timeoutMs: number | undefined): Promise<IteratorResult<T, undefined> | undefined>;
+  next(timeoutMs?: number): Promise<IteratorResult<T, undefined> | undefined> {
+    const read = () => this.#waits.first(() => this.#take(), timeoutMs);
+    return this.#position ? this.#position.around(read) : read();
+  }
+
+  confirm(): void {
+    this.#position?.confirm();
+  }
+
+  #take(): IteratorResult<T, undefined> | undefined {
+    const item = this.#items.shift();
+    if (item) {
+      if (!this.#position && (this.#items.length === 0 || item.seq - this.#acknowledged >= ACK_EVERY)) this.#acknowledge(item.seq);
+      return { done: false, value: decode(item.value) };
     }
+    if (this.#outcome === 'ended') return { done: true, value: undefined };
+    if (this.#outcome !== 'open') throw this.#outcome.error;
+    return undefined;
   }
 
-  acknowledge(): void {
-    if (this.#outcome !== 'open' || this.#acknowledged === this.#taken) return;
-    this.#acknowledged = this.#taken;
-    this.#gateway.ack(this.id, this.#taken);
-  }
-
-  #wake(): void {
-    this.#changed?.resolve();
-    this.#changed = undefined;
+  #acknowledge(seq: number, confirmed?: number): void {
+    this.#acknowledged = seq;
+    if (this.#outcome === 'open') this.#gateway.ack(this.id, seq, confirmed);
   }
 }

@@ -18,6 +18,8 @@ import { StepPages } from './run/pages.js';
 import { type PartSource, StepRun } from './run/run.js';
 import { SerialHost } from './run/serialhost.js';
 import { RunWarnings } from './run/warnings.js';
+import type { RunningJob } from './slots.js';
+import { snapshotBody } from './snapshots.js';
 import { type JobSteps, type StepStore, stepsOf, type TimedSteps } from './steps.js';
 import type { Body, Content, Instance, JobBody, LargeContent } from './types.js';
 import { replyOf, resultOf } from './values.js';
@@ -120,7 +122,7 @@ export type JobHandler = (job: IncomingJob) => Answer | Promise<Answer>;
 export type QueueJobHandler = (job: QueueJob) => Answer | JobBody | Promise<Answer | JobBody>;
 
 /** A stream that the gateway has opened for one call or job. */
-export class IncomingStream {
+export class IncomingStream implements RunningJob {
   readonly #gateway: Gateway;
   readonly #fields: Fields;
   readonly #storedSteps: number | undefined;
@@ -128,6 +130,7 @@ export class IncomingStream {
   readonly #abort = new AbortController();
   #sending = 0;
   #hasErrorDetails = false;
+  #isInQueue = false;
 
   constructor(gateway: Gateway, { stream, stored_steps: storedSteps, ...fields }: Fields) {
     this.#gateway = gateway;
@@ -138,6 +141,10 @@ export class IncomingStream {
     inbox.id = stream as string;
     const end = () => inbox.end();
     gateway.adopt(inbox.id, { item: inbox.item.bind(inbox), endItems: end, end, fail: (error) => this.#lose(error) });
+  }
+
+  get signal(): AbortSignal {
+    return this.#abort.signal;
   }
 
   /** Returns what a hook learns of the call or job. */
@@ -166,6 +173,7 @@ export class IncomingStream {
   async work(handler: (job: BranchingJob) => unknown, room: JobRoom, errorDetails: boolean): Promise<Answer> {
     const { contents } = room;
     this.#hasErrorDetails = errorDetails;
+    this.#isInQueue = room.isQueue;
     const pages = new StepPages((offset) => this.#request('runs.read', { offset }));
     const host = this.#hostIn(room, pages);
     const past = await host.past();
@@ -179,7 +187,7 @@ export class IncomingStream {
     this.#request('started', {}, 'answer').catch(ignore); // not awaited, since another handler could come in between
     const result = resultOf(await steps.around(() => handler(loaded)));
     if (contents.isInline(result)) return result;
-    await withCopies(async (copies) => this.#request('reply', await contents.encode(result, copies)));
+    await withCopies(async (copies) => this.#request('reply', await contents.encode(snapshotBody(result), copies)));
   }
 
   #hostIn(room: JobRoom, pages: StepPages): RunHost {
@@ -224,6 +232,26 @@ export class IncomingStream {
 
   cancel(why: string): void {
     this.#gateway.cancel(this.#inbox.id);
+    this.#forget(why);
+  }
+
+  fail(message: string): void {
+    // Outside a queue, an error would be final, and each attempt counts anyway.
+    if (this.#isInQueue) this.#endNow('finish', { error: { code: 'failed', message } });
+  }
+
+  evict(): void {
+    this.#endNow('cancel', encode({ giveUp: true }));
+  }
+
+  /** Waits for no budget and no answer, since the program may be exiting. */
+  #endNow(method: string, params: Fields): void {
+    if (this.signal.aborted) return;
+    this.#gateway.notify(method, { stream: this.#inbox.id, ...params });
+    this.#forget('The program stops');
+  }
+
+  #forget(why: string): void {
     this.#gateway.forget(this.#inbox.id)?.fail(new CallError('cancelled', why, { ran: 'unknown' }));
   }
 

@@ -20,6 +20,7 @@ import type {
   SignalInfo,
 } from './types.js';
 import { decode, encode, encodeBody, type Fields } from './wire.js';
+import { ON_QUEUED } from './writeorder.js';
 
 const BATCH_JOBS = 1000;
 const BATCH_CHARACTERS = 1 << 20;
@@ -67,6 +68,7 @@ export interface AskingJobHandle extends JobHandle {
 /** The room of a job, as the job needs it. */
 export interface JobRoom {
   id: string;
+  isQueue: boolean;
   request: RoomRequest;
   contents: Contents;
   follow(params: Abortable & Fields): Stream<WithJson<OutputPart>>;
@@ -131,14 +133,18 @@ export async function submitAll(
   room: JobRoom,
   copies: Copies,
   requests: Iterable<JobRequest>,
-  options?: Abortable,
+  options: Abortable,
+  onQueued: (() => void) | undefined,
 ): Promise<AskingJobHandle[]> {
   const { request, contents } = room;
   const batches = await inBatches(requests, contents, copies); // first, so that a TypeError leaves nothing stored
   const accepted: AskingJobHandle[] = [];
   const accept = (jobs: JobFields[]) => accepted.push(...jobs.map((job) => jobOf(room, job)));
   try {
-    for (const jobs of batches) accept((await request<{ jobs: JobFields[] }>('jobs.submit_all', { ...options, jobs })).jobs);
+    for (const jobs of batches) {
+      const params = { ...options, jobs, [ON_QUEUED]: jobs === batches.at(-1) ? onQueued : undefined };
+      accept((await request<{ jobs: JobFields[] }>('jobs.submit_all', params)).jobs);
+    }
   } catch (cause) {
     const reason: UnibusError & { accepted?: Fields[] } =
       cause instanceof UnibusError ? cause : new UnibusError('cancelled', String(cause));

@@ -9,6 +9,7 @@ import { type InputOption, withInput } from './schema.js';
 import type { ErrorListener, Service, Services } from './services.js';
 import { type Values, valuesOf } from './shared.js';
 import { SlotWatch } from './slots.js';
+import { listSnapshots, snapshotJob } from './snapshots.js';
 import { type Call, type HalfCloseCall, type ReplyStream, RequestedStream, type Stream, type Subscription } from './streams.js';
 import type {
   Abortable,
@@ -36,6 +37,7 @@ import type {
   WorkOptions,
 } from './types.js';
 import { encodeBody, type Fields } from './wire.js';
+import { ON_QUEUED } from './writeorder.js';
 
 /** What a bus applies to the calls and jobs of all its rooms. */
 export interface Policy {
@@ -84,6 +86,7 @@ export class Room {
     this.#hasFlows = flows;
     this.#jobs = {
       id: roomId,
+      isQueue: queue,
       request: this.#request,
       contents: this.#contents,
       follow: (params) => new RequestedStream(gateway, 'jobs.output', this.#params(params), 'result'),
@@ -183,22 +186,39 @@ export class Room {
     return new RequestedStream<PresenceEvent>(this.#gateway, 'presence', this.#params({ ...options }), 'endless').opened();
   }
 
-  /** Stores a job, which waits for a worker. */
+  /** Stores a job, which waits for a worker. The jobs of a group keep the order of these calls, also if they are not awaited one by one. */
   async submit(service: string, body?: JobBody, options?: SubmitOptions): Promise<AskingJobHandle> {
     const { delayMs, at, priority, group, timeLimitMs, backoffMs, headers } = options ?? {};
     this.#gateway.checkQueueOptions(delayMs, at, priority, group, timeLimitMs, backoffMs, headers);
     const store = async (sent: Fields) => jobOf(this.#jobs, await this.#request('jobs.submit', sent));
     const hooked = this.#around('submit', service, { headers: headers ?? {} });
-    return await withCopies(async (copies) => {
-      const params = await jobParams({ ...options, service, body }, this.#contents, copies);
-      return await (hooked ? hooked((changed) => store(this.queue ? { ...params, headers: changed } : params)) : store(params));
-    });
+    const job = snapshotJob({ ...options, service, body });
+    const turn = this.#gateway.writeOrder.take(this.roomId, [job]);
+    try {
+      return await withCopies(async (copies) => {
+        const params = await jobParams(job, this.#contents, copies);
+        if (turn) {
+          Object.assign(params, { [ON_QUEUED]: turn.end });
+          await turn.ready(job.signal); // before the hook, which may let only a few operations in
+        }
+        return await (hooked ? hooked((changed) => store(this.queue ? { ...params, headers: changed } : params)) : store(params));
+      });
+    } finally {
+      turn?.end();
+    }
   }
 
   /** Stores any number of jobs in their order. At the first that is refused, a `BulkSubmitError` says which were accepted. */
   async submitAll(requests: Iterable<JobRequest>, options?: Abortable): Promise<AskingJobHandle[]> {
-    const jobs = Array.from(requests, (job) => ({ ...job })); // a generator may yield one object again and again
-    return await this.#submitting(jobs, () => withCopies((copies) => submitAll(this.#jobs, copies, jobs, options)));
+    const jobs: JobRequest[] = Array.from(requests, listSnapshots());
+    const signal = options?.signal;
+    const turn = this.#gateway.writeOrder.take(this.roomId, jobs);
+    try {
+      if (turn) await turn.ready(signal);
+      return await this.#submitting(jobs, () => withCopies((copies) => submitAll(this.#jobs, copies, jobs, { signal }, turn?.end)));
+    } finally {
+      turn?.end();
+    }
   }
 
   /** Looks a job up. In a queue, the first six or more characters of its id are enough. */
@@ -232,7 +252,7 @@ export class Room {
   /** Stores a schedule in a queue, in place of one with that name. Ticks that pass while no worker runs make one job together. */
   async schedule(name: string, request: ScheduleRequest, options?: Abortable): Promise<JobSchedule> {
     return await withCopies(async (copies) =>
-      this.#request<JobSchedule>('schedules.set', { ...options, ...(await jobParams(request, this.#contents, copies)), name }),
+      this.#request<JobSchedule>('schedules.set', { ...options, ...(await jobParams(snapshotJob(request), this.#contents, copies)), name }),
     );
   }
 
@@ -323,7 +343,9 @@ export class Room {
   }
 
   #callParams(service: string, fields: Fields, options: CallOptions | undefined): Abortable & Fields {
-    return { ...options, ...fields, room: this.roomId, service, wait: options?.wait ?? this.#policy.wait };
+    const params = { ...options, ...fields, room: this.roomId, service, wait: options?.wait ?? this.#policy.wait };
+    if (Array.isArray(params.workers)) params.workers = [...params.workers]; // a hook may take its time
+    return params;
   }
 
   async #submitting<T>(jobs: JobRequest[], store: () => Promise<T>): Promise<T> {

@@ -1,7 +1,10 @@
 import { GatewayError } from './errors.js';
+import { ExitWatch } from './exits.js';
 import type { Gateway } from './gateway.js';
 import type { Around } from './hook.js';
 import { IncomingStream } from './incoming.js';
+import { OrphanSlots } from './orphans.js';
+import { flushOutcomes } from './outcomes.js';
 import { SlotWatch } from './slots.js';
 import type { OfferOptions } from './types.js';
 import { deferred, ignore, onAbort, settled } from './waiting.js';
@@ -27,6 +30,9 @@ export class Services {
   readonly #watchers = new Set<(error: unknown) => void>();
   /** The error of the service that has ended last, if it had one. */
   #lastError: unknown;
+  #hasWorked = false;
+  /** The latest end of a grace that a worker has got. Its results may take until then to be stored. */
+  #graceEnd = 0;
 
   constructor(gateway: Gateway, onError: ErrorListener) {
     this.#gateway = gateway;
@@ -50,6 +56,7 @@ export class Services {
     const gateway = this.#gateway;
     const running = new Map<IncomingStream, Promise<void>>();
     const slots = method === 'work' ? new SlotWatch(params, gateway.log) : undefined;
+    const orphans = new OrphanSlots(params, gateway.log);
     const opened = deferred();
     const closed = deferred();
     let isWithdrawn = false;
@@ -60,9 +67,13 @@ export class Services {
     const idle = () => closed.promise.catch(ignore).then(() => Promise.all(running.values()));
     const close = async ({ graceMs = GRACE_MS } = {}) => {
       isWithdrawn = true;
+      if (method === 'work') this.#extendGrace(graceMs);
+      exits?.noteDrain();
       gateway.cancel(id);
+      for (const stream of orphans.waiting) stream.cancel('The service was closed');
       await settled(idle(), graceMs);
       isOver = true;
+      exits?.noteEndOfGrace();
       for (const stream of running.keys()) stream.cancel('The service was closed');
     };
 
@@ -70,15 +81,19 @@ export class Services {
     // Calls keep coming until the gateway has answered the cancel, and each must be answered.
     const id = gateway.start(method, confirming, 'endless', {
       open: opened.resolve,
-      item(value) {
+      interrupt: () => orphans.noteLoss(),
+      vacancy: () => orphans.vacancy(),
+      item: (value) => {
+        this.#hasWorked ||= method === 'work';
         const stream = new IncomingStream(gateway, value);
         if (isOver) return stream.cancel('The service was closed');
-        const answer = () => stream.answer(() => handler(stream), around(stream), report);
-        const answered = slots ? slots.run(answer) : answer();
-        running.set(
-          stream,
-          answered.then(() => void running.delete(stream)),
-        );
+        const answer = () => stream.answer(() => orphans.enter(stream, () => handler(stream)), around(stream), report);
+        const answered = slots ? slots.run(stream, answer) : answer();
+        const leave = () => {
+          running.delete(stream);
+          orphans.leave(stream);
+        };
+        running.set(stream, answered.then(leave));
       },
       end() {
         opened.resolve();
@@ -90,14 +105,17 @@ export class Services {
         else closed.reject(error);
       },
     });
+    const exits = method === 'work' ? new ExitWatch(running) : undefined;
     const service: Service = { closed: closed.promise, close, [Symbol.asyncDispose]: () => close() };
     const stopListening = onAbort(params.signal, (reason) => {
       opened.reject(reason);
       void close({ graceMs: 0 });
     });
     this.#open.add(service);
+    if (method === 'work') this.#graceEnd = 0; // the program goes on
     void idle().then(() => {
       this.#open.delete(service);
+      exits?.close();
       stopListening();
       this.#tellFailure();
     });
@@ -115,10 +133,17 @@ export class Services {
     return service;
   }
 
+  /** Closes all services, and waits within the same grace until the outcomes of their jobs are stored. */
   async close(graceMs = GRACE_MS): Promise<void> {
     this.#watchers.clear();
     this.#lastError = undefined;
+    this.#extendGrace(graceMs);
     await Promise.all([...this.#open].map((service) => service.close({ graceMs })));
+    if (this.#hasWorked) await flushOutcomes(this.#gateway, this.#graceEnd - performance.now());
+  }
+
+  #extendGrace(graceMs: number): void {
+    this.#graceEnd = Math.max(this.#graceEnd, performance.now() + (graceMs || 0));
   }
 
   #tellFailure(): void {

@@ -1,13 +1,23 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 
+export const DEFAULT_SLOTS = 16;
 /** Spares handlers whose results are about to come. */
 const PATIENCE_MS = 2000;
+
+/** A job whose handler runs. */
+export interface RunningJob {
+  /** Ends its attempt as a failure, at once. */
+  fail(message: string): void;
+  /** Ends its attempt as if this worker had died. */
+  evict(): void;
+}
 
 /** One run of a handler. */
 interface Slot {
   readonly watch: SlotWatch;
   waits: number;
-  isFree: boolean;
+  /** Is absent once the handler has ended. */
+  job: RunningJob | undefined;
 }
 
 const current = new AsyncLocalStorage<Slot>();
@@ -28,7 +38,7 @@ export class SlotWatch {
   ) {
     this.#room = room;
     this.#service = service;
-    this.#slots = concurrency ?? 16;
+    this.#slots = concurrency ?? DEFAULT_SLOTS;
     this.#log = log;
   }
 
@@ -40,19 +50,24 @@ export class SlotWatch {
     return result.finally(() => slot.watch.#count(slot, -1));
   }
 
-  async run(handler: () => Promise<void>): Promise<void> {
-    const slot = { watch: this, waits: 0, isFree: false };
+  /** Returns the job whose handler has started the running code, unless that handler has ended. */
+  static currentJob(): RunningJob | undefined {
+    return current.getStore()?.job;
+  }
+
+  async run(job: RunningJob, handler: () => Promise<void>): Promise<void> {
+    const slot: Slot = { watch: this, waits: 0, job };
     try {
       await current.run(slot, handler);
     } finally {
-      slot.isFree = true;
+      slot.job = undefined;
       this.#count(slot, 0);
     }
   }
 
   #count(slot: Slot, change: number): void {
     slot.waits += change;
-    if (slot.waits > 0 && !slot.isFree) this.#waiting.add(slot);
+    if (slot.waits > 0 && slot.job) this.#waiting.add(slot);
     else this.#waiting.delete(slot);
     if (this.#waiting.size >= this.#slots && !this.#hasWarned) {
       this.#timer ??= setTimeout(() => this.#warn(), PATIENCE_MS);

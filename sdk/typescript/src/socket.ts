@@ -1,9 +1,12 @@
 // The gateway that several programs share, at the Unix socket that UNIBUS_GATEWAY names.
-import { readlinkSync } from 'node:fs';
+import { Buffer } from 'node:buffer';
+import { readlinkSync, statSync } from 'node:fs';
 import { createConnection, type Socket } from 'node:net';
+import { resolve } from 'node:path';
 import process from 'node:process';
 import { GatewayError } from './errors.js';
-import type { NamedIdentity } from './identity.js';
+import { type NamedIdentity, unquoted, withHome } from './identity.js';
+import type { Environment } from './platform.js';
 import { EXIT_MS, type Greeting, readLines, type Transport } from './transport.js';
 import { deferred, settled } from './waiting.js';
 import type { Fields } from './wire.js';
@@ -12,6 +15,24 @@ const PATIENCE_MS = 10_000;
 const RETRY_MS = 50;
 const TRANSIENT_CODES = new Set(['ENOENT', 'ECONNREFUSED', 'EAGAIN']);
 const PULSE = JSON.stringify({ jsonrpc: '2.0', method: 'pulse', params: {} });
+/** The longest path of a socket that all systems take. */
+const PATH_BYTES = 103;
+
+/** Reads `UNIBUS_GATEWAY` as people type it. The path is absolute if that fits, since the program may change its directory. */
+export function socketPathIn(env: Environment): string | undefined {
+  const literal = env.UNIBUS_GATEWAY ?? '';
+  const path = isSocket(literal) ? literal : withHome(unquoted(literal.trim()).replace(/^unix:(\/\/)?(?=.)/, ''), env);
+  if (!path || path.startsWith('/')) return path || undefined;
+  return Buffer.byteLength(resolve(path)) > PATH_BYTES ? path : resolve(path);
+}
+
+function isSocket(path: string): boolean {
+  try {
+    return statSync(path).isSocket();
+  } catch {
+    return false;
+  }
+}
 
 /** The socket of one bus, and the identity that each gateway there must have. */
 export class SharedGateway {

@@ -10,6 +10,7 @@ import { storedName } from './run/names.js';
 import type { StepRun, ValueStore } from './run/run.js';
 import type { Use } from './run/use.js';
 import { check, type Schema } from './schema.js';
+import { snapshotBody } from './snapshots.js';
 import type { Body, Content } from './types.js';
 import { storable } from './values.js';
 import { deferred, handled, LONGEST_TIMER_MS, onAbort } from './waiting.js';
@@ -165,7 +166,7 @@ function keep({ counts, failures }: StepRun, step: Use, error: unknown): Permane
 }
 
 async function store(run: StepRun, step: Use, value: unknown, type: Schema<unknown> | undefined): Promise<Content> {
-  const body = encodeStep(step.name, value, type !== undefined);
+  const body = snapshotBody(encodeStep(step.name, value, type !== undefined));
   // A stored value that does not fit would also fail each retry.
   if (type) await readStep(step.name, decode({ type: typeof body === 'string' ? 'text/plain' : '', ...encodeBody(body) }), type);
   const note = run.counts.inside(step);

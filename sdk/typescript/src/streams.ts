@@ -9,6 +9,8 @@ import { decode, encodeBody, type Fields } from './wire.js';
 
 /** Values for one `for await` loop. They are kept until they are read. Leaving the loop closes the stream; aborting its signal makes it throw. */
 export interface Stream<T> extends AsyncIterableIterator<T>, AsyncDisposable {
+  /** Gives `undefined` if nothing comes within the time. The stream stays open, and loses nothing. */
+  next(options: { timeoutMs: number }): Promise<IteratorResult<T, undefined> | undefined>;
   next(): Promise<IteratorResult<T, undefined>>;
   /** Ends the stream and its loop, and drops what was not read. A call is cancelled. */
   close(): void;
@@ -17,6 +19,7 @@ export interface Stream<T> extends AsyncIterableIterator<T>, AsyncDisposable {
 /**
  * The messages of a room. With a saved position, a message is confirmed when the next is asked for. So the one at which a loop ends by
  * `throw`, `break` or `return` is delivered again, and an adapter that reads ahead, such as `Readable.from`, confirms too early.
+ * Once two reads have overlapped, only {@link confirm} moves the position.
  */
 export interface Subscription extends Stream<WithJson<Message>> {
   /** Confirms the messages that were read. Call it before leaving a loop whose last message is done. */
@@ -112,9 +115,11 @@ export class RequestedStream<T> implements Stream<T> {
     return this;
   }
 
-  next(): Promise<IteratorResult<T, undefined>> {
+  next(options: { timeoutMs: number }): Promise<IteratorResult<T, undefined> | undefined>;
+  next(): Promise<IteratorResult<T, undefined>>;
+  next(options?: { timeoutMs: number }): Promise<IteratorResult<T, undefined> | undefined> {
     // Nobody listens to the signal once the response has come, but items may be left.
-    return this.#signal?.aborted ? Promise.reject(this.#signal.reason) : this.#inbox.next();
+    return this.#signal?.aborted ? Promise.reject(this.#signal.reason) : this.#inbox.next(options?.timeoutMs);
   }
 
   async return(): Promise<IteratorResult<T, undefined>> {
@@ -123,7 +128,7 @@ export class RequestedStream<T> implements Stream<T> {
   }
 
   confirm(): void {
-    this.#inbox.acknowledge();
+    this.#inbox.confirm();
   }
 
   send(body: Body, options?: Abortable): Promise<void> {
@@ -148,7 +153,7 @@ export class RequestedStream<T> implements Stream<T> {
     this.#gateway.cancel(this.#inbox.id);
   }
 
-  [Symbol.asyncIterator](): this {
+  [Symbol.asyncIterator](): AsyncIterableIterator<T> {
     return this;
   }
 

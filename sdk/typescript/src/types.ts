@@ -204,7 +204,7 @@ export interface SubmitOptions extends Abortable {
   at?: Date | undefined;
   /** Higher ones start first; 0 by default. */
   priority?: number | undefined;
-  /** The jobs of a group run one at a time, in the order in which they were stored. */
+  /** The jobs of a group run one at a time, in the order of their submission. */
   group?: string | undefined;
   /** How long each run of the handler may take. */
   timeLimitMs?: number | undefined;

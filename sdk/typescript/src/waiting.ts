@@ -52,6 +52,13 @@ export function onAbort(signal: AbortSignal | undefined, listener: (reason: unkn
   return () => all.delete(listener);
 }
 
+/** Waits for a promise, or until a signal aborts. The request that follows tells the signal's reason. */
+export function untilAborted(promise: Promise<unknown>, signal: AbortSignal | undefined): Promise<unknown> {
+  if (!signal) return promise;
+  const aborted = deferred<unknown>();
+  return Promise.race([promise, aborted.promise]).finally(onAbort(signal, aborted.resolve));
+}
+
 /** Aborts some work after a time, and then gives nothing. */
 export async function within<T>(
   timeoutMs: number,
@@ -75,6 +82,38 @@ export async function within<T>(
   } finally {
     clearTimeout(timer);
     stopListening();
+  }
+}
+
+/** The reads that wait for a stream to change. */
+export class ChangeWaits {
+  #changed: Deferred<void> | undefined;
+
+  wake(): void {
+    this.#changed?.resolve();
+    this.#changed = undefined;
+  }
+
+  /** Calls `take` now and after each change, until it gives something or the time is over. */
+  async first<T>(take: () => T | undefined, timeoutMs = Number.POSITIVE_INFINITY): Promise<T | undefined> {
+    if (!(timeoutMs >= 0)) throw new RangeError(`The option timeoutMs must be 0 or more milliseconds, not ${timeoutMs}`);
+    let isOver = false;
+    let timer: NodeJS.Timeout | undefined;
+    const expire = () => {
+      isOver = true;
+      this.wake();
+    };
+    try {
+      for (;;) {
+        const taken = take();
+        if (taken || isOver) return taken;
+        if (Number.isFinite(timeoutMs)) timer ??= setTimeout(expire, Math.min(timeoutMs, LONGEST_TIMER_MS));
+        this.#changed ??= deferred();
+        await this.#changed.promise;
+      }
+    } finally {
+      clearTimeout(timer);
+    }
   }
 }
 

@@ -10,6 +10,7 @@ import './questions.js';
 import './branches.js';
 import './order.js';
 import './files.js';
+import './writes.js';
 import './json.js';
 import './hook.js';
 import './lifetime.js';

@@ -3,6 +3,7 @@ import './scale.js';
 import './workers.js';
 import './idle-runs.js';
 import './deployment.js';
+import './stops.js';
 import './shared-gateway.js';
 import './examples.js';
 import './guides.js';

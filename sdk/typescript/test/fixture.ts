@@ -98,12 +98,11 @@ export function socketPath(name: string): string {
 }
 
 /** Starts a gateway, which ends with the input of its command, and so at the latest with this process. */
-export async function sharedGateway(profile: string, socket: string): Promise<AsyncDisposable & { child: ChildProcess }> {
+export async function sharedGateway(profile: string, socket: string): Promise<AsyncDisposable> {
   const child = spawn(launcher, ['gateway', '--profile', profile, '--socket', socket, '--', 'sh', '-c', 'echo ready; exec cat'], { env });
-  const exited = once(child, 'exit');
+  const exited = once(child, 'close'); // the gateway holds standard error until it ends
   await lineOf(child, /^ready$/);
   return {
-    child,
     async [Symbol.asyncDispose]() {
       child.stdin.destroy();
       await exited;

@@ -27,6 +27,10 @@ test('the guide to messages', async () => {
   assert.equal(await run('messages.md', 'room.publish', { room }), 'Build 42 is green');
   assert.equal(await run('messages.md', 'room.history', { room }), 'Build 42 is green');
   await assert.rejects(run('messages.md', 'saved:', { room, book }), /booked Build 42/);
+  await room.publish('restart');
+  await run('messages.md', 'confirm()', { room });
+  await using messages = await room.subscribe({ saved: 'bot', from: 'beginning' });
+  assert.equal(await run('messages.md', 'timeoutMs', { messages }), 'Nothing new');
 });
 
 test('the guide to calls', async () => {

@@ -56,12 +56,20 @@ function printIfUnexported(reference: ts.TypeReferenceNode): void {
   }
 }
 
+function overloadsOf(callable: Callable): Callable[] {
+  if (!ts.isMethodSignatureDeclaration(callable) || !ts.isInterfaceDeclaration(callable.parent)) return [];
+  return [...callable.parent.members]
+    .filter(ts.isMethodSignatureDeclaration)
+    .filter(({ name }) => name.getText() === callable.name.getText());
+}
+
 function printCallable(name: string, callable: Callable): void {
   if (!ts.isConstructorDeclaration(callable)) print(name, `returns ${outline(`${name} result`, callable.type)}`);
   for (const [index, parameter] of callable.parameters.entries()) {
     const argument = `argument ${index + 1}`;
     print(name, `takes ${parameter.dotDotDotToken ? '...' : ''}${argument}: ${outline(`${name} ${argument}`, parameter.type)}`);
-    if (!parameter.questionToken && !parameter.initializer && !parameter.dotDotDotToken) print(name, `must pass ${argument}`);
+    const isOptional = parameter.questionToken || parameter.initializer || parameter.dotDotDotToken;
+    if (!isOptional && overloadsOf(callable).every(({ parameters }) => parameters.length > index)) print(name, `must pass ${argument}`);
   }
 }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { alice, next, sharedRoom, test, texts } from './fixture.js';
+import type { Stream } from 'unibus';
+import { alice, HANG_LIMIT_MS, next, sharedRoom, test, texts } from './fixture.js';
 
 test('a message keeps its sender, type and bytes, and waits for its reader', async () => {
   const [mine, theirs] = await sharedRoom('messages.content');
@@ -63,6 +64,50 @@ test('a saved position passes only the messages that the loop has finished', asy
   }
   await using third = await subscribe();
   assert.equal((await next(third)).text, 'c');
+});
+
+test('a read that has timed out takes and confirms nothing', async () => {
+  const room = await alice.createRoom('messages.timed', { history: true });
+  const subscribe = () => room.subscribe({ saved: 'reader', from: 'beginning' });
+  const messages = await subscribe();
+  await assert.rejects(messages.next({ timeoutMs: Number.NaN }), RangeError);
+  for (const text of ['a', 'b']) {
+    for (const timeoutMs of [0, 5]) assert.equal(await messages.next({ timeoutMs }), undefined);
+    await room.publish(text);
+    assert.equal((await messages.next({ timeoutMs: HANG_LIMIT_MS }))?.value?.text, text);
+  }
+  messages.close();
+
+  await using again = await subscribe();
+  assert.equal((await next(again)).text, 'b');
+});
+
+test('a stream that a program has written itself needs no timed read', async () => {
+  const stream: Stream<{ text: string }> = {
+    next: async () => ({ done: true, value: undefined }),
+    close() {},
+    [Symbol.asyncIterator]: () => stream,
+    async [Symbol.asyncDispose]() {},
+  };
+  assert.deepEqual(await texts(stream), []);
+});
+
+test('overlapping reads go on beyond the window, and only confirm moves their position', async () => {
+  const room = await alice.createRoom('messages.overlap', { history: true });
+  await Promise.all(Array.from({ length: 300 }, (_, i) => room.publish(`${i}`)));
+  const subscribe = () => room.subscribe({ saved: 'reader', from: 'beginning' });
+  const first = await subscribe();
+  void first.next();
+  for (let i = 1; i < 300; i++) assert.equal((await next(first)).text, `${i}`);
+  first.close();
+
+  const second = await subscribe();
+  assert.equal((await Promise.all([next(second), next(second)]))[0].text, '0');
+  second.confirm();
+  for (const text of ['2', '3']) assert.equal((await next(second)).text, text);
+  second.close();
+  await using third = await subscribe();
+  assert.equal((await next(third)).text, '2');
 });
 
 test('a waiting loop ends when it is closed, and throws when it is aborted', async () => {

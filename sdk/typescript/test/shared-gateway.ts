@@ -3,13 +3,14 @@ import assert from 'node:assert/strict';
 import { createHash, randomBytes } from 'node:crypto';
 import { mkdtemp, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { directory, open, sharedGateway, socketPath, stop, test, testBus, until } from './fixture.js';
+import { directory, open, sharedGateway, socketPath, test, testBus, until } from './fixture.js';
 
 test('the slots of two buses add up, also at the next gateway', async () => {
   const env = { UNIBUS_PROFILE: await testBus.profile('sharer'), UNIBUS_GATEWAY: socketPath('slots') };
   await using gateway = await sharedGateway(env.UNIBUS_PROFILE, env.UNIBUS_GATEWAY);
-  await using first = await open({ env });
-  await using second = await open({ env });
+  const lost = new Set<string>();
+  await using first = await open({ env, log: () => lost.add('first') });
+  await using second = await open({ env, log: () => lost.add('second') });
   const room = await first.createRoom();
   let begun = 0;
   const meet = async () => {
@@ -22,7 +23,8 @@ test('the slots of two buses add up, also at the next gateway', async () => {
   await (await second.room(room.roomId)).serve('meet', meet, { concurrency: 1 });
   await runPair();
 
-  await stop(gateway.child, 'SIGKILL');
+  await gateway[Symbol.asyncDispose]();
+  await until(() => lost.size === 2);
   await using _next = await sharedGateway(env.UNIBUS_PROFILE, env.UNIBUS_GATEWAY);
   await runPair();
   await Promise.all([first.close(), second.close()]); // before their gateway

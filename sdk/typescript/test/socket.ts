@@ -1,9 +1,10 @@
 // Tests the library's rules for UNIBUS_GATEWAY against a scripted gateway.
 import assert from 'node:assert/strict';
 import { createHash, randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { mkdir, mkdtemp, open as openFile, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -20,6 +21,7 @@ const RESULTS: Record<string, object> = {
   'rooms.join': { room_id: 'r' },
   'jobs.get': { id: 'j', service: 's' },
   'jobs.wait': { type: 'text/plain', text: 'done' },
+  'steps.store': { type: 'text/plain', text: '' },
   'files.get': { id: 'f', size: PARTS.join('').length, safe_name: 'report' },
 };
 
@@ -29,7 +31,7 @@ function scriptedGateway(t: TestContext, path = socketPath(randomUUID())) {
   const methods: string[] = [];
   const connections: Socket[] = [];
   const heldMethods = new Set(['files.read']);
-  const held: { id: number; params: { kept?: string } }[] = [];
+  const held: { id: number; params: { kept?: string; timeout_ms?: number } }[] = [];
   const server = createServer((socket) => {
     connections.push(socket);
     createInterface(socket).on('line', (line) => {
@@ -70,6 +72,86 @@ test('only an identity in the options gives a private gateway', async () => {
   await assert.rejects(open({ ...options, args: ['--identity', 'seed'] }), { message: /Cannot start/ });
   await assert.rejects(open({ ...options, state: directory }), { code: 'bad-options', message: /state/ });
   await assert.rejects(open(options), { code: 'gateway-missing', message: /unibus gateway --socket/ });
+});
+
+test('the socket is read as people type it', async (t) => {
+  const path = socketPath('typed');
+  const { connections } = scriptedGateway(t, path);
+  const literal = scriptedGateway(t, `${path}  `);
+  const typed = [` ${path}\r`, `"${path}" `, `'unix://${path}'`, `unix:${path}`, '~/typed', '$HOME/typed'];
+  for (const UNIBUS_GATEWAY of [...typed, `${path}  `]) await (await open({ env: { UNIBUS_GATEWAY, HOME: dirname(path) } })).close();
+  assert.deepEqual([connections.length, literal.connections.length], [typed.length, 1]);
+
+  const before = process.cwd();
+  process.chdir(dirname(path));
+  await using bus = await open({ env: { UNIBUS_GATEWAY: 'typed' } }).finally(() => process.chdir(before));
+  connections.at(-1)?.destroy();
+  assert.deepEqual(await bus.rooms(), []);
+});
+
+/** Offers the service `s`, whose jobs race a step against their signal. A step runs until the test ends it. */
+async function scriptedWorker(t: TestContext, concurrency: number, hello = {}) {
+  const gateway = scriptedGateway(t);
+  const { env, heldMethods, held, say } = gateway;
+  Object.assign(gateway.hello, hello);
+  heldMethods.add('work').add('flush');
+  const log: string[] = [];
+  const bus = await open({ env, log: (line) => log.push(line) });
+  const steps: { id: string; end(value: string): void }[] = [];
+  const offering = (await bus.room('r')).work(
+    's',
+    ({ id, step, signal }) => Promise.race([step('work', () => new Promise((end) => steps.push({ id, end }))), once(signal, 'abort')]),
+    { concurrency },
+  );
+  await until(() => held.length === 1);
+  const stream = held[0]?.id;
+  say({ method: 'open', params: { stream } });
+  const deliver = (id: string) => {
+    const value = { stream: `@${randomUUID()}`, id, service: 's', stored_steps: 0, type: 'text/plain', text: '' };
+    say({ method: 'item', params: { stream, seq: 1, value } });
+  };
+  return { ...gateway, bus, service: await offering, log, steps, deliver, endOffer: () => say({ id: stream, result: {} }) };
+}
+
+test('work that outlives its gateway keeps its slot, and its job waits for it', async (t) => {
+  const { bus, service, connections, held, log, steps, deliver, endOffer } = await scriptedWorker(t, 2);
+  await using _bus = bus;
+  for (const id of 'ab') deliver(id);
+  await until(() => steps.length === 2);
+  connections.at(-1)?.destroy();
+  await until(() => log.some((line) => line.includes('hold all its slots')));
+  await bus.rooms();
+  assert.equal(held.length, 1);
+
+  steps[1]?.end('');
+  await until(() => held.length === 2);
+  for (const id of 'acd') deliver(id);
+  await until(() => steps.length >= 3);
+  await bus.rooms();
+  assert.equal(steps.map(({ id }) => id).join(''), 'abc');
+  steps[0]?.end('');
+  await until(() => steps[3]?.id === 'a');
+  endOffer();
+  await service.close({ graceMs: 0 });
+  for (const { end } of steps) end('');
+});
+
+test("a closing bus waits for its outcomes within a service's grace, if the gateway can", async (t) => {
+  for (const flushes of [true, false]) {
+    const { bus, service, methods, held, log, steps, say, deliver, endOffer } = await scriptedWorker(t, 1, { flushes });
+    deliver('a');
+    await until(() => steps.length === 1);
+    const closing = service.close({ graceMs: 10 * HANG_LIMIT_MS }).then(() => bus.close());
+    endOffer();
+    steps[0]?.end('');
+    if (flushes) {
+      await until(() => held.length === 2);
+      say({ id: held[1]?.id, result: { unstored: [{ id: 'a', service: 's' }] } });
+      assert(Number(held[1]?.params.timeout_ms) > HANG_LIMIT_MS);
+    }
+    await closing;
+    assert.deepEqual([methods.at(-1), /job a of the service s/.test(log.join())], [flushes ? 'flush' : 'finish', flushes]);
+  }
 });
 
 test('a late gateway is awaited, and gets pulses', async (t) => {

@@ -6,6 +6,13 @@ type Emit = (event: string | symbol, ...values: unknown[]) => boolean;
 const excused = new WeakSet<object>();
 const swallowed = new WeakSet<object>();
 let filter: Emit | undefined;
+let observer: (() => void) | undefined;
+
+/** Tells of each unhandled rejection that counts, before the program's listeners learn of it. */
+export function onUnhandledRejection(listener: () => void): void {
+  observer = listener;
+  if (process.emit !== filter) installFilter();
+}
 
 /** Keeps an error of a run from counting as an unhandled rejection. */
 export function excuse<E>(error: E): E {
@@ -28,9 +35,12 @@ function installFilter(): void {
   const emit = process.emit as Emit;
   filter = function (this: unknown, event, ...values) {
     if (event === 'rejectionHandled' && swallowed.has(Object(values[0]))) return true;
-    if (event !== 'unhandledRejection' || !isExcused(values[0])) return emit.call(this, event, ...values);
-    swallowed.add(Object(values[1]));
-    return true;
+    if (event === 'unhandledRejection' && isExcused(values[0])) {
+      swallowed.add(Object(values[1]));
+      return true;
+    }
+    if (event === 'unhandledRejection') observer?.();
+    return emit.call(this, event, ...values);
   };
   process.emit = filter as typeof process.emit;
 }

@@ -7,6 +7,7 @@ import type { History, Look, RunHost } from './host.js';
 import { MAX_NAME, NameCounts, storedName } from './names.js';
 import { RunNotes } from './notes.js';
 import { RunOrder, realTimers } from './order.js';
+import { OutputJoiner } from './output.js';
 import { RunPast } from './past.js';
 import { excuse } from './rejections.js';
 import { KeptRetries } from './retries.js';
@@ -38,6 +39,7 @@ export class StepRun {
   readonly abort: AbortController;
   readonly failures: StepFailures;
   readonly counts = new NameCounts();
+  readonly output = new OutputJoiner();
   readonly #host: RunHost;
   readonly #values: ValueStore;
   readonly #warnings: RunWarnings;
@@ -139,6 +141,7 @@ export class StepRun {
       else this.#order.drop(wait);
     }
     step.isOver = true;
+    this.output.endStep(step.number);
     if (step.refusal) throw step.refusal;
     if (isFinal && this.#isLate) this.#warnings.lateResult(`the value of '${step.stored}'`);
   }
@@ -246,6 +249,7 @@ export class StepRun {
       this.#isEnded = true;
       const finishing = this.#begun > 0 && this.#order.finish();
       if (finishing) await this.#awaitSteps(finishing);
+      this.output.end();
     }
   }
 
@@ -255,7 +259,8 @@ export class StepRun {
       this.#warnings.lostSteps(FINISH_MS);
       givenUp.resolve();
     }, FINISH_MS);
-    onAbort(this.abort.signal, () => givenUp.resolve());
+    // The next gateway could bring the same job back, while its steps still run here.
+    onAbort(this.abort.signal, (reason) => (reason instanceof GatewayError ? timer.unref() : givenUp.resolve()));
     await Promise.race([finishing, givenUp.promise]);
     clearTimeout(timer);
   }

@@ -3,7 +3,7 @@ import type { WithJson } from '../json.js';
 import { checkVersion, type Values } from '../shared.js';
 import type { Stream } from '../streams.js';
 import type { Abortable, Body, SharedValue, ValueChange, ValueInfo, ValueOptions } from '../types.js';
-import { deferred, onAbort } from '../waiting.js';
+import { ChangeWaits, onAbort } from '../waiting.js';
 import { ENDPOINT, smallContentOf } from './content.js';
 
 /** The values of a queue in memory, for code that takes `room.values`. Their writer is `alice`. */
@@ -41,30 +41,29 @@ export class FakeValues implements Values {
   async watch(prefix: string = '', options?: Abortable): Promise<Stream<ValueChange>> {
     options?.signal?.throwIfAborted();
     const unread = new Set(this.#sorted(prefix).map(({ name }) => name));
-    let changed = deferred();
+    const waits = new ChangeWaits();
     const watcher = (name: string) => {
       if (name.startsWith(prefix)) unread.add(name);
-      changed.resolve();
-      changed = deferred();
+      waits.wake();
     };
     const close = () => {
       this.#watchers.delete(watcher);
       unread.clear();
-      changed.resolve();
+      waits.wake();
       stopListening();
     };
     const stopListening = onAbort(options?.signal, close);
     this.#watchers.add(watcher);
+    const take = (): IteratorResult<ValueChange, undefined> | undefined => {
+      options?.signal?.throwIfAborted();
+      const [name] = unread;
+      if (name === undefined) return this.#watchers.has(watcher) ? undefined : { done: true, value: undefined };
+      unread.delete(name);
+      const value = this.#values.get(name);
+      return { done: false, value: value ? { name, value } : { name } };
+    };
     const stream: Stream<ValueChange> = {
-      next: async () => {
-        while (unread.size === 0 && this.#watchers.has(watcher)) await changed.promise;
-        options?.signal?.throwIfAborted();
-        const [name] = unread;
-        if (name === undefined) return { done: true, value: undefined };
-        unread.delete(name);
-        const value = this.#values.get(name);
-        return { done: false, value: value ? { name, value } : { name } };
-      },
+      next: ((timed?: { timeoutMs: number }) => waits.first(take, timed?.timeoutMs)) as Stream<ValueChange>['next'],
       async return() {
         close();
         return { done: true, value: undefined };
