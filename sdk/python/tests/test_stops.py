@@ -16,6 +16,19 @@ from tests.harness import TIMEOUT, asynchronous, eventually, next_line, program
 from tests.test_socket import RESULTS, ScriptedTest
 from unibus.testing import FakeJob
 
+POOLING_SERVER = """
+import concurrent.futures, threading, unibus.sync
+
+def handler(job):
+    begun.wait()
+    service.run()
+    pool.submit(str)
+
+begun, pool = threading.Barrier(2), concurrent.futures.ThreadPoolExecutor()
+service = unibus.sync.connect().room("r").work("s", handler)
+begun.wait()
+"""
+
 EXITING_SERVER = """
 import atexit, threading, unibus.sync
 
@@ -160,6 +173,13 @@ class DrainTest(WorkerTest):
             await process.communicate(b"\n")
         self.assertEqual((self.fates["running"], self.methods[-1]), ("done", "flush"))
         self.assertIn(self.fates["late"], ("done", "released"))  # by the version of Python
+
+    @asynchronous
+    async def test_job_whose_pool_refuses_work_at_the_exit_is_released(self) -> None:
+        async with self.gateway(), program("-c", POOLING_SERVER) as process:
+            await self.give("j")
+            await process.wait()
+        self.assertEqual(self.fates, {"j": "released"})
 
 
 class SlotTest(WorkerTest):

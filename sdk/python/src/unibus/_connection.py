@@ -106,7 +106,8 @@ class Connection:
         return self.gateway.request(method, params)
 
     def take_turn(self, room: str, jobs: list[Json]) -> GroupTurn:
-        if not (groups := groups_of(room, jobs)):
+        is_written_at_once = not self._group_lines and len(jobs) == 1 and "path" not in jobs[0]
+        if is_written_at_once or not (groups := groups_of(room, jobs)):
             return NO_TURN
         self.gateway.home.check()
         return GroupTurn(self._group_lines, groups)

@@ -87,6 +87,11 @@ def is_wrong_argument(error: BaseException) -> bool:
     return hasattr(error, _WRONG_ARGUMENT) or (type(error) is UnibusError and error.code == "invalid-params")
 
 
+def is_refused_at_exit(error: BaseException) -> bool:
+    """Returns whether Python has refused a thread or the work of a pool, as it does in `atexit`."""
+    return isinstance(error, RuntimeError) and "interpreter shutdown" in str(error)
+
+
 def describe(error: BaseException, details: bool) -> str:
     """The text of a foreign exception may hold secrets, so without `details` others learn only its class."""
     if sys.version_info >= (3, 11) and isinstance(error, BaseExceptionGroup):  # noqa: F821

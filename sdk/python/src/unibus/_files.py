@@ -84,13 +84,20 @@ def absolute(path: str | os.PathLike[str]) -> str:
     return str(Path(path).absolute()) + ("/" if os.fspath(path).endswith(DIRECTORY_ENDINGS) else "")
 
 
-class Copies(contextlib.ExitStack):
+class Copies:
     """Temporary files, which last until the end of the ``with`` block."""
 
     def __init__(self, link: Link) -> None:
-        super().__init__()
         self._link = link
+        self._paths: list[Path] = []
         self._unwritten: list[tuple[str, bytes | memoryview]] = []
+
+    def __enter__(self) -> Copies:
+        return self
+
+    def __exit__(self, *error: object) -> None:
+        for path in self._paths:
+            path.unlink(missing_ok=True)
 
     @property
     def holds_much(self) -> bool:
@@ -128,7 +135,7 @@ class Copies(contextlib.ExitStack):
     @contextlib.contextmanager
     def _create(self) -> Iterator[IO[bytes]]:
         with tempfile.NamedTemporaryFile(prefix="unibus-", delete=False) as copy:
-            self.callback(Path(copy.name).unlink, missing_ok=True)
+            self._paths.append(Path(copy.name))
             yield copy
 
 

@@ -15,7 +15,7 @@ from . import _typed, _wire
 from ._errors import CallError, GatewayError, PermanentError, RetryAfterError, UnibusError
 from ._exchange import Exchange
 from ._exits import EXITS, blame_caller, exiting_handler, is_orderly, watch_stops
-from ._failures import chosen_error, describe, handler_task, is_cancelling, is_wrong_argument
+from ._failures import chosen_error, describe, handler_task, is_cancelling, is_refused_at_exit, is_wrong_argument
 from ._gateway import Gateway
 from ._handler_slot import HandlerSlot, current_slot
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
@@ -304,6 +304,9 @@ class Service:
         except (Exception, asyncio.CancelledError) as error:
             if isinstance(error, asyncio.CancelledError) and (incoming.error or is_cancelling()):
                 raise
+            if slot.job and self._exchange.cancelled and is_refused_at_exit(error):
+                _log.warning("job %s is handed back, since it needs a thread while Python exits: close the bus before the exit", slot.job)
+                return
             try:
                 told = {"message": describe(error, self._error_details), "permanent": is_wrong_argument(error)}
                 await self._finish(slot, {"error": told})

@@ -11,6 +11,7 @@ from collections.abc import Awaitable, Callable, Iterator
 from typing import Any, TypeVar
 
 from .._exchange import running_loop
+from .._failures import is_refused_at_exit
 
 _T = TypeVar("_T")
 
@@ -83,7 +84,7 @@ def start_thread(name: str, work: Callable[..., None], *arguments: object) -> bo
     try:
         threading.Thread(target=contextvars.copy_context().run, args=(work, *arguments), name=name, daemon=True).start()
     except RuntimeError as error:
-        if "interpreter shutdown" not in str(error):
+        if not is_refused_at_exit(error):
             raise
         return False
     return True
