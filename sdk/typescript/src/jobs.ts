@@ -101,10 +101,14 @@ export function jobOf({ request, contents, follow }: JobRoom, fields: JobFields)
   };
 }
 
-/** Returns the params of a job. Refuses what JSON would turn into null, since the job would then run without that option. */
 export async function jobParams({ body, ...options }: JobRequest, contents: Contents, copies: Copies): Promise<Fields> {
+  return paramsWith(await contents.encode(body, copies), options);
+}
+
+/** Returns the params of a job. Refuses what JSON would turn into null, since the job would then run without that option. */
+export function paramsWith(content: Fields, options: Omit<JobRequest, 'body'>): Fields {
   // Only a body may name a local file, since options may come from parsed JSON.
-  const params: Fields = { ...options, path: undefined, staged: undefined, ...(await contents.encode(body, copies)) };
+  const params: Fields = { ...options, path: undefined, staged: undefined, ...content };
   for (const name of ['delayMs', 'at', 'priority', 'timeLimitMs', 'backoffMs', 'inlineLimit'] as const) {
     const value = options[name];
     if (typeof value !== 'number' && !(value instanceof Date)) continue;

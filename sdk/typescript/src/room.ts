@@ -3,7 +3,17 @@ import { type Files, filesOf, withCopies } from './files.js';
 import type { Gateway } from './gateway.js';
 import { type Around, around, type Hook, type Operation } from './hook.js';
 import type { BranchingJob, JsonCall } from './incoming.js';
-import { type AskingJobHandle, type Change, type JobFields, type JobRoom, jobOf, jobParams, type RoomRequest, submitAll } from './jobs.js';
+import {
+  type AskingJobHandle,
+  type Change,
+  type JobFields,
+  type JobRoom,
+  jobOf,
+  jobParams,
+  paramsWith,
+  type RoomRequest,
+  submitAll,
+} from './jobs.js';
 import type { WithJson } from './json.js';
 import { type InputOption, withInput } from './schema.js';
 import type { ErrorListener, Service, Services } from './services.js';
@@ -192,6 +202,9 @@ export class Room {
     this.#gateway.checkQueueOptions(delayMs, at, priority, group, timeLimitMs, backoffMs, headers);
     const store = async (sent: Fields) => jobOf(this.#jobs, await this.#request('jobs.submit', sent));
     const hooked = this.#around('submit', service, { headers: headers ?? {} });
+    if (!hooked && this.#contents.isInline(body) && this.#gateway.writeOrder.isIdle) {
+      return await store(paramsWith(encodeBody(body), { ...options, service }));
+    }
     const job = snapshotJob({ ...options, service, body });
     const turn = this.#gateway.writeOrder.take(this.roomId, [job]);
     try {

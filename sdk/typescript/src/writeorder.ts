@@ -18,6 +18,11 @@ export interface WriteTurn {
 export class WriteOrder {
   readonly #last = new Map<string, Promise<unknown>>();
 
+  /** Is true if a submission that is queued at once overtakes no other. */
+  get isIdle(): boolean {
+    return this.#last.size === 0;
+  }
+
   /** Takes the next place in the groups of some jobs. Returns nothing if they have none. */
   take(room: string, jobs: readonly { service: string; group?: string | undefined }[]): WriteTurn | undefined {
     const grouped = jobs.filter(({ group }) => typeof group === 'string');

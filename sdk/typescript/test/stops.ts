@@ -70,7 +70,7 @@ const CASES: [name: string, deed: string, main: string, bystander?: string | und
   ],
   [
     'an error that a drain survives blames no job',
-    `${IN_DRAIN} ${THROW}; await once(process, 'uncaughtException'); return service.close({ graceMs: 0 })`,
+    `${IN_DRAIN} ${THROW}; await once(process, 'uncaughtException'); await service.close({ graceMs: 0 }); process.exit()`,
     DRAIN,
   ],
   ["the program's own exit in a drain releases all jobs", SIGTERM, `service.closed.then(() => process.exit(1)); ${DRAIN}`],
