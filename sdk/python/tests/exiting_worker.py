@@ -1,4 +1,4 @@
-"""A worker whose job runs its text as code. Usage: exiting_worker.py [drain]"""
+"""A worker whose job runs its text as code. Usage: exiting_worker.py [drain | quit]"""
 
 import asyncio
 import inspect
@@ -43,10 +43,15 @@ async def main() -> None:
     signal.signal(signal.SIGABRT, lambda *_: sys.exit())
     signal.signal(signal.SIGINT, signal.default_int_handler)
     asyncio.get_running_loop().add_signal_handler(signal.SIGUSR1, asyncio.get_running_loop().stop)
+    may_quit = asyncio.Event()
+    asyncio.get_running_loop().add_signal_handler(signal.SIGUSR2, may_quit.set)
     bus = await unibus.connect()
     try:
         (await bus.room("r")).work("s", handler)
-        await bus.run(drain=0 if sys.argv[1:] else None)
+        if "quit" in sys.argv:
+            await may_quit.wait()
+            sys.exit()
+        await bus.run(drain=0 if "drain" in sys.argv else None)
     finally:
         await bus.aclose(0)
 

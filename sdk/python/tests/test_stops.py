@@ -135,9 +135,10 @@ class ExitTest(WorkerTest):
             ("job.step('s', hold, timeout=600)", signal.SIGTERM, "released"),
             ("loop.call_soon(hold)", signal.SIGTERM, "released"),
             ("print(flush=True)", signal.SIGUSR1, "released"),
+            ("print(flush=True)", signal.SIGUSR2, "released"),
             ("hold()", signal.SIGABRT, "failed"),
         ):
-            async with self.worker(code) as process:
+            async with self.worker(code, "quit") as process:
                 await next_line(process)
                 process.send_signal(number)
                 await process.wait()

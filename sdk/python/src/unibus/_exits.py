@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import dis
+import functools
 import gc
 import inspect
 import itertools
@@ -12,7 +13,7 @@ import signal
 import sys
 import traceback
 from types import FrameType
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from ._handler_slot import HandlerSlot, current_slot
 from ._side_tasks import context_of
@@ -78,7 +79,7 @@ def watch_stops(loop: asyncio.AbstractEventLoop) -> None:
         vars(loop).setdefault("stop", stop)
 
 
-def exiting_handler() -> HandlerSlot | None:
+def exiting_handler() -> HandlerSlot | Literal["unknown"] | None:
     """Returns the handler whose task or callback has raised the exit after which the event loop now cleans up."""
     error, seen = sys.exc_info()[1], set()
     while error is not None and not isinstance(error, EXITS) and id(error) not in seen:
@@ -86,9 +87,18 @@ def exiting_handler() -> HandlerSlot | None:
         error = error.__context__
     if not isinstance(error, EXITS) or is_orderly(error):
         return None
-    frames = (frame for frame, _ in traceback.walk_tb(error.__traceback__))
+    return _source_of(error)
+
+
+@functools.lru_cache(1)  # each unfinished job asks
+def _source_of(error: BaseException) -> HandlerSlot | Literal["unknown"] | None:
+    frames = [frame for frame, _ in traceback.walk_tb(error.__traceback__)]
     sources = [frame.f_locals.get("self") for frame in frames if frame.f_globals is vars(asyncio.events)]
-    sources += gc.get_referrers(error)  # asyncio lists no task that has ended
+    if not sources:  # uvloop has no frames, and asyncio lists no task that has ended
+        sources = [each for each in gc.get_objects() if issubclass(type(each), asyncio.Task) and each._exception is error]
+    coroutines = {frame for frame in frames if frame.f_code.co_flags & inspect.CO_COROUTINE}
+    if not sources and coroutines and coroutines.isdisjoint(frame for frame, _ in traceback.walk_stack(inspect.currentframe())):
+        return "unknown"  # the exit has ended a task that is freed by now
     slots = (context_of(each).get(current_slot) for each in sources if isinstance(each, asyncio.Handle | asyncio.Task))
     return next(filter(None, slots), None)
 

@@ -169,9 +169,10 @@ class Service:
 
     def _withdraw(self) -> None:
         if self._watch and self._slots and (culprit := exiting_handler()):
-            culprit.has_caused_exit = True
-            self._fail_culprits()  # at once, since the loop may not run for long
-            if not culprit.job:  # any job may have made that call, so the queue finds the cause as after a crash
+            if isinstance(culprit, HandlerSlot) and culprit.job:
+                culprit.has_caused_exit = True
+                self._fail_culprits()  # at once, since the loop may not run for long
+            else:  # any job may be the cause, also of a call, so the queue finds it as after a crash
                 for slot in self._slots:
                     slot.stop()
                     self._gateway.cancel(slot.incoming)
