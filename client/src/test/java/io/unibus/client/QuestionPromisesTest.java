@@ -88,6 +88,18 @@ final class QuestionPromisesTest {
     }
 
     @Test
+    void choiceCountsAsItLooksUnlessAnotherLooksTheSame() {
+        String choice = "\ufeffDon’t pay −48,00\u00a0EUR";
+        JobHandle job =
+                startAsking(() -> JobQuestion.of("pay", "Pay?").choices(List.of(choice, "3\u00a0PM", "3\u202fPM")));
+
+        assertRefused("invalid-answer", () -> job.answer("3 PM"));
+        answer(job, "don't pay -48,00 EUR");
+
+        assertThat(job.await(MOMENT).text()).isEqualTo(choice);
+    }
+
+    @Test
     @Threat("approve its own job")
     void onlyAnOwnersChoiceCounts() {
         JobHandle job = startAsking(this::refund);

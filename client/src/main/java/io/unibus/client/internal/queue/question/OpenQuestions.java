@@ -219,7 +219,7 @@ public final class OpenQuestions {
     }
 
     private static String contentOf(JobQuestion terms, String text, Optional<String> comment) {
-        Optional<String> answer = terms.match(text);
+        Optional<String> answer = terms.match(text).or(() -> TypedChoice.among(terms.choices(), text));
         Optional<String> remark = comment.filter(words -> !words.isBlank());
         if (answer.isEmpty() || (terms.choices().isEmpty() && remark.isPresent())) {
             throw new ProblemException(
