@@ -74,7 +74,7 @@ public final class BusRoom {
      * of one client are sent in the order in which they were published. In a room without encryption the plain bytes
      * are sent, without the type.
      *
-     * @param bytes at most 900 KiB; not copied, so they must not change until the receipt is there
+     * @param bytes at most 900 KiB, which are copied
      * @return the receipt, completed on a thread of the client: what depends on it
      *     must not block, or use the {@code ...Async} methods. Fails with {@link OutcomeUnknownException} when it is
      *     unknown whether the message was sent: when the client is closed meanwhile, or when the connection is lost and
@@ -85,7 +85,7 @@ public final class BusRoom {
      * @throws ClientException when the room is no longer used
      */
     public CompletableFuture<Receipt> publish(MessageType type, byte[] bytes) {
-        return room.publish(FrameMessage.wrap(type, bytes));
+        return room.publish(FrameMessage.wrap(type, bytes.clone()));
     }
 
     /**

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.frame.FrameRefusal;
+import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,19 @@ final class ClientPromisesTest {
 
         settle();
         assertThat(bob.texts(room)).containsExactly("one", "two", "three").isEqualTo(historyOf(bob, room));
+    }
+
+    @Test
+    void aMessageHasTheBytesOfTheMomentOfItsCall() {
+        SimulatedRoom room = startIn(withHistory(true));
+        byte[] reused = new byte[1];
+
+        for (reused[0] = 'a'; reused[0] <= 'c'; reused[0]++) {
+            var unused = alice.in(room).publish(MessageType.TEXT, reused);
+        }
+
+        world.time.pass(Duration.ofMinutes(1));
+        assertThat(bob.texts(room)).containsExactly("a", "b", "c");
     }
 
     @Test
