@@ -114,9 +114,10 @@ class ArchitectureTest {
                 .that()
                 .resideInAPackage("io.unibus.(gateway|mcp)..")
                 .should()
-                .dependOnClassesThat(
-                        resideInAPackage("io.unibus.client.internal..").and(resideOutsideOfPackage(RUN)))
-                .because("what they do, any Java program can do, except hosting the runs of other languages")
+                .dependOnClassesThat(resideInAPackage("io.unibus.client.internal..")
+                        .and(resideOutsideOfPackage("io.unibus.client.internal.(run|relay)")))
+                .because(
+                        "what they do, any Java program can do, except relaying the runs and writes of other languages")
                 .check(unibus);
         allow("io.unibus.cli..", "io.unibus.(protocol|client|gateway|mcp)..")
                 .because("a peer has only its identity and the client library")

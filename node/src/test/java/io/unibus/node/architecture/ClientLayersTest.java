@@ -27,6 +27,7 @@ final class ClientLayersTest {
     private static final List<String> LAYERS = List.of(
             "host",
             "runtime",
+            "relay",
             "codec.binary",
             "queue.record",
             "queue.ledger",

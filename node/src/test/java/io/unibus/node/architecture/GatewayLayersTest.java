@@ -11,8 +11,9 @@ import org.junit.jupiter.api.Test;
 final class GatewayLayersTest {
     /** The packages below the root, which is the empty name. Each may use only those in the layers before its own. */
     private static final List<List<String>> GATEWAY = List.of(
-            List.of(".json", ".thread", ".service"),
+            List.of(".json", ".thread"),
             List.of(".view", ".loopback", ".forward"),
+            List.of(".service"),
             List.of(".session", ".port"),
             List.of(".operation", ".port.http"),
             List.of("", ".port.a2a"),

@@ -10,6 +10,7 @@ import io.unibus.client.internal.presence.PresenceAnnouncer;
 import io.unibus.client.internal.presence.PresenceClock;
 import io.unibus.client.internal.presence.ServiceRights;
 import io.unibus.client.internal.receive.LaneReports;
+import io.unibus.client.internal.relay.ChangingService;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.ChainState;
@@ -47,8 +48,8 @@ final class ServiceTable {
     @GuardedBy("lock")
     private int unfinished;
 
-    private final class Service implements ServiceHandle {
-        final ServiceOffer offer;
+    private final class Service implements ServiceHandle, ChangingService {
+        volatile ServiceOffer offer;
         final CallHandler handler;
         Announcement.Service announced;
         final ServiceSlots slots;
@@ -78,6 +79,11 @@ final class ServiceTable {
                 }
             }
             flush.run();
+        }
+
+        @Override
+        public void allowAs(ServiceOffer other) {
+            offer = other;
         }
 
         private boolean isIdle() {

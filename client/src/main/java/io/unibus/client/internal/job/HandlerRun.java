@@ -5,6 +5,7 @@ import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
 import io.unibus.client.internal.call.HandlerErrors;
 import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandler;
@@ -12,10 +13,13 @@ import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.message.JobRecord;
 import io.unibus.protocol.message.MessageLimits;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a handler, which can be cancelled. Thread-safe. */
@@ -27,6 +31,12 @@ public final class HandlerRun {
 
     /** A failure, with the code and the text that other members see. */
     public record Threw(String code, String text, Throwable thrown) implements Outcome {}
+
+    /** The classes that are on the stack of a handler, or of a step on another thread. */
+    private static final List<String> HANDLER_FRAMES =
+            List.of(HandlerRun.class.getName(), "io.unibus.client.internal.run.");
+
+    private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
 
     @GuardedBy("this")
     private QueueContent result = new QueueContent(MessageType.TEXT, new byte[0]);
@@ -126,5 +136,29 @@ public final class HandlerRun {
 
     public synchronized Optional<CallException> cancellation() {
         return cancellation;
+    }
+
+    /** Returns the event that its outcome is stored, or never will be. */
+    public CompletableFuture<Boolean> settled() {
+        return settled;
+    }
+
+    public synchronized boolean isOnThisThread() {
+        return Thread.currentThread().equals(thread);
+    }
+
+    /** Returns whether a handler or a step of this process has called {@link System#exit}. */
+    public static boolean isAnyExiting() {
+        return Thread.getAllStackTraces().values().stream()
+                .anyMatch(stack -> Stream.of(stack)
+                        .dropWhile(frame -> !(frame.getClassName().equals(Runtime.class.getName())
+                                && frame.getMethodName().equals("exit")))
+                        .anyMatch(frame -> HANDLER_FRAMES.stream().anyMatch(frame.getClassName()::startsWith)));
+    }
+
+    /** Names a job whose outcome the client no longer tries to store. */
+    public static void warnOfUnstored(String job, String service) {
+        ClientLog.warnEvenAtExit(
+                "no node has confirmed the outcome of job " + job + " of " + service + ", so it may run again");
     }
 }

@@ -260,7 +260,7 @@ public final class RoomQueue implements JobEngine {
     @Override
     public void close(ClientException reason) {
         live.close(reason);
-        workers.handBack();
+        workers.close();
         log.reader().close();
         log.writer().close(reason);
         log.records().close(reason);

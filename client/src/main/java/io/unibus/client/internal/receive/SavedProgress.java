@@ -14,6 +14,9 @@ import java.util.Optional;
  * a full disk, a later position replaces it, or messages are delivered again after a restart. Thread-safe.
  */
 final class SavedProgress {
+    /** The most messages whose positions are kept. The confirmation of an older one moves nothing. */
+    private static final int MAX_UNCONFIRMED = 250_000;
+
     private final PositionStore store;
 
     /** The positions after the messages that wait for their confirmation. */
@@ -31,6 +34,10 @@ final class SavedProgress {
 
     /** Records that the position must not pass a message until that is confirmed. */
     synchronized void holdFor(MessagePosition message) {
+        if (unconfirmed.size() == MAX_UNCONFIRMED) {
+            unconfirmed.remove();
+            confirmed++;
+        }
         unconfirmed.add(message);
         reached = Optional.of(message);
     }

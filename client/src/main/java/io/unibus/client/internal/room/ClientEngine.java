@@ -244,6 +244,7 @@ public final class ClientEngine {
             waitQuietly(() -> ended.isCompletedExceptionally() || isDrained(rooms), drainLimit);
             interrupted |= Thread.interrupted();
             jobsOf(rooms).forEach(JobEngine::handBack);
+            interrupted |= Thread.interrupted(); // this thread may be a handler
             waitQuietly(() -> jobsOf(rooms).stream().allMatch(JobEngine::hasHandedBack), HAND_BACK_LIMIT);
             interrupted |= Thread.interrupted();
             long farewellBegan = runtime.nanoTime();

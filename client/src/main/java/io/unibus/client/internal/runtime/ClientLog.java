@@ -18,6 +18,16 @@ public final class ClientLog {
         log.log(Level.WARNING, message, failure);
     }
 
+    /** Logs a warning that must not be lost. In a shutdown hook it goes to standard error too, since loggers may have ended. */
+    public static void warnEvenAtExit(String message) {
+        log.log(Level.WARNING, message);
+        try {
+            Runtime.getRuntime().removeShutdownHook(new Thread(() -> {}));
+        } catch (IllegalStateException exiting) {
+            System.err.println("unibus: " + message);
+        }
+    }
+
     public static void info(String format, @Nullable Object... parameters) {
         log.log(Level.INFO, format, parameters);
     }

@@ -3,6 +3,7 @@ package io.unibus.client.internal.job.history;
 import io.unibus.client.CallException;
 import io.unibus.client.internal.job.HandlerRun;
 import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.client.internal.relay.SettlingJob;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
@@ -10,12 +11,19 @@ import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.message.JobRecord;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** A job as its handler sees it. Thread-safe. */
-record ClaimedJob(RecordOrigin origin, JobRecord.Job job, int attempt, HandlerRun run) implements IncomingJob {
+record ClaimedJob(RecordOrigin origin, JobRecord.Job job, int attempt, HandlerRun run)
+        implements IncomingJob, SettlingJob {
     /** Returns the only reason for which a run in a history is cancelled. */
     static CallException lost() {
         return new CallException(CallException.CANCELLED, "this worker has lost the job");
+    }
+
+    @Override
+    public CompletableFuture<Boolean> settled() {
+        return run.settled();
     }
 
     @Override

@@ -100,6 +100,7 @@ final class JobWorkers {
         final Optional<Service> service;
         Optional<HandlerRun> run = Optional.empty();
         CompletableFuture<?> content = CompletableFuture.completedFuture(true);
+        CompletableFuture<Boolean> settled = new CompletableFuture<>();
 
         Attempt(JobEntry job, JobLease lease, Optional<Service> service) {
             this.job = job;
@@ -129,6 +130,7 @@ final class JobWorkers {
             lease.giveUp();
             run.ifPresent(running -> running.cancel(ClaimedJob.lost()));
             content.cancel(false);
+            settled.complete(true);
         }
     }
 
@@ -280,6 +282,7 @@ final class JobWorkers {
         CompletableFuture<Optional<JobRecord>> content = records.read(origin);
         attempt.run = Optional.of(run);
         attempt.content = content;
+        attempt.settled = run.settled();
         var unused = content.exceptionally(failure -> Optional.empty())
                 .thenAcceptAsync(
                         record -> finish(
@@ -332,7 +335,12 @@ final class JobWorkers {
         synchronized (ledger) {
             isLeaving = true;
             services.clear();
-            attempts.values().forEach(Attempt::stop);
+            for (Attempt attempt : attempts.values()) {
+                if (attempt.lease.state() == JobLease.State.FINISHING) {
+                    HandlerRun.warnOfUnstored(attempt.job.origin().id(), attempt.job.service);
+                }
+                attempt.stop();
+            }
         }
         wake();
     }

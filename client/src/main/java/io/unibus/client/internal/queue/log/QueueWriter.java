@@ -15,6 +15,7 @@ import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueCut;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.client.internal.relay.WriteWatch;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.RetryBackoff;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
@@ -189,6 +190,7 @@ public final class QueueWriter implements LedgerObserver {
      */
     public List<PendingWrite.Effect> writeAndAwait(PendingWrite write) {
         write(write);
+        WriteWatch.queued(write.records.size());
         try {
             if (!await(write)) {
                 throw new UnreachableException(

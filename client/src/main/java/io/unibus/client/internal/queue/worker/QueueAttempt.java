@@ -6,6 +6,7 @@ import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.job.HandlerRun;
 import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
@@ -13,6 +14,7 @@ import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.RecordNote;
 import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.internal.runtime.BoundedWaits;
+import io.unibus.client.internal.runtime.ClientLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -255,6 +257,9 @@ final class QueueAttempt {
             Optional<LedgerJob> held = held();
             if (held.isEmpty()) {
                 stop(LOST, BoundedWaits.FOR_EVER);
+                if (!isRunning && run.settled().complete(true) && outcome.orElse(null) instanceof QueueRecord.Done) {
+                    warnUnlessCounted();
+                }
                 return !isRunning;
             }
             if (held.get().isCancelling()) {
@@ -263,6 +268,23 @@ final class QueueAttempt {
             write();
             return false;
         }
+    }
+
+    /** Names a result that has come after its job was evicted or cancelled. */
+    @GuardedBy("live")
+    private void warnUnlessCounted() {
+        var unused = written.map(PendingWrite::effects)
+                .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
+                .whenComplete((effects, failure) -> {
+                    if (failure != null) {
+                        HandlerRun.warnOfUnstored(
+                                job.id().toString(), job.terms().service());
+                    } else if (effects.isEmpty() || effects.get(0).verdict().kind() != RecordVerdict.Kind.APPLIED) {
+                        ClientLog.warn(
+                                "the result of job {0} is dropped, since this worker had lost the job by then",
+                                job.id());
+                    }
+                });
     }
 
     @GuardedBy("live")
@@ -361,6 +383,18 @@ final class QueueAttempt {
 
     void handBack(String why) {
         stop(why, HAND_BACK_GRACE);
+    }
+
+    /** Interrupts the handler, and gives up its outcome, since the queue is closed. */
+    void close() {
+        synchronized (live) {
+            boolean hasEnded = outcome.filter(end -> end instanceof QueueRecord.Done || end instanceof QueueRecord.Fail)
+                    .isPresent();
+            handBack();
+            if (run.settled().complete(true) && hasEnded && held().isPresent()) {
+                HandlerRun.warnOfUnstored(job.id().toString(), job.terms().service());
+            }
+        }
     }
 
     /** Ends the attempt as if this worker had died. An idle run is hardly the cause, so it is released unless its last run has died too. */

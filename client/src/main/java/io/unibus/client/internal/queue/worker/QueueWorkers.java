@@ -5,6 +5,7 @@ import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.job.HandlerRun;
 import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.presence.JobPresence;
 import io.unibus.client.internal.queue.ledger.JobSource;
@@ -335,11 +336,26 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
         }
     }
 
-    /** Interrupts all handlers, and releases their jobs. */
+    /** Interrupts all handlers, and releases their jobs. An end that a handler has caused counts as a crash, or it would recur for ever. */
     public void handBack() {
         synchronized (live) {
             isLeaving = true;
-            attempts.values().forEach(QueueAttempt::handBack);
+            boolean isCrash = !attempts.isEmpty() && HandlerRun.isAnyExiting();
+            for (QueueAttempt attempt : attempts.values()) {
+                if ((isCrash && attempt.runningSince() != LeaseClock.NEVER) || attempt.run.isOnThisThread()) {
+                    attempt.giveUp();
+                }
+                attempt.handBack();
+            }
+        }
+        live.wake();
+    }
+
+    /** Interrupts all handlers, and names the outcomes that are not stored. Call it after the ledger was closed. */
+    public void close() {
+        synchronized (live) {
+            isLeaving = true;
+            attempts.values().forEach(QueueAttempt::close);
         }
         live.wake();
     }

@@ -12,6 +12,7 @@ import io.unibus.client.internal.queue.output.OutputEmitter;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.relay.SettlingJob;
 import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.internal.run.RunSteps;
 import io.unibus.client.internal.runtime.BoundedWaits;
@@ -38,7 +39,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 /** An attempt as its handler sees it. Thread-safe. */
-final class QueuedJob implements IncomingJob, RunHost.Provider {
+final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob {
     private final QueueLog log;
     private final WorkerStores stores;
     private final QueueAttempt attempt;
@@ -125,6 +126,11 @@ final class QueuedJob implements IncomingJob, RunHost.Provider {
     @Override
     public RunHost host() {
         return host;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> settled() {
+        return attempt.run.settled();
     }
 
     @Override
