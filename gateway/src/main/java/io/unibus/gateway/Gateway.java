@@ -52,6 +52,7 @@ public final class Gateway implements AutoCloseable {
     private final Set<GatewaySession> sessions = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<UnibusClient> client = new CompletableFuture<>();
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> hurried = new CompletableFuture<>();
     private final AtomicBoolean suspended = new AtomicBoolean();
     private final Object closeLock = new Object();
 
@@ -167,9 +168,21 @@ public final class Gateway implements AutoCloseable {
         return join(client);
     }
 
-    /** Takes no further job, and gives those that run a few seconds to finish. */
-    public void finishJobs() {
-        context.jobs().stop(System.nanoTime() + DRAIN_LIMIT.toNanos());
+    /** Takes no further job, and waits until those that run have stored their outcomes. Calls follow, since a job may need one. */
+    public void drain(Duration grace) {
+        long deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(grace);
+        context.jobs().stop(deadline);
+        Duration left = Duration.ofNanos(deadline - System.nanoTime());
+        CompletableFuture<?> stored = context.unstored().flush(any -> true, left);
+        context.calls().stop(deadline);
+        var unused = CompletableFuture.anyOf(stored, hurried).join();
+    }
+
+    /** Lets {@link #drain} return now. */
+    public void endDrain() {
+        hurried.complete(true);
+        context.jobs().hurry();
+        context.calls().hurry();
     }
 
     /** Lets running jobs finish, ends streams and waits, lets the other requests finish, and closes the client, which sends what it has. */

@@ -17,6 +17,7 @@ import io.unibus.gateway.session.HandlerError;
 import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.session.PartBudget;
 import io.unibus.gateway.session.PartSink;
+import io.unibus.gateway.session.RunningWork;
 import io.unibus.gateway.view.Content;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.Item;
@@ -157,14 +158,16 @@ final class CallOperations {
         ServiceOffer offer = Params.offer(params);
         boolean confirmsEnd = params.bool("confirms_end").orElse(false);
         BusRoom room = request.roomUntilItEnds(params);
+        RunningWork running = request.gateway().calls();
         ProgramOffer<IncomingCall> own = new ProgramOffer<>(
                 offer,
                 request.gateway().program(),
                 (terms, handler) -> room.serve(terms, handler::accept),
-                (call, slot) -> handle(request, call, slot, confirmsEnd),
+                (call, slot) -> running.run(() -> handle(request, call, slot, confirmsEnd)),
                 reason -> IncomingStream.refuse(request, reason));
         IncomingStream.offer(
-                request, () -> request.gateway().callServices().add(room.id(), /* isQueued= */ false, own));
+                request,
+                () -> running.add(request.gateway().callServices().add(room.id(), /* isQueued= */ false, own)));
     }
 
     /** Returns false if the program was not told of the call. */

@@ -9,12 +9,23 @@ import java.util.function.LongConsumer;
  * together with the item before it, so that a saved position moves although no item follows. Thread-safe.
  */
 final class Confirmations {
-    /** For each item that is not acknowledged, the number of messages before it. */
-    @GuardedBy("this")
-    private final ArrayDeque<Long> open = new ArrayDeque<>(0);
+    /** The most marks for a program that reads on and confirms nothing. Beyond it, a position can stay some messages behind. */
+    private static final int MAX_MARKS = 4_096;
+
+    /** The number of all messages that were skipped before the item that follows so many items. */
+    private record Mark(long items, long skipped) {}
 
     @GuardedBy("this")
-    private long messages;
+    private final ArrayDeque<Mark> marks = new ArrayDeque<>(0);
+
+    @GuardedBy("this")
+    private long items;
+
+    @GuardedBy("this")
+    private long skipped;
+
+    @GuardedBy("this")
+    private long skippedAndDone;
 
     @GuardedBy("this")
     private long acknowledged;
@@ -29,28 +40,33 @@ final class Confirmations {
 
     /** Counts a message that becomes the next item. */
     synchronized void addItem() {
-        open.add(messages++);
+        items++;
     }
 
     /** Counts a message that the program does not get. */
     void skip() {
         synchronized (this) {
-            messages++;
+            if (marks.size() == MAX_MARKS
+                    || (!marks.isEmpty() && marks.getLast().items() == items)) {
+                marks.removeLast();
+            }
+            marks.add(new Mark(items, ++skipped));
         }
         confirm.accept(done());
     }
 
-    /** Notes that the program has taken this many items in all. */
-    void acknowledge(long items) {
+    /** Notes that the program has confirmed this many items in all. */
+    void acknowledge(long count) {
         synchronized (this) {
-            for (; acknowledged < items && !open.isEmpty(); acknowledged++) {
-                open.remove();
-            }
+            acknowledged = Math.max(acknowledged, Math.min(count, items));
         }
         confirm.accept(done());
     }
 
     private synchronized long done() {
-        return open.isEmpty() ? messages : open.element();
+        while (!marks.isEmpty() && marks.element().items() <= acknowledged) {
+            skippedAndDone = marks.remove().skipped();
+        }
+        return acknowledged + skippedAndDone;
     }
 }

@@ -89,10 +89,11 @@ final class FileOperations {
 
     /** Answers with work that stores jobs. An upload leaves this thread, which short requests share. */
     static void storeJobs(OpenRequest request, List<JobRequest> jobs, Supplier<JsonMap> work) {
+        Supplier<JsonMap> inOrder = () -> request.turn().write(jobs.size(), work);
         if (jobs.stream().anyMatch(job -> job.content().size() > job.inlineLimit())) {
-            request.gateway().threads().execute(() -> transfer(request, work));
+            request.turn().execute(request.gateway().threads(), () -> transfer(request, inOrder));
         } else {
-            request.succeed(work.get());
+            request.succeed(inOrder.get());
         }
     }
 

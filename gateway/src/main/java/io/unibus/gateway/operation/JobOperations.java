@@ -20,6 +20,7 @@ import io.unibus.gateway.view.JsonViews;
 import java.io.UncheckedIOException;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,6 +37,19 @@ final class JobOperations {
     private static final int MAX_LIST_BYTES = Content.LINE_BYTES - (1 << 20);
 
     private JobOperations() {}
+
+    /** Returns the groups to which a request submits. */
+    static Set<?> groupsOf(JsonMap params) {
+        List<Json> jobs =
+                params.get("jobs").orElse(params) instanceof Json.Array ? params.array("jobs") : List.of(params);
+        Set<Object> groups = new HashSet<>();
+        for (Json job : jobs) {
+            if (job instanceof JsonMap fields && fields.get("group").orElse(Json.NULL) instanceof Json.Text group) {
+                groups.add(List.of(params.get("room"), fields.get("service"), group));
+            }
+        }
+        return groups;
+    }
 
     static void submit(OpenRequest request, JsonMap params) {
         JobRequest job = JobParams.request(request, params);

@@ -64,7 +64,7 @@ final class JobStream implements PartSink {
      * @param timeout the time for which a cancelled attempt waits for the end of the program's handler
      */
     boolean run(Item item, Duration timeout) {
-        stream.onCutShort(() -> outcome.complete(unfinished()));
+        stream.onCutShort(() -> end(unfinished()));
         try {
             if (!IncomingStream.announce(service, stream, slot, item.value(), item.bytes())) {
                 return false;
@@ -95,6 +95,11 @@ final class JobStream implements PartSink {
             run.ifPresent(ProgramRun::endWatch);
         }
         return true;
+    }
+
+    private void end(Runnable lastAction) {
+        service.gateway().unstored().add(job, service.gateway().program());
+        outcome.complete(lastAction);
     }
 
     /** Lets the job go on elsewhere, since the program is frozen or stuck. */
@@ -155,7 +160,8 @@ final class JobStream implements PartSink {
 
     /** Decides what becomes of a job without an answer. A service that ends is closed first, or it would take the job again. */
     private Runnable unfinished() {
-        boolean isOrderly = service.isCancelled() || service.gateway().jobs().isStopping();
+        boolean isOrderly = !stream.isGivenUp()
+                && (service.isCancelled() || service.gateway().jobs().hasStopped());
         if (!isOrderly && stream.isCancelled()) {
             return job::giveUp;
         }
@@ -207,7 +213,7 @@ final class JobStream implements PartSink {
 
     @Override
     public void finish(Optional<Content> result, Optional<HandlerError> error) {
-        outcome.complete(() -> {
+        end(() -> {
             if (error.isPresent()) {
                 throw error.get().forJob();
             }

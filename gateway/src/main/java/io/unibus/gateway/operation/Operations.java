@@ -12,10 +12,12 @@ import io.unibus.gateway.session.Operation.Place;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.Item;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /** The table of the methods that every transport offers. A session handles those that refer to an open stream. */
 public final class Operations {
@@ -53,8 +55,8 @@ public final class Operations {
             entry("serve", Kind.STREAM, Place.REGISTRY, CallOperations::serve),
             plain("present", CallOperations::present),
             entry("presence", Kind.STREAM, Place.WORKER, CallOperations::presence),
-            entry("jobs.submit", Kind.SHORT, Place.WORKER, JobOperations::submit),
-            entry("jobs.submit_all", Kind.SHORT, Place.WORKER, JobOperations::submitAll),
+            ordered("jobs.submit", JobOperations::groupsOf, JobOperations::submit),
+            ordered("jobs.submit_all", JobOperations::groupsOf, JobOperations::submitAll),
             plain("jobs.get", JobOperations::get),
             plain("jobs.list", JobOperations::list),
             Map.entry("jobs.wait", new Operation(Kind.WAITING, Place.RESULTS, ResultWait::await, ResultWait::arrive)),
@@ -67,6 +69,7 @@ public final class Operations {
             plain("schedules.list", JobOperations::schedules),
             plain("schedules.remove", JobOperations::unschedule),
             entry("work", Kind.STREAM, Place.REGISTRY, WorkOperations::work),
+            entry("flush", Kind.SHORT, Place.UNCOUNTED, WorkOperations::flush),
             entry("started", Kind.SHORT, Place.AT_ONCE, WorkOperations::started),
             entry("progress", Kind.SHORT, Place.AT_ONCE, WorkOperations.onJob(WorkOperations::progress)),
             step("steps.find", WorkOperations.onJob(WorkOperations::findStep)),
@@ -89,8 +92,8 @@ public final class Operations {
             plain("questions.answer", QuestionOperations::answer),
             entry("jobs.output", Kind.STREAM, Place.FOLLOWS, FlowOperations::output),
             plain("values.get", ValueOperations::get),
-            plain("values.put", ValueOperations::put),
-            plain("values.delete", ValueOperations::delete),
+            ordered("values.put", ValueOperations::nameOf, ValueOperations::put),
+            ordered("values.delete", ValueOperations::nameOf, ValueOperations::delete),
             plain("values.list", ValueOperations::list),
             entry("values.watch", Kind.STREAM, Place.FOLLOWS, ValueOperations::watch),
             entry("reply", Kind.WAITING, Place.OWN_THREAD, WorkOperations::reply),
@@ -105,6 +108,11 @@ public final class Operations {
 
     private static Map.Entry<String, Operation> plain(String name, BiFunction<OpenRequest, JsonMap, JsonMap> code) {
         return entry(name, Kind.SHORT, Place.WORKER, (request, params) -> request.succeed(code.apply(request, params)));
+    }
+
+    private static Map.Entry<String, Operation> ordered(
+            String name, Function<JsonMap, Set<?>> keys, BiConsumer<OpenRequest, JsonMap> code) {
+        return Map.entry(name, new Operation(Kind.SHORT, Place.WORKER, code, (request, params) -> {}, keys));
     }
 
     /** Gives a method a thread of its own, since each handler may wait in it through a whole outage. */
@@ -148,6 +156,7 @@ public final class Operations {
                 .with("waits", true)
                 .with("ports", true)
                 .with("files", true)
+                .with("flushes", true)
                 .with("limits", GatewayLimits.toJson());
     }
 

@@ -9,6 +9,7 @@ import io.unibus.gateway.view.Content;
 import io.unibus.gateway.view.FlowViews;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** The methods for the shared values of a queue. */
 final class ValueOperations {
@@ -18,18 +19,26 @@ final class ValueOperations {
         return FlowViews.found(request.room(params).values().get(params.requiredText("name")));
     }
 
-    static JsonMap put(OpenRequest request, JsonMap params) {
-        Content value = Content.required(params);
-        RoomValues values = request.room(params).values();
-        return Json.object()
-                .with(
-                        "version",
-                        values.put(params.requiredText("name"), value.type(), value.bytes(), ifVersion(params)));
+    /** Returns the value that a request changes. */
+    static Set<?> nameOf(JsonMap params) {
+        return Set.of(List.of(params.get("room"), params.get("name")));
     }
 
-    static JsonMap delete(OpenRequest request, JsonMap params) {
+    static void put(OpenRequest request, JsonMap params) {
+        Content value = Content.required(params);
         RoomValues values = request.room(params).values();
-        return Json.object().with("changed", values.delete(params.requiredText("name"), ifVersion(params)));
+        long version = request.turn()
+                .write(
+                        1,
+                        () -> values.put(params.requiredText("name"), value.type(), value.bytes(), ifVersion(params)));
+        request.succeed(Json.object().with("version", version));
+    }
+
+    static void delete(OpenRequest request, JsonMap params) {
+        RoomValues values = request.room(params).values();
+        boolean isChanged =
+                request.turn().write(1, () -> values.delete(params.requiredText("name"), ifVersion(params)));
+        request.succeed(Json.object().with("changed", isChanged));
     }
 
     private static OptionalLong ifVersion(JsonMap params) {

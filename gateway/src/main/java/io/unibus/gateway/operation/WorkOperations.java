@@ -8,9 +8,10 @@ import io.unibus.client.job.JobQueue;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.service.ProgramOffer;
+import io.unibus.gateway.session.GatewayContext;
 import io.unibus.gateway.session.GatewaySession;
 import io.unibus.gateway.session.OpenRequest;
-import io.unibus.gateway.session.RunningJobs;
+import io.unibus.gateway.session.RunningWork;
 import io.unibus.gateway.view.Content;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.Item;
@@ -26,6 +27,7 @@ final class WorkOperations {
     /** The time that a cancelled handler gets to stop, if its program does not promise to report that. */
     private static final Duration UNCONFIRMED_STOP = Duration.ofSeconds(5);
 
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_STEP_NAME = 256;
 
     private WorkOperations() {}
@@ -41,7 +43,7 @@ final class WorkOperations {
         Optional<StartWatch> starts = params.bool("confirms_start").orElse(false) && jobs.isQueue()
                 ? Optional.of(new StartWatch(StartWatch.PATIENCE))
                 : Optional.empty();
-        RunningJobs running = request.gateway().jobs();
+        RunningWork running = request.gateway().jobs();
         ProgramOffer<IncomingJob> own = new ProgramOffer<>(
                 offer,
                 request.gateway().program(),
@@ -51,12 +53,24 @@ final class WorkOperations {
                     return new JobStream(request, job, slot, starts).run(item, timeout);
                 }),
                 reason -> IncomingStream.refuse(request, reason));
-        IncomingStream.offer(request, () -> {
-            Runnable withdrawal = request.gateway().jobServices().add(room.id(), jobs.isQueue(), own);
-            running.add(withdrawal);
-            request.onEnd(() -> running.remove(withdrawal));
-            return withdrawal;
-        });
+        IncomingStream.offer(
+                request, () -> running.add(request.gateway().jobServices().add(room.id(), jobs.isQueue(), own)));
+    }
+
+    static void flush(OpenRequest request, JsonMap params) {
+        GatewayContext gateway = request.gateway();
+        Duration timeout = Params.duration(params, "timeout_ms").orElse(FLUSH_TIMEOUT);
+        request.answerWith(
+                gateway.unstored()
+                        .flush(gateway.program()::equals, timeout)
+                        .thenApplyAsync(
+                                jobs -> JsonViews.list(
+                                        jobs,
+                                        job -> Json.object()
+                                                .with("id", job.id())
+                                                .with("service", job.service())),
+                                gateway.threads()),
+                jobs -> Json.object().with("unstored", jobs));
     }
 
     /** Returns the code of a method whose param {@code stream} names an incoming job. */

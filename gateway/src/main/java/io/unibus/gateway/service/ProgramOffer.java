@@ -21,11 +21,17 @@ public record ProgramOffer<T>(
         BiPredicate<T, ServiceSlot> handler,
         Consumer<RuntimeException> onFailure) {
 
-    /** Returns whether both can be one service of the client. */
+    /** Returns whether the client can serve both on the same terms. */
     boolean agreesWith(ProgramOffer<T> other) {
         return terms.allowed().equals(other.terms.allowed())
                 && terms.rateLimit().equals(other.terms.rateLimit())
                 && terms.dropsOldResults() == other.terms.dropsOldResults()
                 && terms.inlineLimit() == other.terms.inlineLimit();
+    }
+
+    /** Returns whether it allows all callers that another allows. */
+    boolean covers(ProgramOffer<T> other) {
+        return terms.allowed().isEmpty()
+                || (!other.terms.allowed().isEmpty() && terms.allowed().containsAll(other.terms.allowed()));
     }
 }

@@ -2,28 +2,34 @@ package io.unibus.gateway.service;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.call.ServiceHandle;
+import io.unibus.client.internal.relay.ChangingService;
+import io.unibus.gateway.view.GatewayException;
+import io.unibus.protocol.Endpoint;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One service of the client, whose slots are those of all programs that offer it. Each call or job goes to the program with the most free
- * slots. Thread-safe.
+ * slots. It has the terms of the newest offer, since a deployment starts the new code before it stops the old. Thread-safe.
  */
 final class SharedService<T> {
     private static final int MAX_SLOTS = 1_024;
     private static final long LONGEST_WAIT_MILLIS = 60_000;
 
     private final boolean isQueued;
+    private final Function<T, Endpoint> callerOf;
     private final Consumer<T> refuse;
     private final Runnable onRetired;
 
@@ -33,6 +39,13 @@ final class SharedService<T> {
 
     @GuardedBy("this")
     private @Nullable ServiceHandle handle;
+
+    /** The offer whose terms the client's service has. */
+    @GuardedBy("this")
+    private @Nullable ProgramOffer<T> opened;
+
+    @GuardedBy("this")
+    private long offers;
 
     @GuardedBy("this")
     private int capacity;
@@ -47,6 +60,7 @@ final class SharedService<T> {
     /** An offer, until it is withdrawn and its handlers have ended. Guarded by the service. */
     private final class Seat {
         final ProgramOffer<T> offer;
+        final long number;
         final Set<ServiceSlot> running = new HashSet<>();
 
         /** The slots of idle runs. They do not count as running. */
@@ -61,17 +75,23 @@ final class SharedService<T> {
         boolean isWithdrawn;
         int blocked;
 
+        /** True while the service takes callers that this offer does not allow. */
+        boolean isOutdated;
+
         /** The running handlers of a service that was closed in between. Only a queue goes on counting them. */
         final Set<ServiceSlot> uncounted = new HashSet<>();
 
-        Seat(ProgramOffer<T> offer) {
+        Seat(ProgramOffer<T> offer, long number) {
             this.offer = offer;
+            this.number = number;
+        }
+
+        boolean isPresent() {
+            return !isWithdrawn && !offer.program().isFrozen();
         }
 
         int slots() {
-            return isWithdrawn || offer.program().isFrozen()
-                    ? 0
-                    : Math.max(0, offer.terms().concurrency() - blocked);
+            return isPresent() && !isOutdated ? Math.max(0, offer.terms().concurrency() - blocked) : 0;
         }
 
         int free() {
@@ -133,7 +153,8 @@ final class SharedService<T> {
         }
     }
 
-    SharedService(boolean isQueued, Consumer<T> refuse, Runnable onRetired) {
+    SharedService(boolean isQueued, Function<T, Endpoint> callerOf, Consumer<T> refuse, Runnable onRetired) {
+        this.callerOf = callerOf;
         this.isQueued = isQueued;
         this.refuse = refuse;
         this.onRetired = onRetired;
@@ -148,12 +169,7 @@ final class SharedService<T> {
         if (isOfferedBy(offer.program())) {
             throw new IllegalStateException("this program offers " + name + " in the room already: close that first");
         }
-        if (seats.stream().anyMatch(other -> !other.isWithdrawn && !other.offer.agreesWith(offer))) {
-            throw new IllegalStateException(
-                    "another program of this gateway offers " + name + " with other options: only the"
-                            + " concurrency and the description may differ, so give both the same, or stop that program first");
-        }
-        Seat seat = new Seat(offer);
+        Seat seat = new Seat(offer, ++offers);
         seat.unwatch = offer.program().watch(this::settle);
         seats.add(seat);
         settle();
@@ -205,20 +221,56 @@ final class SharedService<T> {
 
     @GuardedBy("this")
     private void resize() {
-        Seat any = emptiest();
-        int wanted = any == null ? 0 : wantedCapacity();
-        if (wanted == capacity) {
-            return;
+        Seat newest = seats.stream()
+                .filter(Seat::isPresent)
+                .max(Comparator.comparingLong(seat -> seat.number))
+                .orElse(null);
+        if (newest != null) {
+            adopt(newest.offer);
         }
-        surplus = Math.max(0, surplus + capacity - wanted);
-        capacity = wanted;
-        if (handle == null) {
-            open(Objects.requireNonNull(any).offer);
-        } else if (wanted > 0) {
+        int wanted = emptiest(any -> true) == null ? 0 : wantedCapacity();
+        if (newest == null || wanted == 0) {
+            close();
+        } else if (handle == null) {
+            setCapacity(wanted);
+            open(newest.offer);
+        } else if (wanted != capacity) {
+            setCapacity(wanted);
             handle.setConcurrency(wanted);
-        } else {
+        }
+    }
+
+    /** Gives the client's service the terms of an offer. One for jobs is closed for that, since those can wait. */
+    @GuardedBy("this")
+    private void adopt(ProgramOffer<T> offer) {
+        seats.forEach(seat -> seat.isOutdated = !seat.offer.covers(offer));
+        if (opened != null && !opened.agreesWith(offer)) {
+            GatewayException.LOG.log(
+                    System.Logger.Level.INFO,
+                    "programs have offered {0} with different options, so those of the newest offer count now",
+                    offer.terms().name());
+            if (handle instanceof ChangingService calls) {
+                calls.allowAs(offer.terms());
+                opened = offer;
+            } else {
+                close();
+            }
+        }
+    }
+
+    @GuardedBy("this")
+    private void setCapacity(int slots) {
+        surplus = Math.max(0, surplus + capacity - slots);
+        capacity = slots;
+    }
+
+    @GuardedBy("this")
+    private void close() {
+        setCapacity(0);
+        if (handle != null) {
             handle.close();
             handle = null;
+            opened = null;
             seats.forEach(seat -> seat.uncounted.addAll(isQueued ? Set.of() : seat.running));
         }
     }
@@ -240,19 +292,22 @@ final class SharedService<T> {
     private void open(ProgramOffer<T> offer) {
         try {
             handle = offer.open().apply(offer.terms().concurrency(capacity), this::handle);
+            opened = offer;
         } catch (RuntimeException e) {
             capacity = 0;
-            List<Seat> refused = List.copyOf(seats);
+            List<Seat> refused =
+                    seats.stream().filter(seat -> seat.offer.agreesWith(offer)).toList();
             refused.forEach(seat -> seat.isWithdrawn = true);
             refused.forEach(seat -> seat.offer.onFailure().accept(e));
+            resize(); // on the terms of an earlier offer
         }
     }
 
     @GuardedBy("this")
-    private @Nullable Seat emptiest() {
+    private @Nullable Seat emptiest(Predicate<Seat> fits) {
         Seat best = null;
         for (Seat seat : seats) {
-            if (seat.slots() > 0 && (best == null || seat.free() > best.free())) {
+            if (seat.slots() > 0 && fits.test(seat) && (best == null || seat.free() > best.free())) {
                 best = seat;
             }
         }
@@ -265,7 +320,7 @@ final class SharedService<T> {
             Seat seat;
             ServiceSlot slot;
             synchronized (this) {
-                seat = awaitSeat().orElse(null);
+                seat = awaitSeat(callerOf.apply(work)).orElse(null);
                 if (seat == null) {
                     break;
                 }
@@ -283,12 +338,14 @@ final class SharedService<T> {
      * A full queue also brings a job beyond all slots on purpose, when all running ones wait for its space.
      */
     @GuardedBy("this")
-    private Optional<Seat> awaitSeat() {
-        Seat seat = emptiest();
+    private Optional<Seat> awaitSeat(Endpoint caller) {
+        Predicate<Seat> allows =
+                each -> each.offer.terms().allows(caller); // the work may have come under earlier terms
+        Seat seat = emptiest(allows);
         try {
             while (seat != null && seat.free() <= 0 && !isQueued) {
                 wait(LONGEST_WAIT_MILLIS);
-                seat = emptiest();
+                seat = emptiest(allows);
             }
         } catch (InterruptedException e) { // the work has ended
             Thread.currentThread().interrupt();
@@ -298,7 +355,11 @@ final class SharedService<T> {
             surplus--;
             return Optional.empty();
         }
-        return Optional.ofNullable(seat);
+        return seat != null
+                ? Optional.of(seat)
+                : seats.stream()
+                        .filter(allows.and(Seat::isPresent).and(Seat::mayResume))
+                        .findFirst();
     }
 
     @GuardedBy("this")

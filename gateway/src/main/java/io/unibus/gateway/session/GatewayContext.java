@@ -28,7 +28,9 @@ public record GatewayContext(
         SharedServices<IncomingJob> jobServices,
         ClientEvents events,
         RoomNames rooms,
-        RunningJobs jobs,
+        RunningWork jobs,
+        RunningWork calls,
+        UnstoredJobs unstored,
         SavedPositions savedPositions,
         AtomicBoolean isClosed) {
     /** Creates the state of a gateway without requests. */
@@ -41,11 +43,13 @@ public record GatewayContext(
                 new KeyedExecutor(threads),
                 new GatewayLimits(),
                 new ProgramState(),
-                new SharedServices<>(IncomingCall::cancel),
-                new SharedServices<>(IncomingJob::handBack),
+                new SharedServices<>(call -> call.caller().endpoint(), IncomingCall::cancel),
+                new SharedServices<>(IncomingJob::submitter, IncomingJob::handBack),
                 new ClientEvents(),
                 new RoomNames(),
-                new RunningJobs(),
+                new RunningWork(),
+                new RunningWork(),
+                new UnstoredJobs(),
                 new SavedPositions(),
                 new AtomicBoolean());
     }
@@ -65,6 +69,8 @@ public record GatewayContext(
                 events,
                 rooms,
                 jobs,
+                calls,
+                unstored,
                 savedPositions,
                 isClosed);
     }

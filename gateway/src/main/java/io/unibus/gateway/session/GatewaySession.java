@@ -28,6 +28,7 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
     private final Function<String, Operation> operations;
     private final Consumer<GatewaySession> onClose;
     private final Map<Json, OpenRequest> open = new ConcurrentHashMap<>();
+    private final WriteOrder writes = new WriteOrder();
 
     /** Begins at random, so that the late answer of a handler to a lost gateway fits no stream of the next one. */
     private final AtomicLong lastOwnId =
@@ -86,8 +87,14 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
 
     private void begin(Json id, OpenRequest.Origin origin, String method, JsonMap params, int bytes) {
         switch (method) {
-            case "ack" -> ack(streamOf(params), params.requiredInteger("seq"));
-            case "cancel" -> Optional.ofNullable(open.get(streamOf(params))).ifPresent(OpenRequest::cancel);
+            case "ack" ->
+                ack(
+                        streamOf(params),
+                        params.requiredInteger("seq"),
+                        params.integer("confirmed").orElse(Long.MAX_VALUE));
+            case "cancel" ->
+                Optional.ofNullable(open.get(streamOf(params)))
+                        .ifPresent(params.bool("give_up").orElse(false) ? OpenRequest::giveUp : OpenRequest::cancel);
             case "send", "finish" -> {
                 sendOrFinish(id, origin, method.equals("finish"), params, bytes);
                 return;
@@ -108,9 +115,13 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
 
     /** Acknowledges the items of a stream up to one. */
     public void ack(Json stream, long seq) {
+        ack(stream, seq, seq);
+    }
+
+    private void ack(Json stream, long seq, long confirmed) {
         OpenRequest request = open.get(stream);
         if (request != null) {
-            request.items().ack(seq);
+            request.items().ack(seq, confirmed);
         }
     }
 
@@ -150,6 +161,7 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
         } catch (RuntimeException e) {
             request.fail(GatewayException.of(e));
         }
+        request.setTurn(writes.next(operation.orderKeys().apply(params)));
         run(request, place, () -> {
             if (operation.place() != Operation.Place.AT_ONCE && operation.place() != Operation.Place.UNCOUNTED) {
                 awaitSpace(request);
@@ -227,7 +239,7 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
     private void run(OpenRequest request, Executor place, Runnable code) {
         int awaited = request.kind() == OpenRequest.Kind.SHORT ? 1 : 0;
         countTasks(awaited);
-        place.execute(() -> {
+        request.turn().execute(place, () -> {
             try {
                 code.run();
             } catch (RuntimeException | Error e) {

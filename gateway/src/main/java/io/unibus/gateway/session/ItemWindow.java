@@ -172,7 +172,8 @@ public final class ItemWindow {
         pump();
     }
 
-    void ack(long seq) {
+    /** Opens the window up to one item, and confirms the items up to the same or an earlier one. */
+    void ack(long seq, long confirmed) {
         long taken;
         LongConsumer acknowledged;
         synchronized (this) {
@@ -182,7 +183,7 @@ public final class ItemWindow {
             }
             acknowledged = onAck;
         }
-        acknowledged.accept(taken);
+        acknowledged.accept(Math.min(taken, confirmed));
         pump();
     }
 

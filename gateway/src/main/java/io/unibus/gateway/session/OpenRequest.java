@@ -73,7 +73,9 @@ public final class OpenRequest {
     private volatile boolean isEnded;
     private volatile boolean isAnswered;
     private volatile boolean isCancelled;
+    private volatile boolean isGivenUp;
     private volatile boolean takesParts;
+    private volatile WriteOrder.Turn turn = WriteOrder.ANY_TIME;
 
     /**
      * @param cleaner runs the actions of {@link #onEnd}
@@ -116,6 +118,14 @@ public final class OpenRequest {
 
     public ItemWindow items() {
         return items;
+    }
+
+    public WriteOrder.Turn turn() {
+        return turn;
+    }
+
+    void setTurn(WriteOrder.Turn own) {
+        turn = own;
     }
 
     public Owner session() {
@@ -257,6 +267,16 @@ public final class OpenRequest {
         } else {
             abort(error);
         }
+    }
+
+    /** Ends at the wish of a program that is crashing. */
+    void giveUp() {
+        isGivenUp = true;
+        cancel();
+    }
+
+    public boolean isGivenUp() {
+        return isGivenUp;
     }
 
     static void logUnanswered(GatewayException error) {

@@ -1,19 +1,31 @@
 package io.unibus.gateway.session;
 
 import io.unibus.gateway.json.JsonMap;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
  * One method of the gateway.
  *
  * @param code answers the request, now or later, or throws
  * @param onArrival runs at once, while the code may still wait for its place, and never waits itself
+ * @param orderKeys gives the keys of a request in the {@link WriteOrder}, and accepts any params
  */
 public record Operation(
         OpenRequest.Kind kind,
         Place place,
         BiConsumer<OpenRequest, JsonMap> code,
-        BiConsumer<OpenRequest, JsonMap> onArrival) {
+        BiConsumer<OpenRequest, JsonMap> onArrival,
+        Function<JsonMap, Set<?>> orderKeys) {
+    public Operation(
+            OpenRequest.Kind kind,
+            Place place,
+            BiConsumer<OpenRequest, JsonMap> code,
+            BiConsumer<OpenRequest, JsonMap> onArrival) {
+        this(kind, place, code, onArrival, params -> Set.of());
+    }
+
     public Operation(OpenRequest.Kind kind, Place place, BiConsumer<OpenRequest, JsonMap> code) {
         this(kind, place, code, (request, params) -> {});
     }

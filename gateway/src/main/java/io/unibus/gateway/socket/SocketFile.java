@@ -1,110 +1,122 @@
 package io.unibus.gateway.socket;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.gateway.thread.DaemonThreads;
 import io.unibus.gateway.view.GatewayException;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
-import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
-/** A listening Unix socket to which only its owner, and perhaps a group, can connect. Thread-safe; closed by its creator. */
+/**
+ * A listening Unix socket to which only its owner, and perhaps a group, can connect. It owns a thread that creates the file again
+ * if it is deleted. Thread-safe; closed by its creator.
+ */
 public final class SocketFile implements AutoCloseable {
-    /** The longest path that all systems take. */
-    private static final int MAX_PATH_BYTES = 100;
+    /** The directory of a socket, which may have been deleted with it. */
+    public interface Directory {
+        void restore() throws IOException;
+    }
 
-    private static final int BACKLOG = 512;
-    private static final int TYPE_BITS = 0xF000;
-    private static final int SOCKET_TYPE = 0xC000;
+    private static final long CHECK_MILLIS = 500;
 
     private final Path path;
-    private final ServerSocketChannel channel;
+    private final Optional<String> group;
+    private final Directory directory;
+    private final CountDownLatch closed = new CountDownLatch(1);
 
-    private SocketFile(Path path, ServerSocketChannel channel) {
+    @GuardedBy("this")
+    private SocketBinding binding;
+
+    private SocketFile(Path path, Optional<String> group, Directory directory, SocketBinding binding) {
         this.path = path;
-        this.channel = channel;
+        this.group = group;
+        this.directory = directory;
+        this.binding = binding;
     }
 
-    /** Creates the socket. It replaces only a socket at which nobody listens. */
+    /**
+     * Creates the socket in a directory that somebody else looks after.
+     *
+     * @throws java.net.BindException when another process listens there, and has not allowed its replacement
+     */
     public static SocketFile bind(Path path, Optional<String> group) throws IOException {
-        // The socket gets its mode in a private directory, so that nobody can connect before that.
-        Path hidden = path.resolveSibling("." + Integer.toHexString(new SecureRandom().nextInt() | Integer.MIN_VALUE));
-        Path draft = hidden.resolve("s");
-        if (Stream.of(path, draft)
-                .anyMatch(one -> one.toString().getBytes(StandardCharsets.UTF_8).length > MAX_PATH_BYTES)) {
-            throw new IOException("its path is too long for a socket: choose one of at most 88 bytes");
-        }
-        removeStale(path);
-        Files.createDirectory(
-                hidden, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        ServerSocketChannel channel = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+        return bind(path, group, () -> {});
+    }
+
+    /** Creates the socket in a directory that can be restored. */
+    public static SocketFile bind(Path path, Optional<String> group, Directory directory) throws IOException {
+        SocketFile socket = new SocketFile(path, group, directory, SocketBinding.create(path, group));
+        DaemonThreads.start("gateway-socket", socket::watch);
+        return socket;
+    }
+
+    private void watch() {
         try {
-            channel.bind(UnixDomainSocketAddress.of(draft), BACKLOG);
-            if (group.isPresent()) {
-                giveTo(group.get(), draft);
+            long misses = 0;
+            while (!closed.await(CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
+                misses = Files.notExists(path, LinkOption.NOFOLLOW_LINKS) ? misses + 1 : 0;
+                if (misses > 1) { // at the first, somebody may be about to replace it, or to remove its directory
+                    restore(misses == 2 ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG);
+                }
             }
-            Files.setPosixFilePermissions(
-                    draft, PosixFilePermissions.fromString(group.isPresent() ? "rw-rw----" : "rw-------"));
-            return new SocketFile(Files.move(draft, path), channel);
-        } catch (IOException | RuntimeException e) {
-            channel.close();
-            throw e;
-        } finally {
-            Files.deleteIfExists(draft);
-            Files.delete(hidden);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
-    private static void giveTo(String group, Path socket) throws IOException {
+    private synchronized void restore(System.Logger.Level levelOfFailure) {
+        if (closed.getCount() == 0) {
+            return;
+        }
         try {
-            Files.setAttribute(
-                    socket,
-                    "posix:group",
-                    socket.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName(group));
+            directory.restore();
+            SocketBinding deleted = binding;
+            binding = SocketBinding.create(path, group);
+            deleted.close();
+            boolean unused = binding.allowReplacement(); // a script may have deleted it for the next gateway
+            GatewayException.LOG.log(System.Logger.Level.INFO, "the socket {0} was deleted, and is back", path);
         } catch (IOException e) {
-            throw new IOException(
-                    "it cannot be given to the group " + group + ": name a group of this user, as `id` lists them", e);
+            GatewayException.LOG.log(
+                    levelOfFailure,
+                    "the socket {0} was deleted, so no further program can connect: restore its directory ({1})",
+                    path,
+                    e.getMessage());
         }
-    }
-
-    private static void removeStale(Path path) throws IOException {
-        if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-            return;
-        }
-        if (((int) Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS) & TYPE_BITS) != SOCKET_TYPE) {
-            throw new IOException("it exists and is no socket: choose another path");
-        }
-        try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            probe.configureBlocking(false);
-            probe.connect(UnixDomainSocketAddress.of(path));
-        } catch (ConnectException e) {
-            Files.delete(path);
-            return;
-        }
-        throw new IOException("another process listens there: stop it, or choose another path");
     }
 
     SocketChannel accept() throws IOException {
-        return channel.accept();
+        while (true) {
+            try {
+                return binding().accept();
+            } catch (ClosedChannelException e) {
+                if (closed.getCount() == 0 || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private synchronized SocketBinding binding() {
+        return binding;
+    }
+
+    /** Lets the next gateway take the path. Until then programs can still connect, if the file system keeps a socket's mode. */
+    public synchronized void allowReplacement() {
+        if (!binding.allowReplacement()) {
+            close();
+        }
     }
 
     /** Removes the file while it is still this gateway's, and stops listening. */
     @Override
     public synchronized void close() {
-        if (channel.isOpen()) {
-            try (channel) {
-                Files.deleteIfExists(path);
-            } catch (IOException e) {
-                GatewayException.LOG.log(System.Logger.Level.WARNING, "cannot remove the socket: {0}", e.getMessage());
-            }
-        }
+        closed.countDown();
+        binding.close();
     }
 }

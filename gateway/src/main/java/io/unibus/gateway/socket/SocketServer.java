@@ -70,10 +70,9 @@ public final class SocketServer implements AutoCloseable {
         });
     }
 
-    /** Ends for a restart. Running jobs get a few seconds, and the programs keep their offers for the next gateway. */
+    /** Ends for a restart. The programs keep their offers for the next gateway. */
     public void stop() {
         socket.close();
-        gateway.finishJobs();
         long deadline = System.nanoTime() + END_LIMIT.toNanos();
         endAll(program -> program.leave(deadline));
     }

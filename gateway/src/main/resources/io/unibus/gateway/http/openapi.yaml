@@ -758,6 +758,21 @@ paths:
                 $ref: "#/components/schemas/Change"
         default:
           $ref: "#/components/responses/Problem"
+  /flush:
+    post:
+      operationId: flush
+      summary: "Wait until the outcomes of the finished jobs are stored, and list those that are not in time"
+      parameters:
+      - $ref: "#/components/parameters/flush_timeout_ms"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Flush"
+        default:
+          $ref: "#/components/responses/Problem"
   /streams/{stream}/started:
     post:
       operationId: started
@@ -1249,6 +1264,7 @@ paths:
       parameters:
       - $ref: "#/components/parameters/stream"
       - $ref: "#/components/parameters/seq"
+      - $ref: "#/components/parameters/confirmed"
       responses:
         "200":
           description: Done.
@@ -1366,6 +1382,7 @@ paths:
       summary: "Cancel a stream or an incoming call, or give up a job"
       parameters:
       - $ref: "#/components/parameters/stream"
+      - $ref: "#/components/parameters/give_up"
       responses:
         "200":
           description: Done.
@@ -1703,6 +1720,13 @@ components:
       schema:
         type: string
       description: A time zone such as Europe/Berlin; UTC by default.
+    flush_timeout_ms:
+      name: timeout_ms
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: 30 s by default; 0 has passed at once.
     stream:
       name: stream
       in: path
@@ -1811,6 +1835,13 @@ components:
         type: integer
         format: int64
       description: That of the last message that has been handled.
+    confirmed:
+      name: confirmed
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: Moves the saved position only up to this earlier message.
     keep_ms:
       name: keep_ms
       in: query
@@ -1824,6 +1855,12 @@ components:
       schema:
         type: boolean
       description: "Also lists the files of jobs, unfinished uploads and unreadable files."
+    give_up:
+      name: give_up
+      in: query
+      schema:
+        type: boolean
+      description: "Lets a job go on as after a crash, also during a drain."
     error:
       name: error
       in: query
@@ -2217,6 +2254,15 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/File"
+    Flush:
+      type: object
+      required:
+      - unstored
+      properties:
+        unstored:
+          type: array
+          items:
+            $ref: "#/components/schemas/UnstoredJob"
     FoundStep:
       type: object
       properties:
@@ -2258,6 +2304,8 @@ components:
         rights:
           type: boolean
         flows:
+          type: boolean
+        flushes:
           type: boolean
     History:
       type: object
@@ -3451,6 +3499,16 @@ components:
         ended_ms:
           type: integer
           format: int64
+    UnstoredJob:
+      type: object
+      required:
+      - id
+      - service
+      properties:
+        id:
+          type: string
+        service:
+          type: string
     ValueChange:
       type: object
       required:

@@ -22,8 +22,8 @@ final class ItemWindowTest {
             window.offerOrFail(SMALL);
         }
         assertThat(outlet.said).hasSize(256);
-        window.ack(2);
-        window.ack(2);
+        window.ack(2, 2);
+        window.ack(2, 2);
         assertThat(outlet.said).hasSize(258).endsWith("item 258");
     }
 
@@ -44,7 +44,7 @@ final class ItemWindowTest {
         window.openSilently();
         assertThat(window.offer(FULL)).isTrue();
         assertThat(window.offer(new Item(Json.object(), 8 << 20))).isFalse();
-        window.ack(99);
+        window.ack(99, 99);
         window.pump();
         assertThat(outlet.said).containsExactly("item 1", "taken 1", "item 2", "resume");
     }
@@ -56,7 +56,7 @@ final class ItemWindowTest {
             window.offerOrFail(FULL);
         }
         for (int seq = 1; seq <= 16; seq++) {
-            window.ack(seq);
+            window.ack(seq, seq);
         }
         assertThat(outlet.said).hasSize(18).endsWith("item 17", "too-slow");
     }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -38,6 +39,30 @@ final class SocketFileTest {
             assertThatThrownBy(() -> modeWith(path, Optional.empty())).hasMessageContaining("listens there");
         }
         assertThat(modeWith(path, Optional.empty())).isEqualTo("rw-------");
+    }
+
+    @Test
+    void drainingGatewayAcceptsUntilItIsReplacedAndLeavesTheNewSocket(@TempDir Path directory) throws IOException {
+        Path path = directory.resolve("s");
+        SocketFile old = SocketFile.bind(path, Optional.empty());
+        assertThatThrownBy(() -> modeWith(path, Optional.empty())).hasMessageContaining("listens there");
+        old.allowReplacement();
+        connect(path, old);
+
+        try (SocketFile next = SocketFile.bind(path, Optional.empty())) {
+            old.allowReplacement();
+            old.close();
+            connect(path, next);
+            assertThatThrownBy(() -> modeWith(path, Optional.empty())).hasMessageContaining("listens there");
+        }
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    private static void connect(Path path, SocketFile socket) throws IOException {
+        SocketChannel program = SocketChannel.open(UnixDomainSocketAddress.of(path));
+        try (program) {
+            socket.accept().close();
+        }
     }
 
     private static String modeWith(Path path, Optional<String> group) throws IOException {

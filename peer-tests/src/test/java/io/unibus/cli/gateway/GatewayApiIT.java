@@ -69,7 +69,7 @@ final class GatewayApiIT {
                     new PipeProgram(Channels.newOutputStream(in.sink()), Channels.newInputStream(out.source()))) {
                 DescribedProgram alice = new DescribedProgram(pipes, GatewayDescription.read());
 
-                useAll(alice, bob, directory.resolve("data"));
+                useAll(alice, gateway, bob, directory.resolve("data"));
 
                 alice.assertAllOccurred();
             } finally {
@@ -105,7 +105,7 @@ final class GatewayApiIT {
         return UnibusClient.builder(node.http()).identity(seed);
     }
 
-    private void useAll(DescribedProgram alice, UnibusClient bob, Path data) throws Exception {
+    private void useAll(DescribedProgram alice, Gateway gateway, UnibusClient bob, Path data) throws Exception {
         Endpoint endpoint = Endpoint.parse(alice.ask("hello", "").requiredText("endpoint"));
         CommandRun added = CommandRun.of("user add " + endpoint.nkey() + " --handle alice --admin --data-dir " + data);
         assertThat(added.exitCode()).as(added.err()).isZero();
@@ -124,6 +124,7 @@ final class GatewayApiIT {
         useFlows(alice);
         listManyQuestions(alice);
         useValues(alice);
+        flush(alice, gateway);
         useInvitationStrings(alice);
         manageRooms(alice, bob.endpoint());
         Json events = alice.open("events", "");
@@ -222,6 +223,19 @@ final class GatewayApiIT {
         alice.ask("jobs.list", QUEUE + ",'phases':['failed']");
         alice.ask("jobs.cancel", job);
         alice.ask("jobs.forget", job);
+    }
+
+    private static void flush(DescribedProgram alice, Gateway gateway) throws Exception {
+        String service = QUEUE + ",'service':'flushed'";
+        alice.ask("jobs.submit", service);
+        Json stream = alice.item(alice.open("work", service)).get("stream").orElseThrow();
+        Json events = alice.open("events", "");
+        gateway.setSuspended(true);
+        alice.eventsUntil(events, "disconnected");
+        alice.ask("finish", "'stream':" + stream);
+        assertThat(alice.ask("flush", "'timeout_ms':0").array("unstored")).isNotEmpty();
+        gateway.setSuspended(false);
+        assertThat(alice.ask("flush", "").array("unstored")).isEmpty();
     }
 
     private static void useSchedules(DescribedProgram alice) throws Exception {

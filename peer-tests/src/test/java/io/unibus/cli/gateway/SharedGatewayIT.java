@@ -14,6 +14,7 @@ import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobRequest;
 import io.unibus.gateway.Gateway;
 import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.socket.ChannelStreams;
 import io.unibus.gateway.socket.SocketFile;
 import io.unibus.gateway.socket.SocketServer;
@@ -56,6 +57,7 @@ final class SharedGatewayIT {
     private static Path seed;
     private static TestNode node;
     private static UnibusClient bob;
+    private static Gateway gateway;
     private static SocketServer server;
 
     private final List<SocketChannel> channels = new ArrayList<>();
@@ -77,7 +79,7 @@ final class SharedGatewayIT {
                 Identity.create(seed)::seedDigest,
                 (pid, space, setFrozen, onEnd) -> Optional.of(() -> FREEZERS.add(setFrozen)),
                 Duration.ofSeconds(1));
-        Gateway gateway = Gateway.start(
+        gateway = Gateway.start(
                 "test",
                 listener -> UnibusClient.builder(node.http())
                         .identity(seed)
@@ -97,7 +99,8 @@ final class SharedGatewayIT {
     void connect() throws Exception {
         first = program();
         second = program();
-        String id = first.ask("rooms.create", "'queue':true").requiredText("room_id");
+        String id = first.ask("rooms.create", "'queue':true,'history':{'max_bytes':16777216}")
+                .requiredText("room_id");
         target = "'room':'" + id + "','service':'sum','confirms_end':true";
         first.ask("members.invite", target + ",'endpoint':'" + bob.endpoint().nkey() + "'");
         room = bob.room(id);
@@ -277,20 +280,148 @@ final class SharedGatewayIT {
         first.notification(attempt, "cancelled");
     }
 
-    @Test
-    void offersThatContradictAreRefused() throws Exception {
-        offer(first, "work", 1);
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"'rate_starts':1000,'rate_period_ms':1000", "'drop_old_results':true", "'inline_limit':65536"})
+    void changedOfferWorksBesideTheOldOne(String option) throws Exception {
+        JobHandle old = submit();
+        Json running = take(first, offer(first, "work", 1));
+        assertThat(first.errorCode(first.begin("work", target)))
+                .as("of the same program")
+                .isEqualTo("conflict");
 
-        assertThat(first.errorCode(first.begin("work", target))).isEqualTo("conflict");
-        for (String option : List.of(
-                "'rate_starts':1,'rate_period_ms':1000",
-                "'drop_old_results':true",
-                "'inline_limit':65536",
-                "'allow':['" + bob.endpoint().nkey() + "']")) {
-            assertThat(second.errorCode(second.begin("work", target + "," + option)))
-                    .as(option)
-                    .isEqualTo("conflict");
+        Json changed = second.open("work", target + "," + option);
+        JobHandle fresh = submit();
+        second.tell("finish", take(second, changed), "'text':'new'");
+        first.tell("finish", running, "");
+
+        assertThat(fresh.await(HangLimit.DURATION).text()).isEqualTo("new");
+        assertThat(old.await(HangLimit.DURATION).attempt()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"work", "serve"})
+    void callerReachesOnlyAProgramThatAllowsIt(String method) throws Exception {
+        String alice = first.ask("hello", "").requiredText("endpoint");
+        Json narrow = first.open(method, target + ",'concurrency':8,'allow':['" + alice + "']");
+        Json wide = offer(second, method, 1);
+        awaitSlots(1);
+        for (int i = 0; i < 3; i++) {
+            Object unused = method.equals("work") ? submit() : call();
         }
+        for (int i = 0; i < 3; i++) {
+            second.tell("finish", take(second, wide), "");
+        }
+
+        second.tell("cancel", wide, "");
+        awaitSlots(8);
+
+        first.ask("hello", "");
+        assertThat(first.of(narrow)).isEmpty();
+        if (method.equals("serve")) {
+            assertThatThrownBy(call()::join).cause().hasFieldOrPropertyWithValue("code", "not-allowed");
+        }
+    }
+
+    @Test
+    void offerThatTheRoomRefusesLeavesTheOthersWorking() throws Exception {
+        String service = "'service':'sum','room':'"
+                + first.ask("rooms.create", "'history':true").requiredText("room_id") + "'";
+        Json work = first.open("work", service);
+
+        assertThat(second.errorCode(second.begin("work", service + ",'rate_starts':1,'rate_period_ms':1000")))
+                .isEqualTo("room-not-a-queue");
+        second.ask("jobs.submit", service + ",'text':'next'");
+
+        assertThat(first.text(work)).isEqualTo("next");
+    }
+
+    @Test
+    void callsGoOnWhileTheAllowedCallersChange() throws Exception {
+        Json wide = offer(first, "serve", 16);
+        awaitSlots(16);
+        for (int round = 0; round < 20; round++) {
+            Json narrow = second.begin(
+                    "serve",
+                    target + ",'concurrency':1,'allow':['" + bob.endpoint().nkey() + "']");
+            CompletableFuture<CallReply> reply =
+                    room.requestAsync(CallRequest.to("sum").timeout(HangLimit.DURATION));
+            Polling.everyMillis(1)
+                    .await("the call", () -> reply.isDone() || !first.of(wide).isEmpty());
+            assertThat(reply).isNotDone();
+            first.tell("finish", take(first, wide), "'text':'done'");
+            assertThat(reply.join().text()).isEqualTo("done");
+            second.tell("cancel", narrow, "");
+        }
+    }
+
+    @Test
+    void jobsOfAGroupKeepTheOrderOfTheirLinesWhateverTheirSize() throws Exception {
+        List<Json> submissions = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            String job = "'group':'g','text':'text'" + (i % 10 == 0 ? ",'inline_limit':1" : "");
+            first.begin("jobs.submit", target + ",'group':'g','attempts':'malformed'");
+            submissions.add(
+                    i % 4 == 0
+                            ? first.begin("jobs.submit_all", target + ",'jobs':[{'service':'sum'," + job + "}]")
+                            : first.begin("jobs.submit", target + "," + job));
+        }
+
+        Json work = second.open("work", target + ",'takes_files':true");
+        for (Json submission : submissions) {
+            JsonMap answer = first.result(submission);
+            JsonMap expected =
+                    (JsonMap) answer.array("jobs").stream().findFirst().orElse(answer);
+            JsonMap job = second.item(work);
+            assertThat(job.text("id")).isEqualTo(expected.text("id"));
+            second.tell("finish", job.get("stream").orElseThrow(), "");
+        }
+    }
+
+    @Test
+    void writesToAValueKeepTheOrderOfTheirLines() throws Exception {
+        first.ask("rooms.upgrade", target);
+        List<Json> puts = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            first.begin("values.delete", target + ",'name':'v'");
+            puts.add(first.begin("values.put", target + ",'name':'v','if_version':0,'text':'" + i + "'"));
+        }
+
+        for (Json put : puts) {
+            assertThat(first.result(put).requiredInteger("version")).isPositive();
+        }
+        assertThat(first.ask("values.get", target + ",'name':'v'")
+                        .object("value")
+                        .orElseThrow()
+                        .text("text"))
+                .contains("99");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'queue':true", "'history':true"})
+    void flushNamesAResultUntilItIsStored(String kind) throws Exception {
+        String service =
+                "'service':'sum','room':'" + first.ask("rooms.create", kind).requiredText("room_id") + "'";
+        String id = first.ask("jobs.submit", service + ",'text':''").requiredText("id");
+        Json running = take(first, first.open("work", service));
+        Json events = first.open("events", "");
+
+        gateway.setSuspended(true);
+        try {
+            while (!first.item(events).requiredText("kind").equals("disconnected")) {
+                // Other events may come first.
+            }
+            first.tell("finish", running, "'text':'done'");
+            assertThat(first.ask("flush", "'timeout_ms':100").array("unstored"))
+                    .containsExactly(Json.object().with("id", id).with("service", "sum"));
+            assertThat(second.ask("flush", "").array("unstored")).isEmpty();
+        } finally {
+            gateway.setSuspended(false);
+        }
+
+        assertThat(first.ask("flush", "").array("unstored")).isEmpty();
+        assertThat(first.ask("jobs.get", service + ",'id':'" + id + "'").text("state"))
+                .contains("done");
     }
 
     @Test

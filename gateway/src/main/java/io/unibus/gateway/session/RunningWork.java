@@ -6,24 +6,28 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** The services for jobs and the running handlers of one gateway, which its end gives time to finish. Thread-safe. */
-public final class RunningJobs {
+/** The services of one gateway for jobs, or else for calls, and their running handlers, which its end gives time to finish. Thread-safe. */
+public final class RunningWork {
     private final Set<Runnable> withdrawals = ConcurrentHashMap.newKeySet();
     private volatile boolean isStopping;
+    private volatile boolean hasStopped;
 
     @GuardedBy("this")
     private int handlers;
 
-    /** Adds the action that withdraws an offer. */
-    public void add(Runnable withdrawal) {
+    @GuardedBy("this")
+    private boolean isHurried;
+
+    /** Takes the action that withdraws an offer, and returns one that also removes it here. */
+    public Runnable add(Runnable withdrawal) {
         withdrawals.add(withdrawal);
         if (isStopping) {
             withdrawal.run();
         }
-    }
-
-    public void remove(Runnable withdrawal) {
-        withdrawals.remove(withdrawal);
+        return () -> {
+            withdrawals.remove(withdrawal);
+            withdrawal.run();
+        };
     }
 
     /** Runs a handler on this thread, and returns its result. */
@@ -41,8 +45,9 @@ public final class RunningJobs {
         notifyAll();
     }
 
-    public boolean isStopping() {
-        return isStopping;
+    /** Returns whether the time to finish is over. A program that dies before that has not been cut off by the gateway. */
+    public boolean hasStopped() {
+        return hasStopped;
     }
 
     /** Closes the services, and waits until no handler runs, or until a time of {@link System#nanoTime}. */
@@ -51,12 +56,19 @@ public final class RunningJobs {
         withdrawals.forEach(Runnable::run);
         try {
             synchronized (this) {
-                while (handlers > 0 && deadline - System.nanoTime() > 0) {
+                while (handlers > 0 && !isHurried && deadline - System.nanoTime() > 0) {
                     TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
                 }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        hasStopped = true;
+    }
+
+    /** Lets {@link #stop} wait no longer. */
+    public synchronized void hurry() {
+        isHurried = true;
+        notifyAll();
     }
 }
