@@ -6,9 +6,11 @@ serve                  begins to answer calls
 call IN_FLIGHT MILLIS  makes calls of 1 KiB, and answers the replies a second
 work SLOTS             begins to work on jobs
 count IN_FLIGHT JOBS   submits that many jobs of 1 KiB, and answers the results a second
+submit IN_FLIGHT JOBS  submits them without awaiting results, and answers the receipts a second. A further word is their group
 """
 
 import asyncio
+import functools
 import itertools
 import sys
 import time
@@ -33,6 +35,10 @@ async def make_call(room: unibus.Room) -> None:
 
 async def run_job(room: unibus.Room) -> None:
     await (await room.submit("nothing", BODY)).result()
+
+
+async def submit(group: str | None, room: unibus.Room) -> None:
+    await room.submit("nothing", BODY, group=group)
 
 
 def lasting(millis: int) -> Iterator[int]:
@@ -68,6 +74,9 @@ async def main() -> None:
                     await room.work("nothing", do_nothing, concurrency=int(slots))
                 case ["count", in_flight, jobs]:
                     answer = await per_second(run_job, room, int(in_flight), iter(range(int(jobs))))
+                case ["submit", in_flight, jobs, *group]:
+                    action = functools.partial(submit, group[0] if group else None)
+                    answer = await per_second(action, room, int(in_flight), iter(range(int(jobs))))
                 case _:
                     raise ValueError(f"there is no command {line}")
             print(answer, flush=True)

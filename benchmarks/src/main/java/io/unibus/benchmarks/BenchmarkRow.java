@@ -13,6 +13,7 @@ enum BenchmarkRow {
     ONE(BenchmarkPart.COST),
     FOUR(BenchmarkPart.COST),
     CALLS(BenchmarkPart.COST),
+    SUBMISSIONS(BenchmarkPart.COST),
     PORTS(BenchmarkPart.COST),
     PLAIN(BenchmarkPart.WAITS),
     CHILDREN(BenchmarkPart.WAITS),

@@ -50,6 +50,9 @@ final class CostBenchmark {
         if (run.wants(BenchmarkRow.CALLS)) {
             measureCalls();
         }
+        if (run.wants(BenchmarkRow.SUBMISSIONS)) {
+            measureSubmissions();
+        }
         if (run.wants(BenchmarkRow.PORTS)) {
             measurePorts();
         }
@@ -222,6 +225,34 @@ final class CostBenchmark {
                 }
             });
         }
+    }
+
+    private void measureSubmissions() throws Exception {
+        try (ProcessGroup group = new ProcessGroup()) {
+            LineProcess submitter = group.start(own.probe(own.owner()));
+            LineProcess oldSubmitter = group.start(old.probe(old.owner()));
+            run.say("submissions, warm-up");
+            var unused = submit(own, submitter, "chat") + submit(old, oldSubmitter, "chat");
+            run.eachRound("submissions", round -> {
+                for (String name : List.of("", "chat")) {
+                    ReleasePair<Double> rates =
+                            inTurns(round, () -> submit(own, submitter, name), () -> submit(old, oldSubmitter, name));
+                    rates.report(
+                            run,
+                            name.isEmpty() ? "submissions" : "submissions to one group",
+                            MeasureUnit.PER_SECOND,
+                            Double::doubleValue);
+                }
+            });
+        }
+    }
+
+    private double submit(BundleUnderTest bundle, LineProcess submitter, String group) throws Exception {
+        String queue = bundle.newFlowQueue();
+        submitter.ask("use jobs " + queue);
+        double perSecond = submitter.askNumber("submit " + CALLS_IN_FLIGHT + " " + options.jobs() + " " + group);
+        bundle.deleteRoom(queue);
+        return perSecond;
     }
 
     private void measurePorts() throws Exception {
