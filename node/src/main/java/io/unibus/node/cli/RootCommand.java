@@ -186,6 +186,7 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
         commands.forEach(
                 command -> unibus.addSubcommand(command == NodeCommand.class ? NodeCommand.commandLine() : command));
         unibus.registerConverter(Path.class, new ArgumentConverters.ToPath());
+        TextPreprocessor.addTo(unibus);
         unibus.setParameterExceptionHandler(RootCommand::reportUsage);
         unibus.setExecutionExceptionHandler((e, command, parsed) -> report(e, command));
         unibus.setExecutionStrategy(parsed -> {
@@ -228,7 +229,9 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
             List<String> similar = unmatched.getSuggestions();
             return (unmatched.isUnknownOption() ? "there is no option" : kind)
                     + " '" + unmatched.getUnmatched().get(0) + "'"
-                    + (similar.isEmpty() ? "" : "; did you mean " + String.join(" or ", similar) + "?");
+                    + (similar.isEmpty()
+                            ? TextPreprocessor.adviceFor(e.getCommandLine())
+                            : "; did you mean " + String.join(" or ", similar) + "?");
         }
         return String.valueOf(e.getMessage())
                 .replaceFirst("^Invalid value for positional parameter at index \\d+ \\((.*?)\\): ", "$1: ")

@@ -34,6 +34,8 @@ final class CommandsDocument {
             unibus job submit --help
             ```
 
+            Options may follow a TEXT. If the text itself has words that begin with a dash, put `--` before it, as in `unibus send team.chat -- use df -h`.
+
             Options that many commands have are described once, under [Shared options](#shared-options).
             [Configuration](configuration.md#exit-codes) explains the exit codes.""";
 
