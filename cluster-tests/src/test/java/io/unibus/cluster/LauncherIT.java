@@ -76,7 +76,7 @@ final class LauncherIT {
         String sharing = "-XX:ArchiveRelocationMode=0";
 
         assertThat(optionsFor("gateway --stdio")).contains(sharing).doesNotContain("-Xmx1g");
-        for (String shared : new String[] {"--socket s", "--profile p --socket=s", "-- node app.js"}) {
+        for (String shared : new String[] {"--socket s", "--profile p --socket=s", "-- sh app.sh"}) {
             assertThat(optionsFor("gateway " + shared)).contains(sharing).containsSubsequence("-Xmx256m", "-Xmx1g");
         }
         assertThat(optionsFor("serve room name -- gateway --socket s")).doesNotContain(sharing, "-Xmx1g");

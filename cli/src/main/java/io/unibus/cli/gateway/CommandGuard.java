@@ -6,6 +6,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A shell process that cleans up after a gateway that is killed: it sends SIGTERM to the gateway's command, and removes the temporary
@@ -52,9 +53,9 @@ final class CommandGuard implements AutoCloseable {
     }
 
     /** Guards a command until its exit, after which its id may belong to another process. */
-    void watch(Process command) {
-        tell(Long.toString(command.pid()));
-        var unused = command.onExit().thenRun(() -> tell(""));
+    void watch(long pid, CompletableFuture<?> exit) {
+        tell(Long.toString(pid));
+        var unused = exit.thenRun(() -> tell(""));
     }
 
     private void tell(String line) {

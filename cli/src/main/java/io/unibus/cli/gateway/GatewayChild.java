@@ -14,12 +14,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/** The command of {@code unibus gateway -- COMMAND}. It gets the signals of this process, which ends after it. */
+/**
+ * The command of {@code unibus gateway -- COMMAND} where no launcher becomes it, as with {@code java -jar}. It gets the signals of this
+ * process, which ends after it.
+ */
 final class GatewayChild {
     /** Java needs SIGQUIT and SIGUSR2 itself. */
     private static final List<String> SIGNALS = List.of("HUP", "INT", "TERM", "USR1");
 
-    private static final int STOP_SECONDS = 30;
+    /** The time between SIGTERM and SIGKILL for the command of a gateway that has failed. */
+    static final int STOP_SECONDS = 30;
 
     private final Process process;
 
@@ -35,7 +39,7 @@ final class GatewayChild {
         SIGNALS.forEach(name -> ProcessSignals.handle(name, () -> child.join().pass(name)));
         try {
             Process process = builder.start();
-            guard.watch(process);
+            guard.watch(process.pid(), process.onExit());
             child.complete(new GatewayChild(process));
             return child.join();
         } catch (IOException e) {

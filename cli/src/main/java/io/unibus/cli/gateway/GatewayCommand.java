@@ -68,6 +68,9 @@ public final class GatewayCommand extends BaseCommand implements IExitCodeGenera
     private final SocketOptions socket = new SocketOptions();
 
     @Mixin
+    private final GraceOption grace = new GraceOption();
+
+    @Mixin
     private final PeerOptions options = new PeerOptions();
 
     @Mixin
@@ -87,12 +90,16 @@ public final class GatewayCommand extends BaseCommand implements IExitCodeGenera
                     spec.commandLine(),
                     "say how the program reaches the gateway: give --stdio, or else --http with --token-file, or else --socket FILE or -- COMMAND");
         }
+        if (stdio && spec.commandLine().getParseResult().hasMatchedOption("--grace")) {
+            throw new ParameterException(
+                    spec.commandLine(), "with --stdio, the program decides how long it drains: leave out --grace");
+        }
         if (stdio) {
             serveStdio();
         } else if (http != null && tokenFile != null) {
             serveHttp(LoopbackListener.address(http), TokenFile.open(tokenFile));
         } else {
-            exitCode = socket.serve(options::resolve, this::connectAs, out());
+            exitCode = socket.serve(options::resolve, this::connectAs, grace, out());
         }
     }
 
@@ -106,15 +113,20 @@ public final class GatewayCommand extends BaseCommand implements IExitCodeGenera
                 LoopbackServer server =
                         LoopbackListener.start(address, HttpGateway.LIMITS, token, new HttpGateway(gateway))) {
             gateway.awaitConnection();
-            ExitHook.during(
+            StopSignals.during(
                     () -> {
                         spec.commandLine().getOut().println("gateway ready http=" + server.url());
                         spec.commandLine().getOut().flush();
                         gateway.awaitEnd();
                         return true;
                     },
-                    gateway::close);
+                    () -> stop(gateway));
         }
+    }
+
+    private void stop(Gateway gateway) {
+        grace.drainUntilSignal(gateway);
+        gateway.close();
     }
 
     private UnibusClient connect(ClientListener listener) {

@@ -6,7 +6,6 @@ import io.unibus.cli.program.OperatingSystem;
 import io.unibus.cli.terminal.ProcessSignals;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -17,8 +16,6 @@ import java.util.concurrent.TimeUnit;
  * else got it, so an idle child, the witness, shows that: it dies of a signal to the group. Otherwise it ends with this process.
  */
 final class ProgramSignals {
-    private static final Map<String, Integer> EXIT_CODES = Map.of("HUP", 129, "INT", 130, "TERM", 143);
-
     /** Set by the packages. Any other program that gives the gateway a group of its own may rely on a signal to end it. */
     private static final String IGNORE_VARIABLE = "GATEWAY_IGNORE_SIGNALS";
 
@@ -38,7 +35,7 @@ final class ProgramSignals {
     /** Handles the signals for the rest of this process. */
     static void leaveTo(ProgramProcess program) {
         if ("1".equals(System.getenv(IGNORE_VARIABLE))) {
-            EXIT_CODES.keySet().forEach(name -> ProcessSignals.handle(name, () -> {}));
+            StopSignals.EXIT_CODES.keySet().forEach(name -> ProcessSignals.handle(name, () -> {}));
         } else if (OperatingSystem.isUnix() && !program.hasDetachedGateway()) {
             startWitness().map(ProgramSignals::new).ifPresent(ProgramSignals::install);
         }
@@ -53,7 +50,7 @@ final class ProgramSignals {
     }
 
     private void install() {
-        EXIT_CODES.forEach((name, code) -> ProcessSignals.handle(name, () -> {
+        StopSignals.EXIT_CODES.forEach((name, code) -> ProcessSignals.handle(name, () -> {
             if (!hasReachedGroup()) {
                 Runtime.getRuntime().exit(code);
             }

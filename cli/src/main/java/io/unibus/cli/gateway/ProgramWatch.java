@@ -36,6 +36,15 @@ final class ProgramWatch implements Runnable {
                 .map(handle -> new ProgramWatch(new ProgramProcess(handle), setFrozen, onEnd));
     }
 
+    /** Waits until a process has ended, also if its parent does not collect it. */
+    static void awaitEnd(ProcessHandle process) {
+        try {
+            new ProgramWatch(new ProgramProcess(process), frozen -> {}, () -> {}).watchUntilEnd();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     @Override
     public void run() {
         try {

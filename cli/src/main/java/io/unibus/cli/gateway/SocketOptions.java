@@ -6,7 +6,6 @@ import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.program.OperatingSystem;
 import io.unibus.cli.program.Version;
-import io.unibus.cli.terminal.ExitHook;
 import io.unibus.client.ClientListener;
 import io.unibus.client.HostUser;
 import io.unibus.client.UnibusClient;
@@ -14,18 +13,16 @@ import io.unibus.gateway.Gateway;
 import io.unibus.gateway.socket.SocketFile;
 import io.unibus.gateway.socket.SocketServer;
 import io.unibus.gateway.socket.SocketSettings;
-import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
+import java.net.BindException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -39,12 +36,15 @@ final class SocketOptions {
     private static final Duration DEFAULT_SILENCE = Duration.ofSeconds(60);
     private static final Duration SHORTEST_SILENCE = Duration.ofSeconds(1);
 
-    /** The longest path of a directory that leaves space for a temporary directory with a socket. */
-    private static final int MAX_PARENT_BYTES = 60;
+    /** The time in which the last gateway at a socket notices its signal, or the end of its command. */
+    private static final Duration HANDOVER_LIMIT = Duration.ofSeconds(5);
+
+    private static final Duration HANDOVER_CHECK = Duration.ofMillis(100);
 
     @Option(
             names = "--socket",
             paramLabel = "FILE",
+            converter = SocketPathConverter.class,
             description = "Serve many programs on this Unix socket. They find it in UNIBUS_GATEWAY.")
     private @Nullable Path path;
 
@@ -64,8 +64,7 @@ final class SocketOptions {
     @Parameters(
             paramLabel = "COMMAND",
             arity = "0..*",
-            description =
-                    "After --, a program that shares the gateway with its children. The gateway ends with its exit code.")
+            description = "After --, a program that shares the gateway with its children. The gateway ends after it.")
     private List<String> command = List.of();
 
     /** Keeps the options of a command without {@code --} from being reported as misspelt ones of the gateway. */
@@ -85,7 +84,11 @@ final class SocketOptions {
     }
 
     /** Serves until a signal or the end of the command, and returns the exit code. */
-    int serve(Supplier<Peer> resolve, BiFunction<Peer, ClientListener, UnibusClient> connect, PrintWriter out) {
+    int serve(
+            Supplier<Peer> resolve,
+            BiFunction<Peer, ClientListener, UnibusClient> connect,
+            GraceOption grace,
+            PrintWriter out) {
         OperatingSystem.requireUnix("a gateway that programs share");
         Duration silence = frozenAfter == null ? DEFAULT_SILENCE : frozenAfter;
         if (silence.compareTo(SHORTEST_SILENCE) < 0) {
@@ -94,16 +97,28 @@ final class SocketOptions {
         CompletableFuture<Peer> peer = new CompletableFuture<>();
         SocketSettings settings =
                 new SocketSettings(() -> peer.join().identity().seedDigest(), ProgramWatch::of, silence);
-        Path file = path == null ? temporaryPath() : path;
-        Optional<Path> temporary = path == null ? Optional.of(file) : Optional.empty();
-        try (CommandGuard guard = command.isEmpty() ? CommandGuard.none() : CommandGuard.start(temporary);
-                SocketFile socket = bind(file);
+        Optional<TemporaryDirectory> temporary =
+                path == null ? Optional.of(TemporaryDirectory.create(group != null)) : Optional.empty();
+        Path file = path == null ? temporary.orElseThrow().socket() : path;
+        Optional<LauncherProcess> launcher = LauncherProcess.find();
+        try (CommandGuard guard = command.isEmpty()
+                        ? CommandGuard.none()
+                        : CommandGuard.start(temporary.map(TemporaryDirectory::socket));
+                SocketFile socket = bind(file, temporary);
                 Gateway gateway = Gateway.start(Version.current(), listener -> {
                     peer.complete(resolve.get());
                     return connect.apply(peer.join(), listener);
                 });
                 SocketServer server = SocketServer.start(gateway, socket, settings)) {
-            return ExitHook.during(() -> run(gateway, file, guard, out), server::stop);
+            if (launcher.isPresent()) {
+                launcher.get().await(gateway, guard, () -> reportReady(file.toAbsolutePath(), out));
+                stop(socket, server, () -> grace.drain(gateway));
+                return 0;
+            }
+            Runnable stop = () -> stop(socket, server, () -> grace.drainUntilSignal(gateway));
+            int exitCode = StopSignals.during(() -> run(gateway, file, guard, out), stop);
+            stop.run();
+            return exitCode;
         }
     }
 
@@ -112,43 +127,44 @@ final class SocketOptions {
         if (!command.isEmpty()) {
             return GatewayChild.start(command, file, guard).await(gateway);
         }
-        out.println("gateway ready socket=" + file);
-        out.flush();
+        reportReady(file, out);
         gateway.awaitEnd();
         return 0;
     }
 
-    /** Returns a path in a directory of this user, so that no other one can take the place of a gateway that was killed. */
-    private Path temporaryPath() {
-        try {
-            Path directory = Files.createTempDirectory(temporaryParent(), "unibus-");
-            directory.toFile().deleteOnExit();
-            if (group != null) {
-                Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
-            }
-            return directory.resolve("socket");
-        } catch (IOException e) {
-            throw new FatalException(
-                    ExitCode.CONFIGURATION,
-                    "cannot create " + e.getMessage() + " for the socket: give --socket FILE",
-                    e);
+    private static void reportReady(Path file, PrintWriter out) {
+        out.println("gateway ready socket=" + file);
+        out.flush();
+    }
+
+    private void stop(SocketFile socket, SocketServer server, Runnable drain) {
+        socket.allowReplacement();
+        drain.run();
+        if (path == null) {
+            server.close(); // no gateway will follow at a temporary socket
+        } else {
+            server.stop();
         }
     }
 
-    /** Returns {@code TMPDIR} if a socket can be made below it, and otherwise Java's temporary directory. */
-    private Path temporaryParent() {
-        return Optional.ofNullable(System.getenv("TMPDIR"))
-                .filter(name -> group == null) // often only its owner may enter it
-                .filter(name -> name.getBytes(StandardCharsets.UTF_8).length <= MAX_PARENT_BYTES)
-                .map(File::new)
-                .filter(directory -> directory.isAbsolute() && directory.isDirectory() && directory.canWrite())
-                .map(File::toPath)
-                .orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
+    private SocketFile bindAfterHandover(Path file) throws IOException {
+        for (long left = HANDOVER_LIMIT.dividedBy(HANDOVER_CHECK); ; left--) {
+            try {
+                return SocketFile.bind(file, Optional.ofNullable(group));
+            } catch (BindException e) {
+                if (left == 0) {
+                    throw e;
+                }
+                LockSupport.parkNanos(HANDOVER_CHECK.toNanos());
+            }
+        }
     }
 
-    private SocketFile bind(Path file) {
+    private SocketFile bind(Path file, Optional<TemporaryDirectory> temporary) {
         try {
-            return SocketFile.bind(file, Optional.ofNullable(group));
+            return temporary.isPresent()
+                    ? SocketFile.bind(file, Optional.ofNullable(group), temporary.get())
+                    : bindAfterHandover(file);
         } catch (IOException e) {
             String reason = e instanceof FileSystemException
                     ? "its directory must exist, and be writable for " + HostUser.name()

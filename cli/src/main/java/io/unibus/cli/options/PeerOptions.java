@@ -93,7 +93,8 @@ public final class PeerOptions {
                             + " --identity FILE"
                             + EmptyVariable.describe(System.getenv())
                                     .map(clause -> "; " + clause)
-                                    .orElse(""));
+                                    .orElse("")
+                            + gatewayNote());
         }
         Profile loaded = profile.load();
         // Beside UNIBUS_IDENTITY, UNIBUS_STATE is the state of that identity.
@@ -104,6 +105,13 @@ public final class PeerOptions {
                 choice.addressFor(loaded, profile).forPeer(),
                 () -> state.orElseGet(loaded::stateDirectory),
                 transport::applyTo);
+    }
+
+    private static String gatewayNote() {
+        return System.getenv().getOrDefault("UNIBUS_GATEWAY", "").isEmpty()
+                ? ""
+                : "; commands do not use UNIBUS_GATEWAY, and `unibus gateway --` keeps UNIBUS_PROFILE_SECRET from its"
+                        + " command, so run this before it";
     }
 
     private static Optional<Path> nonEmpty(@Nullable Path path) {
