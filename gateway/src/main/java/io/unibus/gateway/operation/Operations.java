@@ -112,7 +112,7 @@ public final class Operations {
 
     private static Map.Entry<String, Operation> ordered(
             String name, Function<JsonMap, Set<?>> keys, BiConsumer<OpenRequest, JsonMap> code) {
-        return Map.entry(name, new Operation(Kind.SHORT, Place.WORKER, code, (request, params) -> {}, keys));
+        return Map.entry(name, new Operation(Kind.SHORT, Place.WRITER, code, (request, params) -> {}, keys));
     }
 
     /** Gives a method a thread of its own, since each handler may wait in it through a whole outage. */

@@ -5,6 +5,7 @@ import io.unibus.client.call.IncomingCall;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.gateway.service.ProgramState;
 import io.unibus.gateway.service.SharedServices;
+import io.unibus.gateway.thread.LimitedExecutor;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -15,12 +16,14 @@ import java.util.function.Supplier;
  * @param client returns the client once it is connected, or throws why it is not, or no longer
  * @param threads runs tasks that may wait for long, and makes as many threads as it needs
  * @param workers runs short tasks
+ * @param writers runs submissions and changes of values
  */
 public record GatewayContext(
         String version,
         Supplier<UnibusClient> client,
         Executor threads,
         Executor workers,
+        Executor writers,
         KeyedExecutor queues,
         GatewayLimits limits,
         ProgramState program,
@@ -33,6 +36,9 @@ public record GatewayContext(
         UnstoredJobs unstored,
         SavedPositions savedPositions,
         AtomicBoolean isClosed) {
+    /** The number of writes that can wait for the node at once, and so share a frame. */
+    private static final int WRITERS = 64;
+
     /** Creates the state of a gateway without requests. */
     public GatewayContext(String version, Supplier<UnibusClient> client, Executor threads, Executor workers) {
         this(
@@ -40,6 +46,7 @@ public record GatewayContext(
                 client,
                 threads,
                 workers,
+                new LimitedExecutor(threads, WRITERS),
                 new KeyedExecutor(threads),
                 new GatewayLimits(),
                 new ProgramState(),
@@ -61,6 +68,7 @@ public record GatewayContext(
                 client,
                 threads,
                 ownWorkers,
+                new LimitedExecutor(threads, WRITERS),
                 new KeyedExecutor(threads),
                 limits.forProgram(),
                 new ProgramState(),

@@ -133,6 +133,7 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
         Executor place = switch (operation.place()) {
             case AT_ONCE, UNCOUNTED -> Runnable::run;
             case WORKER, STAGES -> gateway.workers();
+            case WRITER -> gateway.writers();
             case OWN_THREAD, FOLLOWS -> gateway.threads();
             case IN_ORDER -> gateway.queues().forKey(new QueueKey(this, method, params.requiredText("room")));
             case CALLS -> gateway.queues().forKey(new QueueKey(this, "calls", params.requiredText("room")));

@@ -37,6 +37,8 @@ public record Operation(
         /** At once, and within no limit, since the job that it belongs to bounds it. */
         UNCOUNTED,
         WORKER,
+        /** Among the writes, which hold up no other request while they wait for the node. */
+        WRITER,
         OWN_THREAD,
         /** On its own thread, and counted apart, since it follows a job or values for as long as the program likes. */
         FOLLOWS,
