@@ -78,6 +78,23 @@ final class GatewayCommandIT {
     }
 
     @Test
+    void containerWithAnInitEndsAfterTheGateway() throws Exception {
+        String init = "printf docker-init >/proc/1/comm; \"$0\" \"$@\"; exit";
+        Process container = scene.startBy(
+                List.of("unshare", "--pid", "--kill-child", "--mount-proc", "sh", "-c", init),
+                "bob",
+                "gateway",
+                "--",
+                "sh",
+                "-c",
+                "echo $UNIBUS_GATEWAY; exit 7");
+        Path socket = Path.of(line(container));
+
+        assertThat(exitCode(container)).isEqualTo(7);
+        assertThat(socket.getParent()).doesNotExist();
+    }
+
+    @Test
     void commandHasItsVariablesAndDescriptorsToItselfAndEndsWithAKilledGateway() throws Exception {
         String caller = "name=a jar=b LC_ALL=C UNIBUS_PROFILE_SECRET=s exec \"$0\" \"$@\" 3>&1 40>&1";
         String script = "echo $$ $name $jar $LC_ALL ${UNIBUS_PROFILE_SECRET-none} >&3; echo $UNIBUS_GATEWAY >&40;"
