@@ -5,7 +5,7 @@ import io.unibus.client.job.IncomingJob;
 import io.unibus.gateway.service.ProgramState;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -13,28 +13,25 @@ import java.util.function.Predicate;
 
 /** The jobs that the programs of one gateway have ended, and whose outcomes are not stored yet. Thread-safe. */
 public final class UnstoredJobs {
-    public record Entry(String id, String service, ProgramState program) {}
+    public record Entry(String id, String service, ProgramState program, CompletableFuture<Boolean> settled) {}
 
-    private final Map<CompletableFuture<Boolean>, Entry> bySettling = new ConcurrentHashMap<>();
+    private final Set<Entry> entries = ConcurrentHashMap.newKeySet();
 
     public void add(IncomingJob job, ProgramState program) {
         if (job instanceof SettlingJob settling) {
-            CompletableFuture<Boolean> settled = settling.settled();
-            bySettling.put(settled, new Entry(job.id(), job.service(), program));
-            var unused = settled.thenRun(() -> bySettling.remove(settled));
+            Entry entry = new Entry(job.id(), job.service(), program, settling.settled());
+            entries.add(entry);
+            var unused = entry.settled().thenRun(() -> entries.remove(entry));
         }
     }
 
     /** Waits for the present jobs of some programs, and gives those that are still not stored after a time. It may complete with a lock. */
     public CompletableFuture<List<Entry>> flush(Predicate<ProgramState> programs, Duration timeout) {
-        List<Map.Entry<CompletableFuture<Boolean>, Entry>> awaited = bySettling.entrySet().stream()
-                .filter(job -> programs.test(job.getValue().program()))
-                .toList();
-        return CompletableFuture.allOf(awaited.stream().map(Map.Entry::getKey).toArray(CompletableFuture<?>[]::new))
+        List<Entry> awaited =
+                entries.stream().filter(job -> programs.test(job.program())).toList();
+        return CompletableFuture.allOf(awaited.stream().map(Entry::settled).toArray(CompletableFuture<?>[]::new))
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .handle((all, late) -> awaited.stream()
-                        .filter(job -> !job.getKey().isDone())
-                        .map(Map.Entry::getValue)
-                        .toList());
+                .handle((all, late) ->
+                        awaited.stream().filter(job -> !job.settled().isDone()).toList());
     }
 }
