@@ -74,7 +74,7 @@ export class StepFailures {
 
   /** Returns the error that ends the run. It is permanent if another attempt would repeat finished work. */
   verdictOn(error: unknown): unknown {
-    const lost = [...this.unstored.values()].at(-1);
+    const lost = [...this.unstored.values()].filter((text) => REFUSALS.includes(keptError(text).code)).at(-1);
     return this.fatal ?? (lost === undefined || error instanceof PermanentError ? error : keptError(lost));
   }
 }

@@ -61,5 +61,5 @@ class StepFailures:
         """Returns the error that ends the run. It is permanent if another attempt would repeat finished work."""
         if self.fatal:
             return self.fatal
-        texts = list(self.unstored.values())
+        texts = [text for text in self.unstored.values() if kept_error(text).code in REFUSALS]
         return kept_error(texts[-1]) if texts and not isinstance(chosen_error(error), PermanentError) else error

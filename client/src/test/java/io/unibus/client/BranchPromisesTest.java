@@ -383,4 +383,23 @@ final class BranchPromisesTest {
 
         assertThat(job.question().orElseThrow().deadline()).isPresent();
     }
+
+    @Test
+    void failureThatALoserStillStoresDoesNotMakeTheWinnersErrorPermanent() {
+        Callable<String> failing = () -> {
+            pause(Duration.ofSeconds(1));
+            throw new CallException("flaky", "only in the first attempt");
+        };
+        JobHandle job = start(run -> {
+            if (run.attempt() == 1) {
+                run.first(
+                        "race",
+                        List.of(
+                                () -> run.step("kept", StepOption.KEEP_FAILURE, failing),
+                                () -> run.step("plain", failing)));
+            }
+        });
+
+        assertThat(job.await(LONG).attempt()).isEqualTo(2);
+    }
 }

@@ -276,12 +276,12 @@ public final class RunSteps {
 
     private StepOutcome refused(StepUse use, Exception refusal) {
         StepLog.notStored(job.id(), use.stored, refusal);
-        return thrown(use, failures.add(use, refusal, innerCounts(use)));
+        return thrown(use, failures.add(use, refusal, innerCounts(use), /* isOfValue= */ true));
     }
 
     private StepOutcome keep(StepUse use, Exception thrown) {
         order.requireSound();
-        CallException kept = failures.add(use, thrown, innerCounts(use));
+        CallException kept = failures.add(use, thrown, innerCounts(use), /* isOfValue= */ false);
         int receipt = order.send();
         failures.store();
         order.stored(receipt);

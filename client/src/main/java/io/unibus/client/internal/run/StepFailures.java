@@ -27,7 +27,7 @@ final class StepFailures {
     private static final Set<String> REFUSALS = Set.of(CallException.TOO_LARGE, "too-many-steps", "queue-full");
     private static final int MAX_LENGTH = 2_000;
 
-    private record Unstored(String name, CallPart failure, String innerCounts) {}
+    private record Unstored(String name, CallPart failure, String innerCounts, boolean isOfValue) {}
 
     private final IncomingJob job;
     private final Queue<Unstored> unstored = new ConcurrentLinkedQueue<>();
@@ -84,10 +84,14 @@ final class StepFailures {
         return isWrapper ? Objects.requireNonNullElse(thrown.getCause(), thrown) : thrown;
     }
 
-    /** Notes a failure for {@link #store}, and returns the error that each run gets for it. */
-    CallException add(StepUse step, Exception thrown, String innerCounts) {
+    /**
+     * Notes a failure for {@link #store}, and returns the error that each run gets for it.
+     *
+     * @param isOfValue whether the work is finished, and only its value was refused
+     */
+    CallException add(StepUse step, Exception thrown, String innerCounts, boolean isOfValue) {
         CallPart failure = new CallPart(MessageType.TEXT, bytesOf(unwrapped(thrown)));
-        unstored.add(new Unstored(StepNames.ofFailure(step.stored), failure, innerCounts));
+        unstored.add(new Unstored(StepNames.ofFailure(step.stored), failure, innerCounts, isOfValue));
         return errorOf(failure);
     }
 
@@ -145,7 +149,8 @@ final class StepFailures {
         if (cause instanceof CallException kept && given.contains(kept)) {
             return isRefusal(kept) ? thrown : permanent(kept); // a queue knows its own refusals
         }
-        Unstored lost = unstored.peek();
+        Unstored lost =
+                unstored.stream().filter(Unstored::isOfValue).findFirst().orElse(null);
         return lost == null || cause instanceof JobFailureException ? thrown : permanent(errorOf(lost.failure()));
     }
 

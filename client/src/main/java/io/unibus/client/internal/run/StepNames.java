@@ -7,12 +7,15 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The names under which steps are stored. All languages follow the rule in {@code gateway/PROTOCOL.md}. */
 public final class StepNames {
     private static final Pattern DERIVED = Pattern.compile(" ↻[0-9]+\\z");
+    private static final Pattern FAILURE = Pattern.compile("(?s)(.*) ↻0?failed");
     private static final int MAX_LENGTH = 256;
 
     private StepNames() {}
@@ -49,7 +52,22 @@ public final class StepNames {
         return derived(stored, "0");
     }
 
-    /** Returns a line of that note. */
+    /** Returns whether a stored name is that of such a note. */
+    public static boolean isOfInnerCounts(String stored) {
+        return stored.endsWith(" ↻0") || stored.endsWith(" ↻00");
+    }
+
+    /** Returns the step whose kept failure has this name. */
+    public static Optional<String> failedStepOf(String stored) {
+        return Optional.of(FAILURE.matcher(stored)).filter(Matcher::matches).map(parts -> parts.group(1));
+    }
+
+    /** Returns a stored name without the number of its use. */
+    public static String withoutUse(String stored) {
+        return DERIVED.matcher(stored).replaceFirst("");
+    }
+
+    /** Returns a line of the note with the counts. */
     static String formatCount(String name, int count) {
         return HexFormat.of().formatHex(name.getBytes(StandardCharsets.UTF_8)) + " " + count;
     }
