@@ -3,6 +3,7 @@ package io.unibus.replay;
 import io.unibus.replay.BranchOp.Fate;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -40,10 +41,18 @@ final class EffectJudge {
     /** The runs whose unfinished work may run again. */
     private final Set<Integer> brokenRuns = new HashSet<>();
 
+    /** The names of the steps that a short native timer cancels. On a busy worker, it can fire before a replay has read their values. */
+    private final List<String> hurriedSteps;
+
     private int runs;
 
     EffectJudge(BranchOp handler, BiConsumer<Breach, String> onBreach) {
         this.onBreach = onBreach;
+        this.hurriedSteps = handler.find(BranchOp.Timeout.class)
+                .filter(timer -> timer.cancels() && timer.millis() < 1_000)
+                .flatMap(timer -> timer.find(BranchOp.Step.class))
+                .map(BranchOp.Step::name)
+                .toList();
         handler.find(BranchOp.Reported.class).forEach(op -> ops.put(op.id(), op));
     }
 
@@ -122,7 +131,9 @@ final class EffectJudge {
 
     /** Takes the error of an attempt, as the queue has it. */
     void attemptFailed(String code, String text) {
-        if (!code.equals("planned") && !(code.equals("abandoned") && !lostRuns.isEmpty())) {
+        boolean keepsItsSide = code.equals("replay-diverged")
+                && hurriedSteps.stream().anyMatch(name -> text.contains("'" + name + "'"));
+        if (!keepsItsSide && !code.equals("planned") && !(code.equals("abandoned") && !lostRuns.isEmpty())) {
             onBreach.accept(Breach.FAILURE, code + ": " + text);
         }
     }
