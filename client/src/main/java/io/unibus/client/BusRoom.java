@@ -230,13 +230,13 @@ public final class BusRoom {
         return operations.jobs(room);
     }
 
-    /** Returns whether this is an upgraded queue, as far as this client knows. It makes no request. */
+    /** Returns whether this is a queue with flows, as far as this client knows. It makes no request. */
     public boolean hasFlows() {
         return info().policy().isQueue() && room.rights().isPresent();
     }
 
     /**
-     * Returns the named values that the members of an upgraded queue share.
+     * Returns the named values that the members of a queue with flows share.
      *
      * @throws ProblemException {@code room-not-a-queue}
      */

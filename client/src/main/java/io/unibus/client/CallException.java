@@ -58,6 +58,11 @@ public final class CallException extends ClientException {
         this.code = MessageLimits.requireCode(code);
     }
 
+    /** Creates an error with the code {@link #FAILED}. */
+    public CallException(String detail) {
+        this(FAILED, detail);
+    }
+
     /** Returns one of the constants of this class, or a handler's own code. */
     public String code() {
         return code;

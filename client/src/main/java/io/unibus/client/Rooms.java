@@ -11,6 +11,7 @@ import io.unibus.client.internal.invitation.RoomEntrance;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.state.ChainPins;
 import io.unibus.client.internal.state.ClientState;
+import io.unibus.client.internal.state.JoinedNames;
 import io.unibus.client.internal.state.MemoryPins;
 import io.unibus.client.internal.state.PinnedChain;
 import io.unibus.client.internal.state.RoomMemory;
@@ -68,6 +69,7 @@ public final class Rooms {
     private final SignedChanges changes;
     private final InvitationDesk strings;
     private final RoomMemory memory;
+    private final JoinedNames names;
 
     /**
      * Creates an instance that remembers chains in memory only, so that each room is trusted on first use.
@@ -101,6 +103,7 @@ public final class Rooms {
         this.client = client;
         this.identity = identity;
         this.memory = state.memory();
+        this.names = state.names();
         this.random = new SecureRandom();
         this.chains = new RoomChains(client.routes(), state);
         this.changes = new SignedChanges(client, identity, random, chains);
@@ -179,7 +182,8 @@ public final class Rooms {
      * Creates a room with this identity as its owner.
      *
      * @param subject unique; derived from the room's id when empty
-     * @param ownName the own name that other members see; signed in an encrypted room, not stored in another
+     * @param ownName the own name that other members see; signed in an encrypted room, not stored in another. When empty, it
+     *     is the name with which this identity joined the bus, which its state directory keeps.
      */
     public Room create(Optional<Subject> subject, RoomPolicy policy, Optional<MemberName> ownName) {
         return create(subject, policy, ownName, MemberRights.ALL);
@@ -189,7 +193,7 @@ public final class Rooms {
     public Room create(
             Optional<Subject> subject, RoomPolicy policy, Optional<MemberName> ownName, MemberRights membersMay) {
         if (policy.encrypted()) {
-            return changes.create(subject, policy, ownName, membersMay);
+            return changes.create(subject, policy, orJoinedName(ownName), membersMay);
         }
         if (!membersMay.equals(MemberRights.ALL)) {
             throw RoomChains.withoutRights();
@@ -201,10 +205,14 @@ public final class Rooms {
                 .run();
     }
 
-    /** Creates a queue that is {@linkplain #upgrade upgraded} from its beginning. */
+    /** Creates a queue that has {@linkplain #upgrade flows} from its beginning. */
     public Room createUpgradedQueue(
             Optional<Subject> subject, HistoryPolicy limits, Optional<MemberName> ownName, MemberRights membersMay) {
-        return changes.createUpgraded(subject, RoomPolicy.DEFAULT.withQueue(limits), ownName, membersMay);
+        return changes.createUpgraded(subject, RoomPolicy.DEFAULT.withQueue(limits), orJoinedName(ownName), membersMay);
+    }
+
+    private Optional<MemberName> orJoinedName(Optional<MemberName> ownName) {
+        return ownName.or(() -> names.find(identity.endpoint()));
     }
 
     /** Adds a member, in an encrypted room together with its current key. For owners. */

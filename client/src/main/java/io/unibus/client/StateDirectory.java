@@ -7,6 +7,7 @@ import io.unibus.client.internal.state.DurableFiles;
 import io.unibus.client.internal.state.FileFolder;
 import io.unibus.client.internal.state.FilePins;
 import io.unibus.client.internal.state.FileRoomMemory;
+import io.unibus.client.internal.state.JoinedNames;
 import io.unibus.client.internal.state.RoomMemory;
 import io.unibus.client.internal.state.StateFormat;
 import io.unibus.client.internal.state.StateLocks;
@@ -74,6 +75,7 @@ public final class StateDirectory implements AutoCloseable {
                     new FileFolder(path.resolve(FileFolder.AWAITED), locks),
                     new FileFolder(path.resolve("deleted"), ".txt", locks),
                     new FileFolder(path.resolve("replaced"), ".txt", locks),
+                    JoinedNames.in(path, locks),
                     locks::close));
         } catch (IOException e) {
             throw new StateDirectoryException("cannot use the state directory " + directory + ": " + e, e);

@@ -28,10 +28,12 @@ final class JobExpiryTest {
             world.addRoom(RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofMinutes(10), 1 << 20)));
     private final Logger log = Logger.getLogger(UnibusClient.class.getName());
     private final List<String> warnings = new ArrayList<>();
+    private final List<String> advice = new ArrayList<>();
     private final Handler recorder = new Handler() {
         @Override
         public void publish(LogRecord record) {
-            warnings.add(new SimpleFormatter().formatMessage(record));
+            String message = new SimpleFormatter().formatMessage(record);
+            (message.contains("is not a queue") ? advice : warnings).add(message);
         }
 
         @Override
@@ -66,6 +68,17 @@ final class JobExpiryTest {
         world.alice.stop();
         world.start(List.of(world.alice));
         assertThat(jobs().list()).isNotEmpty();
+    }
+
+    @Test
+    void advisesAQueueOnceWhenJobsAreUsed() {
+        assertThat(jobs().list()).isEmpty();
+        assertThat(advice).isEmpty();
+
+        jobs().submit("work", "");
+        jobs().work("work", job -> {});
+
+        assertThat(advice).singleElement().asString().contains("--queue --flows");
     }
 
     @Test

@@ -16,10 +16,12 @@ import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQuestion;
+import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.OpenQuestion;
 import io.unibus.client.job.SignalWait;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -29,6 +31,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the questions of jobs in simulated time. Alice owns the queue, Bob works, and Carol submits. */
@@ -142,6 +145,149 @@ final class QuestionPromisesTest {
 
         answer(job, "refund");
         assertFails("question-changed", job);
+    }
+
+    @Test
+    void choiceCountsAsACommandShowsIt() {
+        JobHandle job = startAsking(() -> refund().choices(List.of("3\u00a0PM", "3\u202fPM")));
+
+        answer(job, "3[U+202F]PM");
+
+        assertThat(job.await(MOMENT).text()).isEqualTo("3\u202fPM");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+    void answerThatWasActedOnIsNeverContradicted(boolean hasChoices, boolean paysInChild) {
+        scene.jobs(world.bob).work("pay", child -> {});
+        JobHandle job = start(run -> {
+            JobQuestion question = refund().choices(hasChoices ? List.of("Pay " + amount, "Decline") : List.of());
+            String answer = run.ask(question).orElseThrow().text();
+            if (paysInChild) {
+                run.spawn("pay", JobRequest.to("pay"));
+            } else {
+                run.step("pay", () -> answer);
+            }
+            run.waitForSignal("parcel");
+            run.reply(answer);
+        });
+        answer(job, "Pay 48");
+        amount = 480;
+        signal(world.alice, job, "arrived");
+
+        if (!hasChoices) { // otherwise no choice could pass, so nobody is asked
+            answer(job, "Decline");
+        }
+        assertFails("question-changed", job);
+
+        amount = 48; // as the error advises
+        job.retry();
+        world.time.pass(PARKED);
+        if (!hasChoices) {
+            answer(job, "Pay 48");
+        }
+        assertThat(job.await(MOMENT).text()).isEqualTo("Pay 48");
+    }
+
+    @Test
+    void answerMayChangeWhileNothingRestsOnIt() {
+        JobHandle job = start(run -> {
+            run.spawn("before", JobRequest.to("other"));
+            String answer = run.ask(refund()).orElseThrow().text();
+            run.ask(JobQuestion.of("reason", "Why?"));
+            run.waitForSignal("go");
+            run.spawn("after", JobRequest.to("other"));
+            run.sleep("nap", MINUTE);
+            run.reply(answer);
+        });
+        answer(job, "Refund");
+        answer(job, "because");
+        amount = 480;
+        signal(world.alice, job, "");
+
+        answer(job, "Decline");
+
+        assertThat(job.await(QueueScene.LONG).text()).isEqualTo("Decline");
+    }
+
+    @Test
+    void ownerHasAQuestionAskedAgainForANewKey() {
+        SimulatedPeer old = world.invite(scene.room, "dave");
+        SimulatedPeer gone = world.invite(scene.room, "erin");
+        rename(old, "boss");
+        rename(gone, "deputy");
+        JobHandle job = startAsking(() -> refund().allow(List.of("deputy", "boss")));
+        Optional<String> first = job.question().map(OpenQuestion::id);
+        world.alice.in(scene.room).remove(gone.endpoint());
+        SimulatedPeer boss = world.invite(scene.room, "frank");
+        rename(boss, "boss");
+        assertRefused("invalid-question", () -> job.askAgain(first));
+        world.alice.in(scene.room).remove(old.endpoint());
+        JobHandle bosses = seenBy(scene.started(boss), job);
+        assertThat(assertThrows(ProblemException.class, () -> bosses.answer("refund")))
+                .hasMessageContaining("unibus job ask-again");
+
+        assertRefused("question-not-yours", () -> bosses.askAgain(first));
+        bosses.signal("ask again " + first.orElseThrow(), "");
+        world.time.pass(PARKED);
+        assertThat(job.question().map(OpenQuestion::id)).isEqualTo(first);
+
+        job.askAgain(first);
+        world.time.pass(PARKED);
+        assertRefused("question-closed", () -> job.askAgain(first));
+        answer(bosses, "refund");
+        assertThat(job.await(MOMENT).text()).isEqualTo("Refund");
+    }
+
+    @Test
+    void askingAgainWakesAnIdleRunRestartsTheTimeOutAndIsNoChange() {
+        JobHandle job = startAsking(() -> refund().timeout(MINUTE));
+        for (int round = 0; round < 4; round++) {
+            Instant before = job.question().flatMap(OpenQuestion::deadline).orElseThrow();
+            job.askAgain(Optional.empty());
+            world.time.pass(Duration.ofSeconds(1));
+            assertThat(job.question().flatMap(OpenQuestion::deadline).orElseThrow())
+                    .isAfter(before);
+        }
+
+        assertThat(job.await(QueueScene.LONG).text()).isEqualTo("none");
+    }
+
+    @Test
+    void answerCountsUntilAWorkerHasAskedAgain() {
+        JobHandle job = startAsking(this::refund);
+        world.bob.stop();
+
+        job.askAgain(Optional.empty());
+        answer(job, "refund");
+
+        scene.work(world.carol, run -> run.reply(run.ask(refund()).orElseThrow().text()));
+        assertThat(job.await(MOMENT).text()).isEqualTo("Refund");
+    }
+
+    @Test
+    void answerThatRacesWithAskingAgainSucceedsExactlyIfItCounts() {
+        var unused = startAsking(this::refund);
+        int storedInVain = 0;
+        for (int round = 0; round < 60; round++) {
+            JobHandle job = scene.submit(JOB);
+            world.time.pass(round % 2 == 0 ? PARKED : MOMENT);
+            Optional<String> first = job.question().map(OpenQuestion::id);
+            job.askAgain(first);
+            world.time.pass(Duration.ofMillis(round / 4));
+            boolean counts = false;
+            try {
+                counts = job.answer("refund", Optional.empty(), first);
+            } catch (ProblemException e) {
+                assertThat(e.code()).isEqualTo("question-closed");
+                assertRefused("question-closed", () -> job.answer("refund", Optional.empty(), first));
+                storedInVain += job.details().signals().size() - 1;
+            }
+            world.time.pass(PARKED);
+
+            assertThat(job.details().phase()).isEqualTo(counts ? JobPhase.DONE : JobPhase.DELAYED);
+        }
+        assertThat(storedInVain).isPositive();
     }
 
     @Test

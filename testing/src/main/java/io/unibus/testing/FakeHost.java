@@ -66,7 +66,7 @@ final class FakeHost implements RunHost {
     private final FakeSignals signals = new FakeSignals();
 
     @GuardedBy("this")
-    private final FakeQuestions questions = new FakeQuestions();
+    private final FakeQuestions questions = new FakeQuestions(this::actionCount);
 
     @GuardedBy("this")
     private CompletableFuture<Boolean> alarm = new CompletableFuture<>();
@@ -84,6 +84,10 @@ final class FakeHost implements RunHost {
 
     synchronized void prepareAnswer(String name, String text, String comment) {
         questions.prepare(name, text, comment);
+    }
+
+    private synchronized int actionCount() {
+        return steps.size() + children.requests().size();
     }
 
     synchronized List<JobQuestion> asked() {

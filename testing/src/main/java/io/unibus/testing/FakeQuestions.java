@@ -13,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 
 /** The questions of a fake job, and the answers that its test has prepared. Not thread-safe. */
 final class FakeQuestions {
@@ -23,10 +25,19 @@ final class FakeQuestions {
     private final List<JobQuestion> asked = new ArrayList<>();
     private final Map<String, Deque<Prepared>> prepared = new HashMap<>();
 
-    // These three are by the stored name of a use.
+    // These are by the stored name of a use.
     private final Map<String, JobQuestion> current = new HashMap<>();
     private final Map<String, Integer> changes = new HashMap<>();
     private final Map<String, Optional<JobAnswer>> outcomes = new HashMap<>();
+    private final Map<String, Integer> actionsAtOutcome = new HashMap<>();
+    private final Map<String, String> actedOn = new HashMap<>();
+
+    private final IntSupplier actions;
+
+    /** @param actions counts the steps and the children of the job */
+    FakeQuestions(IntSupplier actions) {
+        this.actions = actions;
+    }
 
     void prepare(String name, String text, String comment) {
         preparedFor(name).add(new Prepared(text, Optional.of(comment.strip()).filter(words -> !words.isEmpty())));
@@ -59,6 +70,10 @@ final class FakeQuestions {
                                 + "' has changed three times in a row: make its text in a step");
             }
         }
+        outcomes.getOrDefault(use, Optional.empty())
+                .filter(answer -> actions.getAsInt() > actionsAtOutcome.getOrDefault(use, 0))
+                .ifPresent(answer -> actedOn.putIfAbsent(use, answer.text()));
+        requireNoReversal(use, question, earlier -> question.match(earlier).isPresent());
         outcomes.remove(use);
         current.put(use, question);
         asked.add(question);
@@ -73,10 +88,23 @@ final class FakeQuestions {
                     .map(given -> signed(given, question, owner, ownerName));
             if (answer.isPresent() || question.timeout().isPresent()) {
                 outcomes.put(use, answer);
+                actionsAtOutcome.put(use, actions.getAsInt());
                 changes.remove(use);
             }
         }
-        return outcomes.getOrDefault(use, Optional.empty());
+        Optional<JobAnswer> outcome = outcomes.getOrDefault(use, Optional.empty());
+        requireNoReversal(use, question, earlier -> question.match(earlier).equals(outcome.map(JobAnswer::text)));
+        return outcome;
+    }
+
+    private void requireNoReversal(String use, JobQuestion question, Predicate<String> isConfirmed) {
+        String earlier = actedOn.get(use);
+        if (earlier != null && !isConfirmed.test(earlier)) {
+            throw JobFailureException.permanent(
+                    "question-changed",
+                    "the question '" + question.name() + "' has changed, and the job has already acted on the answer '"
+                            + earlier + "': make its text in a step");
+        }
     }
 
     boolean hasAnswer(String use, JobQuestion question) {

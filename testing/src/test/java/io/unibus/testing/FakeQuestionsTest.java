@@ -53,6 +53,19 @@ final class FakeQuestionsTest {
     }
 
     @Test
+    void answerThatWasActedOnIsNeverContradicted() {
+        job.answer("refund", "yes").answer("refund", "no");
+        List<String> paid = new CopyOnWriteArrayList<>();
+
+        assertThatThrownBy(() -> job.run(run -> {
+                    run.ask(JobQuestion.of("refund", "Refund after " + paid + "?"));
+                    run.step("pay", () -> String.valueOf(paid.add("48")));
+                    run.sleep("parcel", Duration.ofDays(1));
+                }))
+                .hasMessageContaining("already acted on the answer 'yes'");
+    }
+
+    @Test
     void unansweredQuestionTimesOutAtOnce() throws Exception {
         job.run(run -> assertThat(run.ask(JobQuestion.of("a", "Why?").timeout(Duration.ofDays(1))))
                 .isEmpty());

@@ -217,7 +217,7 @@ public interface IncomingJob {
 
     /**
      * Starts a child job once, however often the handler runs. It is named like a step, and its request has no key. The child is
-     * cancelled when this job ends, so {@link #join} it. Children and signals need an upgraded queue.
+     * cancelled when this job ends, so {@link #join} it. Children and signals need a queue with flows.
      *
      * @throws JobSleepException to end the handler until the queue has space
      * @throws JobFailureException a permanent one: {@code queue-not-upgraded}, {@code not-allowed}, {@code too-many-children} or

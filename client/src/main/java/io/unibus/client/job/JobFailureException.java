@@ -1,5 +1,6 @@
 package io.unibus.client.job;
 
+import io.unibus.client.CallException;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.protocol.message.MessageLimits;
 import java.time.Duration;
@@ -27,9 +28,19 @@ public final class JobFailureException extends RuntimeException {
         return new JobFailureException(code, text, null);
     }
 
+    /** Returns such an error with the code {@code failed}. */
+    public static JobFailureException permanent(String text) {
+        return permanent(CallException.FAILED, text);
+    }
+
     /** Returns an error that ends this attempt. If the job has another, that begins after the delay instead of the backoff. */
     public static JobFailureException retryAfter(Duration delay, String code, String text) {
         return new JobFailureException(code, text, QueueLimits.requireDelay(delay));
+    }
+
+    /** Returns such an error with the code {@code failed}. */
+    public static JobFailureException retryAfter(Duration delay, String text) {
+        return retryAfter(delay, CallException.FAILED, text);
     }
 
     public String code() {

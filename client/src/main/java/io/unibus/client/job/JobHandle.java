@@ -122,7 +122,19 @@ public interface JobHandle {
     }
 
     /**
-     * Fetches the value of one of {@link JobDetails#steps}; empty without that step, or if the job is done or cancelled. The steps of a
+     * Has a worker ask an open question anew, with a new id and a new time-out. The worker looks the allowed names up again, so a member
+     * with a new key can answer. An answer that comes before that still counts. Workers of 0.5.0 ignore the request.
+     *
+     * @param question the id of the question; by default, the oldest one
+     * @throws ProblemException {@code question-closed}; {@code question-not-yours} unless this member is an owner; {@code
+     *     invalid-question} if several members have an allowed name, or none could answer; or as {@link #signal}
+     */
+    default void askAgain(Optional<String> question) {
+        throw QueueLimits.needsQueue("questions");
+    }
+
+    /**
+     * Fetches the value of one of {@link JobDetails#steps}; empty without that step, or once the log has dropped it. The steps of a
      * question give its text and its answer. A type that begins with {@code unibus/} marks a worker's own bookkeeping.
      *
      * @throws CallException {@code content-missing} if the node does not show the signed step

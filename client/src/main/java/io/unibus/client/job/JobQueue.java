@@ -132,7 +132,7 @@ public interface JobQueue {
         throw QueueLimits.needsQueue("schedules");
     }
 
-    /** Returns whether the room is an upgraded queue, which has children, signals and values. */
+    /** Returns whether the room is a queue with flows, which has children, signals and values. */
     default boolean hasFlows() {
         return false;
     }

@@ -35,6 +35,7 @@ public final class JobRequest {
     private static final class Options {
         JobContent body = JobContent.of(MessageType.TEXT, new byte[0]);
         Optional<String> key = Optional.empty();
+        boolean rerunsExpired;
         Duration lease = DEFAULT_LEASE;
         int attempts = DEFAULT_ATTEMPTS;
         Optional<Duration> delay = Optional.empty();
@@ -59,6 +60,7 @@ public final class JobRequest {
         Options next = new Options();
         next.body = options.body;
         next.key = options.key;
+        next.rerunsExpired = options.rerunsExpired;
         next.lease = options.lease;
         next.attempts = options.attempts;
         next.delay = options.delay;
@@ -110,6 +112,18 @@ public final class JobRequest {
      */
     public JobRequest key(String name) {
         return with(next -> next.key = Optional.of(JobRecord.requireKey(name)));
+    }
+
+    /**
+     * Makes a new job if the job of this {@linkplain #key(String) key} is done, and the queue no longer has its result. Submissions with
+     * this option then share that new job, even at the same moment. Use it only for work that may be repeated.
+     */
+    public JobRequest rerunExpired(boolean reruns) {
+        return with(next -> next.rerunsExpired = reruns);
+    }
+
+    public boolean rerunsExpired() {
+        return options.rerunsExpired;
     }
 
     /**

@@ -25,7 +25,7 @@ public interface QueueStats {
 
         long cancelledTotal();
 
-        /** Returns the time since which the oldest waiting job is due. */
+        /** Returns the time since which the oldest waiting job is due. Jobs behind another one of their group do not count. */
         Optional<Instant> oldestWaiting();
     }
 

@@ -368,20 +368,36 @@ public final class RoomCalls {
 
     /** Becomes present, and returns who is. The first time, waits until the others have had a second to answer. */
     public List<InstanceInfo> present() {
+        if (!awaitRollCall(announcer::appear)) {
+            throw new UnreachableException(
+                    "cannot ask who is in room " + parts.epochs().room() + ": " + whyNotPermitted());
+        }
+        return known();
+    }
+
+    /** Returns who is {@link #present}, without appearing. It is empty during and just after an outage, when some may be missing. */
+    public Optional<List<InstanceInfo>> survey() {
+        boolean hasHeardAll = awaitRollCall(announcer::callRoll)
+                && parts.session().link().isPresent()
+                && !parts.session().hasJustReconnected();
+        return hasHeardAll ? Optional.of(known()) : Optional.empty();
+    }
+
+    /** Waits until the others have had time to answer the first question. Returns false if that cannot be sent. */
+    private boolean awaitRollCall(Runnable ask) {
         var unused = whileOpen(() -> {
-            announcer.appear();
+            ask.run();
             return true;
         });
         if (!parts.runtime().await(() -> rollCalledAt() != PresenceClock.NEVER, LINK_LIMIT)) {
-            throw new UnreachableException(
-                    "cannot ask who is in room " + parts.epochs().room() + ": " + whyNotPermitted());
+            return false;
         }
         Duration left = WorkerChooser.ANSWER_TIME.minusNanos(clock.now() - rollCalledAt());
         if (!left.isNegative()) {
             unused =
                     parts.runtime().await(() -> false, left) || parts.runtime().await(() -> !isVerifying(), LINK_LIMIT);
         }
-        return known();
+        return true;
     }
 
     private long rollCalledAt() {

@@ -232,7 +232,9 @@ public final class InvitationDesk implements InvitationStrings {
                     "This identity made the invitation, which stays unused. On the inviter's machine, join with"
                             + " another profile, as with --profile NAME.");
         }
-        return joiner.redeem(InvitationToken.parse(string.reveal()));
+        Optional<Handle> handle = joiner.redeem(InvitationToken.parse(string.reveal()));
+        handle.ifPresent(name -> parts.state().names().save(parts.self(), name));
+        return handle;
     }
 
     @Override

@@ -67,6 +67,13 @@ public final class PresenceAnnouncer {
         }
     }
 
+    /** Asks who is present without appearing, unless it has asked before. */
+    public void callRoll() {
+        if (rollCalledAt == PresenceClock.NEVER) {
+            ask(Optional.empty(), Optional.empty());
+        }
+    }
+
     /**
      * Adds a service.
      *
@@ -121,7 +128,7 @@ public final class PresenceAnnouncer {
     /** Repeats what others may have missed while there was no link, and asks for what this client may have. */
     public void reconnected() {
         announce();
-        if (isPresent) {
+        if (isPresent || rollCalledAt != PresenceClock.NEVER) {
             ask(Optional.empty(), Optional.empty());
         }
     }

@@ -220,6 +220,12 @@ final class QueueHandle implements JobHandle {
     }
 
     @Override
+    public void askAgain(Optional<String> question) {
+        idling.noteUse();
+        new OpenQuestions(log).askAgain(this, question);
+    }
+
+    @Override
     public Optional<JobContent> stepValue(String name) {
         idling.noteUse();
         return StepValues.fetch(log, id, name);

@@ -33,7 +33,7 @@ final class QueueRefusals {
                 409,
                 "queue-full",
                 "Queue " + log.host().epochs().sealingState().subject() + " has no space for " + what
-                        + ". Delete values, drop failed jobs with `unibus job forget`, or move to a larger queue with `unibus job move`."
+                        + ". Delete values, drop failed jobs with `unibus job forget ROOM --state failed`, or move to a larger queue with `unibus job move`."
                         + otherUses(log));
     }
 
@@ -90,7 +90,7 @@ final class QueueRefusals {
                         "Queue " + log.host().epochs().sealingState().subject()
                                 + " has no space for the job: open and failed jobs may fill three quarters of its "
                                 + log.host().policy().maxBytes()
-                                + " bytes, and number about 2,000 for each MiB. Wait for the workers, drop failed jobs with `unibus job forget`, or use a larger queue."
+                                + " bytes, and number about 2,000 for each MiB. Wait for the workers, drop failed jobs with `unibus job forget ROOM --state failed`, or move to a larger queue with `unibus job move`."
                                 + otherUses(log));
         };
     }

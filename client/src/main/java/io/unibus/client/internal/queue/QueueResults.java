@@ -169,7 +169,10 @@ final class QueueResults implements LedgerObserver {
         return new CallException(
                 CallException.EXPIRED,
                 "job " + job.id()
-                        + " is done, but the queue no longer has its result: read results sooner, or use a larger queue");
+                        + " is done, but the queue no longer has its result: read results sooner, or use a larger queue."
+                        + (job.terms().key().isEmpty()
+                                ? ""
+                                : " To run it again, submit its key with --rerun-expired, rerun_expired or rerunExpired."));
     }
 
     private static CallException expired(BinaryId job) {

@@ -10,10 +10,14 @@ import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobPhase;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -23,6 +27,9 @@ import java.util.stream.Collectors;
 /** Finds and lists the jobs of a queue, also those that have left its ledger. Thread-safe. */
 final class QueueSearch {
     private static final Pattern ID_FORM = Pattern.compile("[0-9a-f]{6,32}");
+    private static final int MAX_WITH_KEY = 1_000;
+
+    private record KeyScope(Endpoint submitter, String service) {}
 
     private final QueueLog log;
     private final LiveLedger live;
@@ -52,10 +59,12 @@ final class QueueSearch {
     }
 
     private Optional<LedgerJob> find(BinaryId id) {
-        return log.ended()
-                .known(id)
-                .or(() -> idling.atEnd(state -> state.job(id)))
-                .or(() -> log.ended().find(id));
+        return log.ended().known(id).or(() -> findCurrent(id));
+    }
+
+    /** Finds a job once the ledger has all that the log has now. */
+    Optional<LedgerJob> findCurrent(BinaryId id) {
+        return idling.atEnd(state -> state.job(id)).or(() -> log.ended().find(id));
     }
 
     private Optional<LedgerJob> findByPrefix(String digits) {
@@ -89,11 +98,31 @@ final class QueueSearch {
                 state.jobs().stream().filter(views::isKept).map(views::infoOf).toList());
     }
 
-    List<JobDetails> list(Set<JobPhase> phases, int limit) {
+    /** Returns the latest job with a key of each submitter and service. */
+    List<JobInfo> withKey(String key) {
+        Pattern anyRun = Pattern.compile(Pattern.quote(key) + "( ↻[0-9a-f]{32})?"); // see RerunKeys
+        Predicate<LedgerJob> matches = job -> views.isKept(job)
+                && !key.isEmpty()
+                && anyRun.matcher(job.terms().key()).matches();
+        List<JobInfo> found = new ArrayList<>(idling.atEnd(state ->
+                state.jobs().stream().filter(matches).map(views::infoOf).toList()));
+        Collections.reverse(found);
+        log.ended().latest(matches, MAX_WITH_KEY, MAX_WITH_KEY).forEach(job -> found.add(views.infoOf(job)));
+        Map<KeyScope, JobInfo> latest = new LinkedHashMap<>();
+        found.forEach(job -> latest.putIfAbsent(new KeyScope(job.submitter(), job.service()), job));
+        return List.copyOf(latest.values());
+    }
+
+    Predicate<LedgerJob> matching(Set<JobPhase> phases, Optional<String> service) {
+        return job -> phases.contains(views.phaseOf(job))
+                && service.map(job.terms().service()::equals).orElse(true);
+    }
+
+    List<JobDetails> list(Set<JobPhase> phases, Optional<String> service, int limit) {
         if (limit < 0) {
             throw new MalformedException("limit", "the limit of a list cannot be negative");
         }
-        Predicate<LedgerJob> matches = job -> views.isKept(job) && phases.contains(views.phaseOf(job));
+        Predicate<LedgerJob> matches = matching(phases, service).and(views::isKept);
         List<JobDetails> found = new ArrayList<>(idling.atEnd(state -> state.jobs().stream()
                 .filter(matches)
                 .limit(limit)

@@ -27,15 +27,21 @@ final class QueueSubmitter {
     private final LiveLedger live;
     private final QueueIdling idling;
     private final QueueHandle.Factory handles;
+    private final RerunKeys reruns;
 
     QueueSubmitter(QueueLog log, QueueIdling idling, QueueHandle.Factory handles) {
         this.log = log;
         this.live = log.live();
         this.idling = idling;
         this.handles = handles;
+        this.reruns = new RerunKeys(log, idling);
     }
 
     JobHandle submit(JobRequest request) {
+        return store(reruns.resolve(List.of(request)).get(0));
+    }
+
+    private JobHandle store(JobRequest request) {
         QueueRecord.Submit record = recordOf(request);
         return handleOf(request, write(PendingWrite.of(record), record.content()));
     }
@@ -76,18 +82,19 @@ final class QueueSubmitter {
     }
 
     List<JobHandle> submitAll(List<JobRequest> requests) {
-        List<JobRequest> all = List.copyOf(requests);
+        List<JobRequest> given = List.copyOf(requests);
         // Only its headers can make a job too large, which must show before the first is stored.
-        all.stream()
+        given.stream()
                 .filter(request -> isSmall(request) && !request.headers().isEmpty())
                 .map(this::recordOf)
                 .forEach(PendingWrite::of);
         List<JobHandle> accepted = new ArrayList<>();
         try {
             idling.awaitStart();
+            List<JobRequest> all = reruns.resolve(given);
             while (accepted.size() < all.size()) {
                 if (!isSmall(all.get(accepted.size()))) {
-                    accepted.add(submit(all.get(accepted.size())));
+                    accepted.add(store(all.get(accepted.size())));
                     continue;
                 }
                 PendingWrite write = new PendingWrite();

@@ -5,6 +5,7 @@ import io.unibus.client.internal.queue.ledger.JobSource;
 import io.unibus.client.internal.queue.ledger.LedgerChild;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSchedule;
+import io.unibus.client.internal.queue.ledger.LedgerService;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
@@ -23,6 +24,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -220,6 +222,7 @@ final class QueueViews {
         Map<String, Map<JobPhase, List<LedgerJob>>> jobs = state.jobs().stream()
                 .filter(this::isKept)
                 .collect(Collectors.groupingBy(job -> job.terms().service(), Collectors.groupingBy(this::phaseOf)));
+        Map<String, LedgerJob> oldest = oldestWaitingOf(state);
         List<QueueStats.ServiceStats> services = new ArrayList<>();
         state.services().forEach((name, service) -> {
             Function<JobPhase, List<LedgerJob>> in =
@@ -233,12 +236,27 @@ final class QueueViews {
                     service.doneTotal(),
                     service.failedTotal(),
                     service.cancelledTotal(),
-                    in.apply(JobPhase.WAITING).stream()
-                            .map(job -> Math.max(job.submitted(), job.due()))
-                            .min(Long::compare)
-                            .map(Instant::ofEpochMilli)));
+                    Optional.ofNullable(oldest.get(name)).map(job -> Instant.ofEpochMilli(dueSince(job)))));
         });
         return new Stats(List.copyOf(services), state.space().fullness());
+    }
+
+    /** Returns for each service the job that has been due for longest, among those that only lack a worker. */
+    Map<String, LedgerJob> oldestWaitingOf(LedgerState state) {
+        Map<String, LedgerService> services = state.services();
+        return state.jobs().stream()
+                .filter(job -> phaseOf(job) == JobPhase.WAITING
+                        && Objects.requireNonNull(services.get(job.terms().service()))
+                                .aheadOf(job)
+                                .isEmpty())
+                .collect(Collectors.toMap(
+                        job -> job.terms().service(),
+                        job -> job,
+                        (one, other) -> dueSince(one) <= dueSince(other) ? one : other));
+    }
+
+    static long dueSince(LedgerJob job) {
+        return Math.max(job.submitted(), job.due());
     }
 
     private static Optional<String> ifAny(String text) {

@@ -4,6 +4,7 @@ import io.unibus.client.ClientException;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.chain.OwnRights;
+import io.unibus.client.internal.inspect.QueueAdmin;
 import io.unibus.client.internal.job.JobEngine;
 import io.unibus.client.internal.job.SlotWatch;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
@@ -21,6 +22,7 @@ import io.unibus.client.internal.queue.log.QueueReader;
 import io.unibus.client.internal.queue.log.QueueWriter;
 import io.unibus.client.internal.queue.output.QueueOutput;
 import io.unibus.client.internal.queue.question.OpenQuestions;
+import io.unibus.client.internal.queue.story.StoryReader;
 import io.unibus.client.internal.queue.worker.LeaseWatch;
 import io.unibus.client.internal.queue.worker.QueueWorkers;
 import io.unibus.client.internal.queue.worker.ScheduleTicker;
@@ -41,7 +43,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Connects the parts of a queue, and passes each operation to one of them. It begins with the first use of jobs. Thread-safe; closed by its room. */
-public final class RoomQueue implements JobEngine {
+public final class RoomQueue implements JobEngine, QueueAdmin.Provider {
     private final QueueLog log;
     private final LiveLedger live;
     private final QueueFrameOpener frames;
@@ -56,7 +58,9 @@ public final class RoomQueue implements JobEngine {
     private final OpenQuestions questions;
     private final QueueSubmitter submitter;
     private final QueueSearch search;
+    private final StoryReader past;
     private final QueueSchedules schedules;
+    private final RecentTakes takes = new RecentTakes();
 
     public RoomQueue(QueueHost host) {
         this.frames = new QueueFrameOpener(host.epochs());
@@ -86,6 +90,7 @@ public final class RoomQueue implements JobEngine {
                 (job, isDuplicate) -> new QueueHandle(log, results, views, idling, output, reserve, job, isDuplicate);
         this.submitter = new QueueSubmitter(log, idling, handles);
         this.search = new QueueSearch(log, idling, views, handles);
+        this.past = new StoryReader(log, frames, checkpoints);
         this.schedules = new QueueSchedules(log, idling, views, results, submitter);
         writer.takeFrom(workers);
         // The caches come first, since the others read them. The writer comes last, and so sends what the others have
@@ -96,6 +101,7 @@ public final class RoomQueue implements JobEngine {
                 log.files(),
                 results,
                 watches,
+                takes,
                 workers,
                 output,
                 new LeaseWatch(log, job -> workers.worksOn(job.source()) || (isWaitedFor(job) && mayEvict(job))),
@@ -184,13 +190,18 @@ public final class RoomQueue implements JobEngine {
 
     @Override
     public List<JobDetails> list(Set<JobPhase> phases, int limit) {
-        return search.list(phases, limit);
+        return search.list(phases, Optional.empty(), limit);
     }
 
     @Override
     public List<OpenQuestion> questions() {
         idling.noteUse();
         return questions.list();
+    }
+
+    @Override
+    public QueueAdmin admin() {
+        return new LedgerAdmin(log, idling, views, takes, new QueueStories(log, views, search, past));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.unibus.client.call.BusOperation;
 import io.unibus.client.call.OperationHook;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.internal.inspect.QueueAdmin;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobHandler;
@@ -23,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The jobs of a room, with a hook around each submission and each run of a handler. Thread-safe. */
-final class HookedJobs implements JobQueue {
+final class HookedJobs implements JobQueue, QueueAdmin.Provider {
     private final JobQueue jobs;
     private final Subject room;
     private final OperationHook hook;
@@ -99,6 +100,11 @@ final class HookedJobs implements JobQueue {
     @Override
     public List<OpenQuestion> questions() {
         return jobs.questions();
+    }
+
+    @Override
+    public QueueAdmin admin() {
+        return QueueAdmin.of(jobs);
     }
 
     @Override

@@ -171,7 +171,8 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
                 409,
                 "room-not-a-queue",
                 "Room " + room.subject()
-                        + " limits its members, so it carries no jobs. Use calls here, or create a queue for the jobs.");
+                        + " limits its members, so it carries no jobs. Use calls here, or create a queue with "
+                        + QueueLimits.CREATE_QUEUE + ".");
     }
 
     /** Refuses a first limit that would end open jobs. It reads them apart, since a limit ends a room whose jobs have begun. */
@@ -261,8 +262,8 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
         return new ProblemException(
                 409,
                 "room-without-history",
-                "Room " + room.subject() + " has no history, in which jobs would wait. Create a room with one for them,"
-                        + " or make a call.");
+                "Room " + room.subject() + " is not a queue, so it cannot keep jobs. Create one with "
+                        + QueueLimits.CREATE_QUEUE + ", and submit the jobs there.");
     }
 
     private ProblemException notEncrypted() {
@@ -271,7 +272,8 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
                 "room-not-encrypted",
                 "Room " + room.subject()
                         + " has no encryption, so nobody can tell who calls or answers. Calls, presence, files"
-                        + " and jobs need an encrypted room; in this one, use the requests of a NATS client.");
+                        + " and jobs need an encrypted room; in this one, use the requests of a NATS client."
+                        + " For jobs, create a queue with " + QueueLimits.CREATE_QUEUE + ".");
     }
 
     Optional<RoomCalls> callsIfBegun() {

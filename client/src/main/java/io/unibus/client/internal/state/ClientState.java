@@ -7,6 +7,7 @@ package io.unibus.client.internal.state;
  * @param awaited the requirements of the strings that it has used
  * @param deleted the documents of {@link DeletedRooms}
  * @param replaced a document for each room whose subject now means another room
+ * @param names its own name on the bus
  * @param release frees it when the client has ended
  */
 public record ClientState(
@@ -16,9 +17,18 @@ public record ClientState(
         DocumentFolder awaited,
         DocumentFolder deleted,
         DocumentFolder replaced,
+        JoinedNames names,
         Runnable release) {
     /** Creates a state that keeps invitations and tombstones in memory only. */
     public ClientState(ChainPins pins, RoomMemory memory, Runnable release) {
-        this(pins, memory, new MemoryFolder(), new MemoryFolder(), new MemoryFolder(), new MemoryFolder(), release);
+        this(
+                pins,
+                memory,
+                new MemoryFolder(),
+                new MemoryFolder(),
+                new MemoryFolder(),
+                new MemoryFolder(),
+                new JoinedNames(new MemoryFolder()),
+                release);
     }
 }

@@ -1,6 +1,7 @@
 package io.unibus.client.internal.job.history;
 
 import io.unibus.client.internal.codec.DecodedMessage;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.Subject;
 import java.time.Duration;
@@ -24,7 +25,7 @@ final class ExpiryWatch {
     private static final Duration QUIET_TIME = Duration.ofMinutes(1);
 
     private static final String ADVICE =
-            "A queue keeps each job until it has ended: create one with `unibus room create NAME --queue`.";
+            "A queue keeps each job until it has ended: create one with " + QueueLimits.CREATE_QUEUE + ".";
 
     /** The count of bytes and the time from which on a job is at risk: three quarters of the history's limits after it. */
     private record Threshold(long bytes, Instant time) {}

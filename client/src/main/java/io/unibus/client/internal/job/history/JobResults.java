@@ -5,6 +5,7 @@ import io.unibus.client.ClientException;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.job.ResultWaiters;
 import io.unibus.client.internal.job.SlotWatch;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
@@ -86,7 +87,7 @@ final class JobResults {
                 : new CallException(
                         CallException.EXPIRED,
                         "job " + job.id() + " has left the room's history before its result was read: submit it"
-                                + " again, and use a queue (`unibus room create NAME --queue`), which keeps open jobs");
+                                + " again, and use a queue (" + QueueLimits.CREATE_QUEUE + "), which keeps open jobs");
     }
 
     private CompletableFuture<JobResult> resultOf(JobEntry job) {

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** The jobs of an encrypted room with history. It begins with their first use. Thread-safe; closed by its room. */
@@ -46,6 +47,7 @@ public final class RoomJobs implements JobEngine {
     private final RecordStore records;
     private final JobResults results;
     private final JobWorkers workers;
+    private final AtomicBoolean hasAdvised = new AtomicBoolean();
 
     /** The jobs of this client that are on their way to the history, by ticket and by key. */
     @GuardedBy("ledger")
@@ -183,6 +185,7 @@ public final class RoomJobs implements JobEngine {
     @Override
     public JobHandle submit(JobRequest request) {
         refuseQueueOptions(request);
+        adviseQueueOnce();
         Optional<JobEntry.Key> key =
                 request.key().map(name -> new JobEntry.Key(parts.signer().endpoint(), request.service(), name));
         if (key.flatMap(this::submissionOf).isEmpty() && (key.isPresent() || !isCurrent())) {
@@ -198,6 +201,14 @@ public final class RoomJobs implements JobEngine {
                     + parts.runtime().retries().describeOr("no receipt arrives") + ")");
         }
         return results.handleOf(BoundedWaits.valueOf(submission), earlier.isPresent());
+    }
+
+    private void adviseQueueOnce() {
+        if (!hasAdvised.getAndSet(true)) {
+            ClientLog.warn(
+                    "room {0} is not a queue, so it drops a job that waits for {1}, and retries none after an error: create a queue with {2}",
+                    parts.subject(), parts.limits().ageText(), QueueLimits.CREATE_QUEUE);
+        }
     }
 
     /** Refuses what the records of a history cannot express. */
@@ -301,6 +312,7 @@ public final class RoomJobs implements JobEngine {
     @Override
     public ServiceHandle work(ServiceOffer offer, JobHandler handler) {
         refuseIf(offer.rateLimit().isPresent(), "rate limits");
+        adviseQueueOnce();
         return workers.add(offer, SlotWatch.around(parts.runtime(), results, offer, handler));
     }
 

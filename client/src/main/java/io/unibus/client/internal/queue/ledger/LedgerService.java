@@ -95,6 +95,23 @@ public final class LedgerService {
         return backlog != null && backlog.setOf(job).contains(job);
     }
 
+    /** Returns the first job of an open job's group, unless that is the job itself. */
+    public Optional<LedgerJob> aheadOf(LedgerJob job) {
+        return Optional.ofNullable(groups.get(job.terms().group()))
+                .map(NavigableSet::first)
+                .filter(first -> !first.equals(job));
+    }
+
+    /** Returns the time from which on its rate limit lets a take get a job. */
+    public long rateOpensAt(QueueRecord.Take take, long now) {
+        return rate.opensAt(take, now);
+    }
+
+    /** Returns whether any start still counts for a rate limit. */
+    public boolean countsStartsAt(long now) {
+        return rate.lastEnd() > now;
+    }
+
     /** Returns the number of jobs that takes see, also those that are not due yet. */
     int offered() {
         return backlogs.values().stream()

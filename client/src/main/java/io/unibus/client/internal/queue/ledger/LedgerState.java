@@ -288,6 +288,11 @@ public final class LedgerState {
         return Optional.ofNullable(done.get(id));
     }
 
+    /** Returns the id of the open, failed or done job that holds a key. */
+    public Optional<BinaryId> jobOfKey(BinaryId key) {
+        return Optional.ofNullable(keys.get(key));
+    }
+
     public Map<String, LedgerService> services() {
         return Collections.unmodifiableMap(services);
     }

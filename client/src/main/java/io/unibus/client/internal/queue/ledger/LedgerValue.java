@@ -9,7 +9,7 @@ public record LedgerValue(String name, long version, Endpoint writer, RecordRef 
         return Math.max(last + 1, now);
     }
 
-    int weight() {
+    public int weight() {
         return QueueSpace.weightOfEntry(name);
     }
 }

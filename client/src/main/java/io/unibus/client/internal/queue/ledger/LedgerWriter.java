@@ -52,6 +52,11 @@ public final class LedgerWriter {
                 && suspects.stream().allMatch(job -> suspects.size() < job.tolerance);
     }
 
+    /** Returns whether the suspects that it holds keep it from taking a job. */
+    public boolean keepsApart(LedgerJob job) {
+        return isReserved() || (job.isSuspect() && !tolerates(job));
+    }
+
     public WriterId id() {
         return id;
     }

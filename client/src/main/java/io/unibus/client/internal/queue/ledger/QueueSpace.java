@@ -107,8 +107,14 @@ public final class QueueSpace {
 
     /** Returns the used share of the space for jobs. */
     public double fullness() {
-        return Math.max((double) pinned / sizes.budget(), (double) weight / sizes.stateBytes())
-                * QueueShares.WHOLE
-                / QueueShares.FOR_JOBS;
+        return shareOf(pinned, weight);
+    }
+
+    /** Returns the part of the {@link #fullness} that some entries make, by the limit to which the queue is nearer. */
+    public double shareOf(long someCharge, long someWeight) {
+        double share = (double) pinned / sizes.budget() >= (double) weight / sizes.stateBytes()
+                ? (double) someCharge / sizes.budget()
+                : (double) someWeight / sizes.stateBytes();
+        return share * QueueShares.WHOLE / QueueShares.FOR_JOBS;
     }
 }

@@ -12,9 +12,8 @@ import java.util.Optional;
  * The opened frames in memory, by position. It has those that were used last, and the oldest pinned ones: workers take a backlog
  * from its beginning, which the newest frames must not push out. Not thread-safe.
  */
-final class CachedBatches {
+public final class CachedBatches {
     private static final int RECENT_BYTES = 6 << 20;
-    private static final int BACKLOG_BYTES = 12 << 20;
     private static final int RECORD_OVERHEAD = 320;
 
     private record Cached(QueueBatch batch, int size) {}
@@ -23,17 +22,22 @@ final class CachedBatches {
     private final Map<Long, Cached> recent = new LinkedHashMap<>(16, 0.75f, true);
 
     private final Map<Long, Cached> backlog = new HashMap<>();
+    private final int maxBacklogBytes;
     private int recentBytes;
     private int backlogBytes;
 
-    void add(StoredFrame frame, QueueBatch batch, QueueSpace space) {
+    public CachedBatches(int maxBacklogBytes) {
+        this.maxBacklogBytes = maxBacklogBytes;
+    }
+
+    public void add(StoredFrame frame, QueueBatch batch, QueueSpace space) {
         Cached added = new Cached(
                 batch, frame.bytes().length + RECORD_OVERHEAD * (batch.records().size() + 1));
         recentBytes += put(recent, frame.position(), added);
         for (var oldest = recent.entrySet().iterator(); recentBytes > RECENT_BYTES; oldest.remove()) {
             Map.Entry<Long, Cached> old = oldest.next();
             recentBytes -= old.getValue().size();
-            if (backlogBytes < BACKLOG_BYTES && space.chargeOf(old.getKey()) > 0) {
+            if (backlogBytes < maxBacklogBytes && space.chargeOf(old.getKey()) > 0) {
                 backlogBytes += put(backlog, old.getKey(), old.getValue());
             }
         }
@@ -45,17 +49,17 @@ final class CachedBatches {
         return added.size() - (replaced == null ? 0 : replaced.size());
     }
 
-    void dropUnpinned(QueueSpace space) {
+    public void dropUnpinned(QueueSpace space) {
         backlog.keySet().removeIf(position -> space.chargeOf(position) == 0);
         backlogBytes = backlog.values().stream().mapToInt(Cached::size).sum();
     }
 
-    Optional<QueueBatch> find(long position) {
+    public Optional<QueueBatch> find(long position) {
         return Optional.ofNullable(recent.getOrDefault(position, backlog.get(position)))
                 .map(Cached::batch);
     }
 
-    boolean contains(long position) {
+    public boolean contains(long position) {
         return recent.containsKey(position) || backlog.containsKey(position);
     }
 }

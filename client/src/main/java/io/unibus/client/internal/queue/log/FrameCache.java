@@ -39,6 +39,8 @@ public final class FrameCache implements LedgerObserver {
     /** The number of waiting jobs whose frames may be fetched ahead. */
     private static final int LOOKAHEAD = 1_024;
 
+    private static final int BACKLOG_BYTES = 12 << 20;
+
     /** A record, the member that has signed it, and its rights at that time, which a false checkpoint cannot widen. The time is that of its frame. */
     public record SignedRecord(
             QueueRecord record, Endpoint sender, MemberRights rights, long time, Optional<RecordNote> note) {
@@ -50,6 +52,12 @@ public final class FrameCache implements LedgerObserver {
                     members.rightsOf(sender, batch.link()),
                     batch.time(),
                     RecordNote.after(batch.records(), index));
+        }
+
+        /** Finds a record by its id, which comes from signed bytes. So a node cannot show another one at its position. */
+        public static Optional<SignedRecord> find(QueueBatch batch, RecordRef wanted, QueueMembers members) {
+            int index = batch.ids().indexOf(wanted.id());
+            return index < 0 ? Optional.empty() : Optional.of(of(batch, index, members));
         }
     }
 
@@ -63,7 +71,7 @@ public final class FrameCache implements LedgerObserver {
     private final SerialTask task;
 
     @GuardedBy("live")
-    private final CachedBatches cached = new CachedBatches();
+    private final CachedBatches cached = new CachedBatches(BACKLOG_BYTES);
 
     @GuardedBy("live")
     private final List<Request> requests = new ArrayList<>();
@@ -127,10 +135,15 @@ public final class FrameCache implements LedgerObserver {
         }
     }
 
-    /** Finds a record by its id, which comes from signed bytes. So a node cannot show another one at its position. */
     private Optional<SignedRecord> find(QueueBatch batch, RecordRef wanted) {
-        int index = batch.ids().indexOf(wanted.id());
-        return index < 0 ? Optional.empty() : Optional.of(SignedRecord.of(batch, index, frames.members()));
+        return SignedRecord.find(batch, wanted, frames.members());
+    }
+
+    /** Returns a batch that is in memory. After a restore, it may be one of the former log. */
+    public Optional<QueueBatch> inMemory(long position) {
+        synchronized (live) {
+            return cached.find(position);
+        }
     }
 
     /** Returns whether frames are being downloaded. */

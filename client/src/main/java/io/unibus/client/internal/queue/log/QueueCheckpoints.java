@@ -42,7 +42,7 @@ public final class QueueCheckpoints {
         this.frames = frames;
     }
 
-    QueueLedger emptyLedger() {
+    public QueueLedger emptyLedger() {
         return QueueLedger.empty(host.policy(), frames.members());
     }
 
@@ -83,13 +83,18 @@ public final class QueueCheckpoints {
     public QueueLedger newestRemaining() {
         List<StoredCheckpoint> remaining = new ArrayList<>(host.storage().remainingCheckpoints());
         Collections.reverse(remaining);
-        for (StoredCheckpoint checkpoint : remaining) {
+        return firstThatOpens(remaining).orElseGet(this::emptyLedger);
+    }
+
+    /** @throws UnreachableException when the node has dropped one of them, so that the list is stale */
+    public Optional<QueueLedger> firstThatOpens(List<StoredCheckpoint> listed) {
+        for (StoredCheckpoint checkpoint : listed) {
             Optional<QueueLedger> ledger = downloadListed(checkpoint).ledger();
             if (ledger.isPresent()) {
-                return ledger.get();
+                return ledger;
             }
         }
-        return emptyLedger();
+        return Optional.empty();
     }
 
     /** @throws UnreachableException when the node has dropped the checkpoint, so that the list is stale */

@@ -6,7 +6,6 @@ import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.log.FrameCache;
-import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.job.JobHandle;
@@ -25,6 +24,9 @@ import java.util.stream.Stream;
 
 /** Lists and answers the questions for which jobs wait. It shows only what a worker has signed. Thread-safe. */
 public final class OpenQuestions {
+    private static final String NEW_KEY_ADVICE =
+            " If one of them has a new key, an owner must remove the old one, and run `unibus job ask-again ROOM JOB`.";
+
     /** A step that may be an open question of its job. */
     private record Candidate(JobSnapshot seen, LedgerJob.Step step) {}
 
@@ -169,9 +171,7 @@ public final class OpenQuestions {
     /** Implements {@link JobHandle#answer(String, Optional, Optional)} with that handle's signals. */
     public boolean answer(JobHandle handle, String text, Optional<String> comment, Optional<String> meant) {
         BinaryId job = BinaryId.parse(handle.id());
-        Optional<Open> found = openOf(job)
-                .filter(open -> meant.orElse(open.id()).equals(open.id()))
-                .findFirst();
+        Optional<Open> found = find(job, meant);
         if (found.isEmpty() && meant.filter(id -> hasAnswered(job, id)).isPresent()) {
             return false;
         }
@@ -183,39 +183,57 @@ public final class OpenQuestions {
                     403,
                     "question-not-yours",
                     "This question hears only " + (allowed.isEmpty() ? "the room's owners" : String.join(", ", allowed))
-                            + ". Pass it on to them.");
+                            + ". Pass it on to them."
+                            + (allowed.isEmpty() ? "" : NEW_KEY_ADVICE));
         }
         boolean isNew = handle.signal(
                 question.signalAfter(open.seen().heardBy(question)), contentOf(question.terms(), text, comment));
-        if (hasLostRace(question)) {
+        if (AnswerRace.isLost(log, question)) {
             throw closed(job);
         }
         return isNew;
     }
 
+    /** Implements {@link JobHandle#askAgain} with that handle's signals. */
+    public void askAgain(JobHandle handle, Optional<String> meant) {
+        BinaryId job = BinaryId.parse(handle.id());
+        Open open = find(job, meant).orElseThrow(() -> closed(job));
+        if (!log.host().epochs().sealingState().isOwner(own().self())) {
+            throw new ProblemException(
+                    403,
+                    "question-not-yours",
+                    "Only an owner of the queue can have a question asked again. Ask one of them.");
+        }
+        AllowedMembers.requireRenewable(open.question(), log.host());
+        // A repeated request has a new name, so that it wakes a job whose last worker was too old to follow it.
+        boolean unused = handle.signal(
+                open.question().renewalSignal() + "-" + (open.seen().signals().size() + 1), "");
+    }
+
+    private Optional<Open> find(BinaryId job, Optional<String> meant) {
+        return openOf(job)
+                .filter(open -> meant.orElse(open.id()).equals(open.id()))
+                .findFirst();
+    }
+
     private boolean hasAnswered(BinaryId job, String id) {
         return id.length() == BinaryId.DIGITS
                 && JobSnapshot.find(log, job).stream()
+                        .filter(seen -> !wasAskedAgain(seen, id))
                         .flatMap(seen -> seen.signals().stream())
                         .anyMatch(signal -> signal.sender().equals(own().self())
                                 && signal.name().startsWith(StoredQuestion.signalOf(id)));
     }
 
-    /** Returns whether the deadline or another member's answer came before the one that was just stored. */
-    private boolean hasLostRace(StoredQuestion question) {
-        LiveLedger live = log.live();
-        Optional<JobSnapshot> now;
-        synchronized (live) {
-            LedgerState state = live.state();
-            now = live.isCurrent()
-                    ? state.job(question.job()).map(job -> JobSnapshot.of(log, state, job))
-                    : Optional.empty();
-        }
-        return now.filter(seen -> seen.answerTo(question)
-                        .map(answer -> !answer.sender().equals(own().self()))
-                        .orElseGet(() -> seen.deadlineOf(question)
-                                <= log.host().runtime().millis()))
-                .isPresent();
+    /** Returns whether a worker has replaced a question at an owner's request, so that no answer to it counts. */
+    private static boolean wasAskedAgain(JobSnapshot seen, String id) {
+        return seen.steps().stream()
+                .filter(step -> StoredQuestion.idIn(step.name()).equals(Optional.of(id)))
+                .flatMap(step -> seen
+                        .await(seen.log().records().read(step.value()))
+                        .flatMap(record -> verify(seen.job(), step.name(), record))
+                        .stream())
+                .anyMatch(signed -> AnswerRace.isRenewed(seen, signed.question()));
     }
 
     private static String contentOf(JobQuestion terms, String text, Optional<String> comment) {
@@ -237,7 +255,7 @@ public final class OpenQuestions {
         return new ProblemException(
                 409,
                 "question-closed",
-                "Job " + job + " does not wait for this answer: its question was answered, has changed or timed out, or"
+                "Job " + job + " does not wait for this answer: its question was answered, asked again or timed out, or"
                         + " is not asked yet. See the open ones with `unibus job questions`.");
     }
 }

@@ -17,11 +17,19 @@ import java.util.Optional;
 public final class StepValues {
     private StepValues() {}
 
-    /** Returns empty unless an open or failed job has the step. */
+    /** Returns empty if the job has no such step, or has ended and the log has dropped it. */
     public static Optional<JobContent> fetch(QueueLog log, BinaryId job, String name) {
         return JobSnapshot.find(log, job)
+                .or(() -> findEnded(log, job))
                 .flatMap(seen -> seen.step(name).flatMap(step -> read(seen, step)))
                 .map(value -> log.files().contentOf(value, BoundedWaits.TIMEOUT));
+    }
+
+    private static Optional<JobSnapshot> findEnded(QueueLog log, BinaryId id) {
+        Optional<LedgerJob> ended = log.ended().findInLog(id);
+        synchronized (log.live()) {
+            return ended.map(job -> JobSnapshot.of(log, log.live().state(), job));
+        }
     }
 
     private static Optional<QueueContent> read(JobSnapshot seen, LedgerJob.Step step) {

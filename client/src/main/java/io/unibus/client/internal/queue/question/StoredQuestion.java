@@ -49,6 +49,7 @@ public record StoredQuestion(
     public static final String DEADLINE = "deadline of ";
 
     private static final String SIGNAL = "answer ";
+    private static final String RENEWAL = "ask again ";
     private static final String MARK = " ↻";
 
     /** Returns the question in a step; empty unless it has the digest in the step's name. */
@@ -124,7 +125,7 @@ public record StoredQuestion(
         return decisionStep(use, number);
     }
 
-    private static String decisionStep(String use, int number) {
+    public static String decisionStep(String use, int number) {
         return number == 1 ? use : use + MARK + "answer " + number;
     }
 
@@ -160,6 +161,20 @@ public record StoredQuestion(
         return signals.stream()
                 .filter(signal -> signal.name().startsWith(prefix)
                         && hears(signal.sender(), members.roleOf(signal.sender(), link)))
+                .toList();
+    }
+
+    /** Returns the beginning of the names of the signals that have it asked anew. */
+    public String renewalSignal() {
+        return RENEWAL + id();
+    }
+
+    /** Returns the signals with which an owner after a link has it asked anew. */
+    public List<LedgerSignal> renewalsOf(List<LedgerSignal> signals, MemberRoles members, long link) {
+        String prefix = renewalSignal();
+        return signals.stream()
+                .filter(signal -> signal.name().startsWith(prefix)
+                        && members.roleOf(signal.sender(), link).equals(Optional.of(MemberRole.OWNER)))
                 .toList();
     }
 

@@ -23,6 +23,9 @@ public final class QueueLimits {
     public static final int MAX_PRIORITY = 1_000_000;
     public static final int MAX_RATE = 1_000_000;
 
+    /** The command that each advice to create a queue names. A queue without flows would lead to the next error. */
+    public static final String CREATE_QUEUE = "`unibus room create NAME --queue --flows`";
+
     private static final Duration LONGEST = Duration.ofDays(3_650);
     private static final Duration SHORTEST = Duration.ofMillis(1);
 
@@ -33,8 +36,7 @@ public final class QueueLimits {
         return new ProblemException(
                 409,
                 "room-not-a-queue",
-                "Only a queue has " + what
-                        + ". Create one with `unibus room create NAME --queue`, and submit the jobs there.");
+                "Only a queue has " + what + ". Create one with " + CREATE_QUEUE + ", and submit the jobs there.");
     }
 
     /** Returns the refusal of something that needs a link of version 2. */
@@ -42,7 +44,7 @@ public final class QueueLimits {
         return new ProblemException(
                 409,
                 "queue-not-upgraded",
-                "Only an upgraded queue has " + what + ". Ask an owner to run `unibus room upgrade ROOM`.");
+                "Only a queue with --flows has " + what + ". Ask an owner to run `unibus room upgrade ROOM`.");
     }
 
     /** Requires the name of a signal, which must fit into the label of a wait. */

@@ -83,12 +83,14 @@ final class AttemptWaits implements RunThreads {
         return log.host().runtime().millis();
     }
 
-    /** Fails the job unless the queue is upgraded. */
+    /** Fails the job unless the queue has flows. */
     void requireFlows(String what) {
         try {
             log.host().requireFlows(what);
         } catch (ProblemException e) {
-            throw e.hasCode("queue-not-upgraded") ? JobFailureException.permanent(e.code(), e.detail()) : e;
+            throw e.hasCode("queue-not-upgraded")
+                    ? JobFailureException.permanent(e.code(), e.detail() + " Then retry the job.")
+                    : e;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.queue.worker;
 
+import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSignal;
 import io.unibus.client.internal.queue.log.FrameCache;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
@@ -56,10 +58,14 @@ final class QuestionWaits {
 
     RunHost.Ended<Optional<JobAnswer>> ask(String use, JobQuestion terms, Turn turn) {
         waits.requireFlows("questions");
-        StoredQuestion question = current(use, terms, turn);
-        QuestionDecision decision = decisionOn(question).orElseGet(() -> decide(question, terms.timeout(), turn));
+        int seen = signalCount();
+        StoredQuestion question = renewedOnRequest(current(use, terms, turn), terms.timeout(), turn);
+        QuestionDecision decision = decisionOn(question).orElseGet(() -> decide(question, terms.timeout(), turn, seen));
         Optional<JobAnswer> answer = answerIn(question, decision);
-        requireNoReversal(question, answer.map(JobAnswer::text).orElse(""));
+        requireNoReversal(
+                use,
+                question.number() - 1,
+                earlier -> answer.isPresent() && question.terms().match(earlier).equals(answer.map(JobAnswer::text)));
         if (answer.isEmpty() && !timeOuts.isFollowed(question.decisionStep())) {
             decisions.signalTimedOut();
         }
@@ -114,27 +120,35 @@ final class QuestionWaits {
         return Optional.empty();
     }
 
-    /** Fails the job if nobody confirms a choice on which stored steps rest. It would otherwise report a paid refund as declined. */
-    private void requireNoReversal(StoredQuestion question, String answer) {
-        List<StoredQuestion> asked = versionsOf(question.use());
-        List<String> names = stepNames()
-                .filter(name -> !name.startsWith(StoredQuestion.DEADLINE))
-                .toList();
-        for (int i = 1; i < asked.size(); i++) {
-            StoredQuestion old = asked.get(i - 1);
+    /** Fails the job unless each answer on which it has acted is confirmed. It would otherwise report a paid refund as declined. */
+    private void requireNoReversal(String use, int upToNumber, Predicate<String> isConfirmed) {
+        List<StoredQuestion> asked = upToNumber == 0 ? List.of() : versionsOf(use);
+        for (int i = 0; i < Math.min(upToNumber, asked.size()); i++) {
+            StoredQuestion old = asked.get(i);
             Optional<String> rejected = decisionOn(old)
                     .flatMap(decision -> answerIn(old, decision))
                     .map(JobAnswer::text)
-                    .filter(choice -> question.terms().choices().contains(choice) && !choice.equals(answer));
-            if (rejected.isPresent() && names.indexOf(asked.get(i).step()) > names.indexOf(old.decisionStep()) + 1) {
+                    .filter(isConfirmed.negate());
+            Optional<String> next = asked.stream().skip(i + 1L).findFirst().map(StoredQuestion::step);
+            if (rejected.isPresent() && hasActedBetween(old.decisionStep(), next)) {
                 throw JobFailureException.permanent(
                         "question-changed",
-                        "the job has already acted on the answer '" + rejected.get()
-                                + "' to an earlier text of the question '"
-                                + question.terms().name()
-                                + "', and now has another or none: check its steps, and undo them by hand");
+                        "the question '" + old.terms().name()
+                                + "' has changed, and no longer has the answer on which the job has acted. Undo its steps by"
+                                + " hand, or restore the old question and retry the job. If it asks again, repeat that answer: "
+                                + rejected.get());
             }
         }
+    }
+
+    private boolean hasActedBetween(String decision, Optional<String> nextQuestion) {
+        return stepNames()
+                        .takeWhile(name -> !nextQuestion.equals(Optional.of(name)))
+                        .dropWhile(name -> !name.equals(decision))
+                        .flatMap(name -> incoming.findStep(name).stream())
+                        .map(CallPart::type)
+                        .anyMatch(type -> !type.equals(StoredQuestion.TYPE) && !type.equals(QuestionDecision.TYPE))
+                || timeOuts.hasChildBetween(decision, nextQuestion);
     }
 
     private List<StoredQuestion> versionsOf(String use) {
@@ -173,6 +187,29 @@ final class QuestionWaits {
         return next;
     }
 
+    /** Replaces an open question if an owner has asked for that. It reads the answers after the requests, so an earlier answer wins. */
+    private StoredQuestion renewedOnRequest(StoredQuestion question, Optional<Duration> timeout, Turn turn) {
+        List<LedgerSignal> requests = waits.look(job -> question.renewalsOf(
+                job.flow().signals(), log.members(), log.live().state().link()));
+        if (requests.isEmpty()
+                || !isOpen(question)
+                || waits.look(LedgerJob::stepCount) + SignalTimeOuts.STEPS_OF_WAIT >= QueueLimits.MAX_STEPS) {
+            return question;
+        }
+        var unused = waits.fetch(requests.get(0)); // checks its signature
+        JobQuestion terms =
+                timeout.map(limit -> question.terms().timeout(limit)).orElse(question.terms());
+        return store(
+                question.use(), terms, AllowedMembers.renewed(question, log.host()), question.number() + 1, 0, turn);
+    }
+
+    private boolean isOpen(StoredQuestion question) {
+        long deadline = deadlineOf(question);
+        return decisionOn(question).isEmpty()
+                && deadline > waits.now()
+                && firstAnswer(question, heardBy(question), deadline).isEmpty();
+    }
+
     private void noteReplacement(StoredQuestion old, StoredQuestion next) {
         if (decisionOn(old).orElse(null) instanceof QuestionDecision.TimedOut) {
             timeOuts.replaced(old.decisionStep(), next.step());
@@ -186,10 +223,16 @@ final class QuestionWaits {
                     "the question '" + terms.name() + "' has changed three times in a row, so no answer can count:"
                             + " make its text in a step, and retry the job");
         }
+        // Nobody is asked if each choice would fail the job.
+        requireNoReversal(use, number - 1, earlier -> terms.match(earlier).isPresent());
         if (turn == Turn.FOR_ASKING) {
             finishTurnOfOther(use);
         }
-        List<Endpoint> heard = AllowedMembers.of(terms, log.host());
+        return store(use, terms, AllowedMembers.of(terms, log.host()), number, changes, turn);
+    }
+
+    private StoredQuestion store(
+            String use, JobQuestion terms, List<Endpoint> heard, int number, int changes, Turn turn) {
         long now = waits.now();
         long start = turn == Turn.FOR_TIME_OUT && terms.timeout().isPresent()
                 ? Math.max(now, latestDeadlineBeside(use))
@@ -211,7 +254,7 @@ final class QuestionWaits {
                 .filter(last -> !last.use().equals(use)
                         && last.attempt() == incoming.attempt()
                         && decisionOn(last).isEmpty())
-                .ifPresent(last -> decide(last, Optional.empty(), Turn.FOR_ASKING));
+                .ifPresent(last -> decide(last, Optional.empty(), Turn.FOR_ASKING, signalCount()));
     }
 
     private long latestDeadlineBeside(String use) {
@@ -259,19 +302,27 @@ final class QuestionWaits {
                 job.flow().signals(), log.members(), log.live().state().link()));
     }
 
-    /** Stores the first valid answer or the time-out, or else leaves the look as pending. */
-    private QuestionDecision decide(StoredQuestion question, Optional<Duration> timeout, Turn turn) {
-        long now = waits.now();
-        String step = question.step();
-        int seen = waits.look(job -> job.flow().signals().size()); // before the signals, so that no wake-up is lost
-        List<LedgerSignal> heard = heardBy(question);
-        Optional<Duration> unbegun = timeout.filter(limit -> awaitsTurn(question, limit));
-        long stored = unbegun.isPresent() ? QueueRecord.Wait.ENDLESS : deadlineOf(question);
-        Optional<QuestionDecision> answer = heard.stream()
-                .filter(signal -> question.answerIn(waits.fetch(signal), log.members(), stored)
+    /** Returns the number of signals. A look reads it before the signals themselves, so that no wake-up is lost. */
+    private int signalCount() {
+        return waits.look(job -> job.flow().signals().size());
+    }
+
+    private Optional<QuestionDecision> firstAnswer(StoredQuestion question, List<LedgerSignal> heard, long deadline) {
+        return heard.stream()
+                .filter(signal -> question.answerIn(waits.fetch(signal), log.members(), deadline)
                         .isPresent())
                 .findFirst()
                 .map(signal -> new QuestionDecision.Answered(signal.sender(), signal.name()));
+    }
+
+    /** Stores the first valid answer or the time-out, or else leaves the look as pending. */
+    private QuestionDecision decide(StoredQuestion question, Optional<Duration> timeout, Turn turn, int seen) {
+        long now = waits.now();
+        String step = question.step();
+        List<LedgerSignal> heard = heardBy(question);
+        Optional<Duration> unbegun = timeout.filter(limit -> awaitsTurn(question, limit));
+        long stored = unbegun.isPresent() ? QueueRecord.Wait.ENDLESS : deadlineOf(question);
+        Optional<QuestionDecision> answer = firstAnswer(question, heard, stored);
         boolean isBehind =
                 unbegun.isPresent() && turn == Turn.FOR_TIME_OUT && !waits.look(job -> isOldestOpen(job, step));
         long deadline = answer.isEmpty() && unbegun.isPresent() && !isBehind
@@ -280,7 +331,9 @@ final class QuestionWaits {
                 : stored;
         if (answer.isEmpty() && deadline > now) {
             String prefix = StoredQuestion.signalOf(question.id());
-            ToIntFunction<LedgerJob> lacking = PendingWait.signalAfter(seen, name -> name.startsWith(prefix));
+            String renewal = question.renewalSignal();
+            ToIntFunction<LedgerJob> lacking =
+                    PendingWait.signalAfter(seen, name -> name.startsWith(prefix) || name.startsWith(renewal));
             throw new PendingWait.PendingException(new PendingWait(
                     "the answer to '" + question.terms().name() + "'",
                     deadline,

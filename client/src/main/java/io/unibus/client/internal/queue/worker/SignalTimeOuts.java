@@ -9,13 +9,14 @@ import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Tells from the steps and the errors of a job which time-outs of its waits for signals a retry by hand has voided. Thread-safe. */
 final class SignalTimeOuts {
     /** The steps that a wait needs for its deadline and its decision. */
-    private static final int STEPS_OF_WAIT = 2;
+    static final int STEPS_OF_WAIT = 2;
 
     private final QueueLog log;
     private final AttemptWaits waits;
@@ -70,12 +71,23 @@ final class SignalTimeOuts {
         if (!waits.look(job -> isRetriedSince(job, attempt)) || isFollowed(name)) {
             return false;
         }
-        RecordRef decision = waits.look(job -> job.step(name)).orElseThrow(() -> waits.notShown("a step"));
+        return !hasChildBetween(name, Optional.empty());
+    }
+
+    /** Returns whether a child was spawned after a decision, and before the run that has stored a later step, or else this run. */
+    boolean hasChildBetween(String name, Optional<String> later) {
+        long beforeToken =
+                later.map(step -> read(recordOf(step)).token()).orElseGet(() -> waits.look(LedgerJob::token));
+        RecordRef decision = recordOf(name);
         long decided = read(decision).token();
         return waits.look(job -> job.flow().children().stream()
                 .filter(child -> !precedes(child, decision))
                 .mapToLong(child -> child.origin().token())
-                .noneMatch(token -> token >= decided && token < job.token()));
+                .anyMatch(token -> token >= decided && token < beforeToken));
+    }
+
+    private RecordRef recordOf(String step) {
+        return waits.look(job -> job.step(step)).orElseThrow(() -> waits.notShown("a step"));
     }
 
     /** Returns whether a child comes before a wait in the log, or in the handler: a retry may have spawned it anew. */

@@ -1,0 +1,43 @@
+package io.unibus.client.internal.inspect;
+
+import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobQueue;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Explains the state of a queue, and changes many of its jobs at once. Each method reads the log to its end. Thread-safe. */
+public interface QueueAdmin {
+    /** The jobs of a room that may be a queue. */
+    interface Provider {
+        QueueAdmin admin();
+    }
+
+    /** @throws io.unibus.client.ProblemException {@code room-not-a-queue} */
+    static QueueAdmin of(JobQueue jobs) {
+        if (jobs instanceof Provider provider) {
+            return provider.admin();
+        }
+        throw QueueLimits.needsQueue("filters by state and service");
+    }
+
+    /**
+     * Returns why a due job does not start, or which awaited child has no worker; empty if no reason is known. It may ask who is present, and then
+     * waits a second for answers.
+     *
+     * @param job a whole id
+     */
+    Optional<StartObstacle> obstacleOf(String job);
+
+    /** Returns the services that have jobs, schedules or workers, sorted by name. It may wait as {@link #obstacleOf} does. */
+    List<ServiceLoad> loads();
+
+    /** Returns what holds the space, the largest share first. */
+    List<SpaceUse> spaceUses();
+
+    JobStories stories();
+
+    /** Finds the jobs to which a change would apply, and changes nothing. Phases that the change does not take match no job. */
+    JobSelection select(JobChange change, Set<JobPhase> phases, Optional<String> service);
+}

@@ -1,0 +1,121 @@
+package io.unibus.client.internal.queue;
+
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.inspect.JobChange;
+import io.unibus.client.internal.inspect.JobSelection;
+import io.unibus.client.internal.inspect.JobStories;
+import io.unibus.client.internal.inspect.QueueAdmin;
+import io.unibus.client.internal.inspect.ServiceLoad;
+import io.unibus.client.internal.inspect.SpaceUse;
+import io.unibus.client.internal.inspect.StartObstacle;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.LedgerSchedule;
+import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.job.JobPhase;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Explains a queue from its ledger and from the announcements of its workers. Thread-safe. */
+final class LedgerAdmin implements QueueAdmin {
+    private final QueueLog log;
+    private final QueueIdling idling;
+    private final QueueViews views;
+    private final RecentTakes takes;
+    private final JobStories stories;
+
+    LedgerAdmin(QueueLog log, QueueIdling idling, QueueViews views, RecentTakes takes, JobStories stories) {
+        this.log = log;
+        this.idling = idling;
+        this.views = views;
+        this.takes = takes;
+        this.stories = stories;
+    }
+
+    @Override
+    public JobStories stories() {
+        return stories;
+    }
+
+    @Override
+    public Optional<StartObstacle> obstacleOf(String job) {
+        BinaryId id = BinaryId.parse(job);
+        if (idling.atEnd(state -> state.job(id)
+                        .filter(one -> views.phaseOf(one) == JobPhase.WAITING || ObstacleRules.awaitsChildren(one)))
+                .isEmpty()) {
+            return Optional.empty();
+        }
+        return confirmed(
+                (state, workers) -> state.job(id).flatMap(new ObstacleRules(log, workers, takes)::of),
+                Optional::stream);
+    }
+
+    @Override
+    public List<ServiceLoad> loads() {
+        return confirmed(this::loadsOf, loads -> loads.stream().flatMap(load -> load.obstacle().stream()));
+    }
+
+    /** Looks twice before it blames free workers, since the ledger does not say how long ago a job was woken or retried. */
+    private <T> T confirmed(
+            BiFunction<LedgerState, PresentWorkers, T> query, Function<T, Stream<StartObstacle>> obstacles) {
+        T first = look(query);
+        if (obstacles.apply(first).noneMatch(obstacle -> obstacle.kind() == StartObstacle.Kind.NOT_TAKEN)) {
+            return first;
+        }
+        boolean unused = log.host().runtime().await(() -> false, ObstacleRules.TAKE_TIME);
+        return look(query);
+    }
+
+    private <T> T look(BiFunction<LedgerState, PresentWorkers, T> query) {
+        PresentWorkers workers =
+                log.host().calls().survey().map(PresentWorkers::of).orElse(PresentWorkers.UNKNOWN);
+        return idling.atEnd(state -> query.apply(state, workers));
+    }
+
+    private List<ServiceLoad> loadsOf(LedgerState state, PresentWorkers workers) {
+        Map<String, Long> ticks = state.schedules().values().stream()
+                .collect(Collectors.toMap(one -> one.source().terms().service(), LedgerSchedule::next, Math::min));
+        Set<String> names = new TreeSet<>(state.services().keySet());
+        names.addAll(ticks.keySet());
+        names.addAll(workers.services());
+        Map<String, LedgerJob> oldest = views.oldestWaitingOf(state);
+        ObstacleRules rules = new ObstacleRules(log, workers, takes);
+        long now = log.host().runtime().millis();
+        List<ServiceLoad> loads = new ArrayList<>();
+        for (String name : names) {
+            Optional<Instant> overdue = Optional.ofNullable(ticks.get(name))
+                    .filter(tick -> tick < now)
+                    .map(Instant::ofEpochMilli);
+            Optional<StartObstacle> obstacle = Optional.ofNullable(oldest.get(name))
+                    .flatMap(rules::of)
+                    .or(() -> overdue.flatMap(tick -> rules.lackOfWorkers(name)));
+            loads.add(new ServiceLoad(name, workers.slotsOf(name), overdue, obstacle));
+        }
+        return loads;
+    }
+
+    @Override
+    public List<SpaceUse> spaceUses() {
+        return idling.atEnd(state -> SpaceCensus.of(state, views));
+    }
+
+    @Override
+    public JobSelection select(JobChange change, Set<JobPhase> phases, Optional<String> service) {
+        Set<JobPhase> wanted = change.phases().stream().filter(phases::contains).collect(Collectors.toSet());
+        Predicate<LedgerJob> matches = job -> views.isKept(job)
+                && !job.isCancelling()
+                && wanted.contains(views.phaseOf(job))
+                && service.map(job.terms().service()::equals).orElse(true);
+        return idling.atEnd(state -> LedgerSelection.of(log, idling, change, matches));
+    }
+}

@@ -1,0 +1,194 @@
+package io.unibus.client.internal.queue;
+
+import io.unibus.client.internal.inspect.StartObstacle;
+import io.unibus.client.internal.inspect.StartObstacle.Kind;
+import io.unibus.client.internal.queue.RecentTakes.SeenTake;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.LedgerService;
+import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.ledger.LedgerWriter;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.log.QueueMembers;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.chain.MemberName;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** Says why due jobs do not start, from one state of the ledger. It states only what is known. Use it with the ledger's monitor. */
+final class ObstacleRules {
+    /** The time in which a free worker takes a job. */
+    static final Duration TAKE_TIME = Duration.ofSeconds(1);
+
+    /** The time for which a take shows that its worker is at work, in milliseconds. */
+    private static final long RECENT = 3_000;
+
+    private static final int MAX_NAMES = 8;
+
+    private final LedgerState state;
+    private final QueueMembers members;
+    private final PresentWorkers workers;
+    private final RecentTakes takes;
+    private final long now;
+
+    ObstacleRules(QueueLog log, PresentWorkers workers, RecentTakes takes) {
+        this.state = log.live().state();
+        this.members = log.members();
+        this.workers = workers;
+        this.takes = takes;
+        this.now = log.host().runtime().millis();
+    }
+
+    Optional<StartObstacle> of(LedgerJob job) {
+        if (job.status() != LedgerJob.Status.WAITING) {
+            return Optional.empty();
+        }
+        if (job.due() > now) {
+            return ofChildren(job);
+        }
+        String name = job.terms().service();
+        LedgerService service = Objects.requireNonNull(state.services().get(name));
+        Optional<LedgerJob> ahead = service.aheadOf(job);
+        if (ahead.isPresent()) {
+            return ahead.map(this::behind);
+        }
+        if (workers.instancesOf(name).isEmpty()) {
+            return lackOfWorkers(name);
+        }
+        if (now - QueueViews.dueSince(job) < TAKE_TIME.toMillis()) {
+            return Optional.empty();
+        }
+        return Optional.of(despiteWorkers(job, service));
+    }
+
+    /** Returns the obstacle of a descendant that has no worker. */
+    private Optional<StartObstacle> ofChildren(LedgerJob parent) {
+        if (!awaitsChildren(parent)) {
+            return Optional.empty();
+        }
+        return parent.flow().children().stream()
+                .flatMap(entry -> state.jobOf(entry).stream())
+                .filter(child -> child.status() == LedgerJob.Status.WAITING)
+                .map(child -> child.due() > now
+                        ? ofChildren(child)
+                        : lackOfWorkers(child.terms().service())
+                                .map(lack -> obstacle(
+                                        Kind.NO_WORKER, "child " + child.id() + " cannot start, since " + lack.text())))
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
+    static boolean awaitsChildren(LedgerJob job) {
+        return job.flow().label().equals(QueueRecord.Wait.CHILDREN);
+    }
+
+    private StartObstacle behind(LedgerJob first) {
+        return new StartObstacle(
+                Kind.GROUP,
+                "job " + first.id() + " of its group must end first"
+                        + of(first)
+                                .filter(its -> its.kind() != Kind.NOT_TAKEN)
+                                .map(its -> ", and " + its.text())
+                                .orElse(""),
+                Optional.of(first.id().toString()));
+    }
+
+    /** Returns the obstacle of a service that is known to have no worker. */
+    Optional<StartObstacle> lackOfWorkers(String service) {
+        if (!workers.slotsOf(service).equals(OptionalInt.of(0))) {
+            return Optional.empty();
+        }
+        String text = "no worker takes " + service;
+        if (state.writers().stream().anyMatch(writer -> heldBy(writer, service) > 0)) {
+            text = "no worker of " + service + " answers; the one that took its last jobs is stopping, stalled or gone";
+        } else if (workers.takesCallsTo(service)) {
+            text += "; it is served only for calls, as by `unibus serve` without --jobs";
+        } else if (!workers.services().isEmpty()) {
+            text += "; workers take " + listOf(workers.services());
+        }
+        return Optional.of(obstacle(Kind.NO_WORKER, text));
+    }
+
+    private StartObstacle despiteWorkers(LedgerJob job, LedgerService service) {
+        String name = job.terms().service();
+        String subject = "the workers of " + name;
+        List<Endpoint> instances = workers.instancesOf(name);
+        List<SeenTake> seen = takes.of(name, instances);
+        List<SeenTake> allowing = seen.stream()
+                .filter(one -> one.take().allows(job.source().submitter()))
+                .toList();
+        boolean knowsAll = seen.size() == instances.size();
+        if (knowsAll && allowing.isEmpty()) {
+            return obstacle(Kind.NOT_TAKEN, subject + " do not allow jobs of " + submitterOf(job));
+        }
+        if (!hasFreeSlot(name)) {
+            int slots = workers.slotsOf(name).orElseThrow();
+            return obstacle(
+                    Kind.BUSY,
+                    slots == 1
+                            ? "the only slot of " + name + " is busy"
+                            : "all " + slots + " slots of " + name + " are busy");
+        }
+        Optional<QueueRecord.Take> limited = allowing.stream()
+                .map(SeenTake::take)
+                .filter(take -> service.rateOpensAt(take, now) > now - RECENT)
+                .findFirst();
+        if (limited.isPresent()) {
+            return obstacle(Kind.RATE_LIMIT, subject + " have reached their rate limit of " + rateOf(limited.get()));
+        }
+        if (allowing.stream().anyMatch(one -> one.gotJobs() && Math.abs(now - one.time()) < RECENT)
+                && service.readyFor(allowing.get(0).take()) > 1) {
+            return obstacle(Kind.BUSY, subject + " are working through a backlog");
+        }
+        if (state.writers().stream()
+                .anyMatch(writer -> instances.contains(writer.id().sender()) && writer.keepsApart(job))) {
+            return obstacle(
+                    Kind.BUSY, "a worker of " + name + " first runs another job, which may have caused a crash");
+        }
+        String untaken = subject + " have free slots, but have not taken the job: ";
+        // A checkpoint has the starts that count for a rate limit, but not the limit.
+        return allowing.isEmpty() && service.countsStartsAt(now)
+                ? obstacle(Kind.NOT_TAKEN, untaken + "check their rate limit, and that they allow " + submitterOf(job))
+                : obstacle(
+                        Kind.NOT_TAKEN,
+                        untaken + "check that they allow " + submitterOf(job) + ", and read their logs");
+    }
+
+    private boolean hasFreeSlot(String service) {
+        Map<Endpoint, Integer> free = new HashMap<>(workers.slotsByMember(service));
+        state.writers().forEach(writer -> free.merge(writer.id().sender(), -heldBy(writer, service), Integer::sum));
+        return free.values().stream().anyMatch(slots -> slots > 0);
+    }
+
+    private static int heldBy(LedgerWriter writer, String service) {
+        return (int) writer.held().stream()
+                .filter(job -> job.terms().service().equals(service))
+                .count();
+    }
+
+    private String submitterOf(LedgerJob job) {
+        Endpoint submitter = job.source().submitter();
+        return members.nameOf(submitter).map(MemberName::value).orElse(submitter.nkey());
+    }
+
+    private static String rateOf(QueueRecord.Take take) {
+        String period = Duration.ofMillis(take.period()).toString().substring("PT".length());
+        return take.starts() + " in " + period.toLowerCase(Locale.ROOT);
+    }
+
+    private static String listOf(List<String> names) {
+        int first = Math.min(names.size() - 1, MAX_NAMES);
+        String last = first == names.size() - 1 ? names.get(first) : (names.size() - first) + " more";
+        return first == 0 ? last : String.join(", ", names.subList(0, first)) + " and " + last;
+    }
+
+    private static StartObstacle obstacle(Kind kind, String text) {
+        return new StartObstacle(kind, text, Optional.empty());
+    }
+}

@@ -1,0 +1,266 @@
+package io.unibus.client.internal.queue.story;
+
+import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.http.HistoryPage;
+import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.inspect.JobStory;
+import io.unibus.client.internal.inspect.StoryFeed;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.ledger.QueueSpace;
+import io.unibus.client.internal.queue.log.CachedBatches;
+import io.unibus.client.internal.queue.log.QueueCheckpoints;
+import io.unibus.client.internal.queue.log.QueueFrameOpener;
+import io.unibus.client.internal.queue.log.QueueHost;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.job.JobDetails;
+import io.unibus.protocol.internal.queue.StoredCheckpoint;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Follows the ends of jobs with a ledger of its own, which skips no frame and waits for its listener. It keeps the records of open
+ * jobs in memory, since a node may drop those of a long job as soon as that ends.
+ */
+final class EndedFeed implements StoryFeed {
+    private static final int KEPT_BYTES =
+            (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 8);
+
+    /** The answers in a row with a shorter log after which it counts as restored, and not the node as late. */
+    private static final int MAX_LATE_ANSWERS = 50;
+
+    /** A ledger, and all that is void with it. */
+    private final class Replay {
+        final QueueLedger ledger;
+        final CachedBatches cached = new CachedBatches(KEPT_BYTES);
+        final RecordFetcher fetcher = new RecordFetcher(host, frames, cached::find, this::keep);
+
+        /** The jobs of the last frame that the listener has yet to get. */
+        final ArrayDeque<LedgerJob> untold = new ArrayDeque<>();
+
+        boolean hasPrefetched;
+
+        /** True if it began at a checkpoint, and no dispute was reported yet. */
+        boolean mayBeDisputed;
+
+        Replay(QueueLedger ledger) {
+            this.ledger = ledger;
+            this.mayBeDisputed = ledger.state().position() > 0;
+        }
+
+        void keep(StoredFrame frame, QueueBatch batch) {
+            cached.add(frame, batch, ledger.state().space());
+        }
+
+        long position() {
+            return ledger.state().position();
+        }
+    }
+
+    private final QueueLog log;
+    private final QueueHost host;
+    private final QueueFrameOpener frames;
+    private final QueueCheckpoints checkpoints;
+    private final Function<LedgerJob, Optional<JobDetails>> wanted;
+
+    private FeedCursor cursor;
+    private Optional<Replay> current = Optional.empty();
+
+    /** True while nothing was read, so that a trimmed log is no gap. */
+    private boolean isNew;
+
+    /** True once a batch has contradicted the ledger, which may have begun at a false checkpoint. */
+    private boolean beginsAtOldest;
+
+    private long lostPosition;
+    private int lateAnswers;
+
+    /** @param wanted gives the details of those jobs that the listener gets */
+    EndedFeed(
+            QueueLog log,
+            QueueFrameOpener frames,
+            QueueCheckpoints checkpoints,
+            Function<LedgerJob, Optional<JobDetails>> wanted,
+            Optional<FeedCursor> after) {
+        this.log = log;
+        this.host = log.host();
+        this.frames = frames;
+        this.checkpoints = checkpoints;
+        this.wanted = wanted;
+        this.cursor =
+                after.orElseGet(() -> FeedCursor.atCut(0, log.host().runtime().instant()));
+        this.isNew = after.isEmpty();
+    }
+
+    @Override
+    public String cursor() {
+        return cursor.format(host.epochs().room());
+    }
+
+    @Override
+    public StoryFeed.Progress read(StoryFeed.Listener listener) {
+        log.live().requireOpen();
+        current.ifPresent(replay -> tell(replay, listener));
+        HistoryPage range = host.pages().range();
+        if (range.last() < cursor.position()) {
+            return lateAnswers++ < MAX_LATE_ANSWERS ? StoryFeed.Progress.STALLED : restored(listener);
+        }
+        lateAnswers = 0;
+        Replay replay = current.orElseGet(() -> new Replay(begin(range.beginning(), listener)));
+        current = Optional.of(replay);
+        isNew = false;
+        return replay.position() >= range.last() ? StoryFeed.Progress.AT_END : readPage(replay, listener);
+    }
+
+    /** Returns a ledger from which the cursor can be reached, or else moves the cursor to the next one. */
+    private QueueLedger begin(long beginning, StoryFeed.Listener listener) {
+        long earliest = Math.max(beginning, lostPosition);
+        List<StoredCheckpoint> before = new ArrayList<>();
+        List<StoredCheckpoint> after = new ArrayList<>();
+        for (StoredCheckpoint listed : host.storage().checkpoints()) {
+            if (listed.position() >= earliest) {
+                (listed.position() <= cursor.toldThrough() ? before : after).add(listed);
+            }
+        }
+        if (!beginsAtOldest) {
+            Collections.reverse(before);
+        } else if (earliest == 0) {
+            before.clear();
+        }
+        return checkpoints
+                .firstThatOpens(before)
+                .orElseGet(() -> earliest == 0 ? checkpoints.emptyLedger() : skipTo(after, listener));
+    }
+
+    private QueueLedger skipTo(List<StoredCheckpoint> later, StoryFeed.Listener listener) {
+        QueueLedger ledger = checkpoints
+                .firstThatOpens(later)
+                .orElseThrow(() ->
+                        new UnreachableException("no checkpoint continues the log of the queue: see `unibus check`"));
+        long position = ledger.state().position();
+        Instant since = cursor.time();
+        Instant until = host.pages().at(position + 1).frames().stream()
+                .findFirst()
+                .map(StoredFrame::storedAt)
+                .orElseGet(host.runtime()::instant);
+        StoryFeed.GapReason reason =
+                lostPosition > cursor.toldThrough() ? StoryFeed.GapReason.DAMAGED : StoryFeed.GapReason.TRIMMED;
+        cursor = FeedCursor.atCut(position, until);
+        if (!isNew) {
+            listener.skipped(new StoryFeed.Gap(reason, since, until), cursor());
+        }
+        return ledger;
+    }
+
+    private StoryFeed.Progress restored(StoryFeed.Listener listener) {
+        StoryFeed.Gap gap = new StoryFeed.Gap(
+                StoryFeed.GapReason.RESTORED, cursor.time(), host.runtime().instant());
+        cursor = FeedCursor.atCut(0, gap.since());
+        isNew = true;
+        lostPosition = 0;
+        listener.skipped(gap, cursor());
+        return dropLedger();
+    }
+
+    private StoryFeed.Progress dropLedger() {
+        current = Optional.empty();
+        return StoryFeed.Progress.STALLED;
+    }
+
+    private StoryFeed.Progress readPage(Replay replay, StoryFeed.Listener listener) {
+        long before = replay.position();
+        HistoryPage page = host.pages().after(before);
+        // This check follows the page, so that it also covers a restore between the two requests.
+        if (host.pages().at(cursor.position()).frames().stream().anyMatch(cursor::isContradictedBy)) {
+            return restored(listener);
+        }
+        if (page.beginning() > before) {
+            return dropLedger();
+        }
+        long arrivedAt = host.runtime().nanoTime();
+        for (StoredFrame frame : page.frames()) {
+            if (frame.position() == replay.position() + 1 && !apply(replay, frame, arrivedAt, listener)) {
+                return dropLedger();
+            }
+        }
+        if (replay.position() > before) {
+            return replay.position() >= page.last() ? StoryFeed.Progress.AT_END : StoryFeed.Progress.MORE;
+        }
+        if (page.last() > before && host.storage().isGone(before + 1)) {
+            lostPosition = before + 1;
+            return dropLedger();
+        }
+        return StoryFeed.Progress.STALLED;
+    }
+
+    /** Returns false if the frame casts doubt on the ledger. */
+    private boolean apply(Replay replay, StoredFrame frame, long arrivedAt, StoryFeed.Listener listener) {
+        Optional<QueueBatch> batch = frames.batchOf(frame.bytes(), arrivedAt);
+        batch.ifPresent(opened -> replay.keep(frame, opened)); // while the jobs that it ends still pin their frames
+        QueueLedger.FrameEffect effect = replay.ledger.apply(frame.bytes(), batch);
+        boolean isDisputed = effect.admission() == QueueLedger.Admission.OTHER_STATE && replay.mayBeDisputed;
+        if (isDisputed && !beginsAtOldest) {
+            beginsAtOldest = true;
+            return false;
+        }
+        if (frame.position() > cursor.toldThrough()) {
+            if (isDisputed) {
+                replay.mayBeDisputed = false;
+                listener.skipped(
+                        new StoryFeed.Gap(
+                                StoryFeed.GapReason.DISPUTED,
+                                cursor.time(),
+                                host.runtime().instant()),
+                        cursor());
+            }
+            List<LedgerJob> ended = effect.ended().stream()
+                    .distinct()
+                    .filter(job -> !job.isOpen())
+                    .toList();
+            int untold = frame.position() == cursor.position() ? Math.min(cursor.untold(), ended.size()) : ended.size();
+            replay.untold.addAll(ended.subList(ended.size() - untold, ended.size()));
+            cursor = FeedCursor.at(frame, untold);
+            tell(replay, listener);
+        }
+        if (effect.cut().isPresent()) {
+            replay.cached.dropUnpinned(replay.ledger.state().space());
+        }
+        return true;
+    }
+
+    private void tell(Replay replay, StoryFeed.Listener listener) {
+        while (!replay.untold.isEmpty()) {
+            LedgerJob job = replay.untold.element();
+            Optional<JobStory> story = wanted.apply(job)
+                    .map(details -> JobOutline.of(replay.ledger.state(), job, details))
+                    .map(outline -> StoryBuilder.build(
+                            outline, JobRecords.fetch(log, replay.fetcher, outline, Integer.MAX_VALUE)));
+            replay.untold.remove();
+            cursor = cursor.withUntold(replay.untold.size());
+            story.ifPresent(told -> listener.ended(told, cursor()));
+        }
+    }
+
+    @Override
+    public void prefetch() {
+        current.filter(replay -> !replay.hasPrefetched).ifPresent(replay -> {
+            QueueSpace space = replay.ledger.state().space();
+            List<Long> lacking = new ArrayList<>();
+            long bytes = 0;
+            for (long position : space.positions()) {
+                bytes += space.chargeOf(position);
+                if (bytes <= KEPT_BYTES && !replay.cached.contains(position)) {
+                    lacking.add(position);
+                }
+            }
+            replay.fetcher.fetch(lacking, (position, batch) -> {});
+            replay.hasPrefetched = true;
+        });
+    }
+}
