@@ -41,6 +41,7 @@ final class PageOperations {
             "jobs.output",
             "jobs.step",
             "questions.answer",
+            "questions.ask_again",
             "schedules.list",
             "files.list",
             "files.delete",
@@ -54,7 +55,14 @@ final class PageOperations {
     private final Map<String, Operation> own;
 
     PageOperations(PageDownloads downloads) {
+        BulkChanges changes = new BulkChanges();
         this.own = Map.of(
+                "queue.story", inRoom((room, params) -> QueueReports.story(room.jobs(), params.requiredText("id"))),
+                "queue.obstacle",
+                        inRoom((room, params) -> QueueReports.obstacle(room.jobs(), params.requiredText("id"))),
+                "queue.health", inTurn((room, params) -> QueueReports.health(room.jobs())),
+                "queue.select", inTurn((room, params) -> changes.select(room.jobs(), params)),
+                "queue.apply", inRoom((room, params) -> changes.apply(params.requiredInteger("selection"))),
                 "queue.search", inTurn((room, params) -> JobSearch.read(params).run(room.jobs())),
                 "queue.endings", inTurn((room, params) -> JobEndings.of(room.jobs())),
                 "queue.questions",

@@ -28,6 +28,7 @@ final class JobParams {
         JobRequest job = JobRequest.to(params.requiredText("service"));
         job = FileOperations.contentOf(request, params).map(job::content).orElse(job);
         job = params.text("key").map(job::key).orElse(job);
+        job = params.bool("rerun_expired").map(job::rerunExpired).orElse(job);
         job = Params.duration(params, "lease_ms").map(job::lease).orElse(job);
         job = Params.count(params, "attempts", Integer.MAX_VALUE)
                 .map(job::attempts)

@@ -133,8 +133,8 @@ final class JobStream implements PartSink {
     }
 
     ProgramRun programRun() {
-        return run.orElseThrow(() ->
-                new CallException("room-not-a-queue", "pending waits need a queue: create the room with --queue"));
+        return run.orElseThrow(() -> new CallException(
+                "room-not-a-queue", "pending waits need a queue: create the room with --queue --flows"));
     }
 
     /** Answers with the names of the steps that the program does not know yet. Such answers leave in the order of their steps. */

@@ -90,6 +90,7 @@ public final class Operations {
             entry("questions.ask", Kind.WAITING, Place.OWN_THREAD, QuestionOperations::ask),
             plain("questions.list", QuestionOperations::list),
             plain("questions.answer", QuestionOperations::answer),
+            plain("questions.ask_again", QuestionOperations::askAgain),
             entry("jobs.output", Kind.STREAM, Place.FOLLOWS, FlowOperations::output),
             plain("values.get", ValueOperations::get),
             ordered("values.put", ValueOperations::nameOf, ValueOperations::put),
@@ -157,6 +158,7 @@ public final class Operations {
                 .with("ports", true)
                 .with("files", true)
                 .with("flushes", true)
+                .with("reruns", true)
                 .with("limits", GatewayLimits.toJson());
     }
 

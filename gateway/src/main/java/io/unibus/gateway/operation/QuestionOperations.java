@@ -63,6 +63,11 @@ final class QuestionOperations {
                 .with("changed", jobOf(request, params).answer(text, params.text("comment"), params.text("question")));
     }
 
+    static JsonMap askAgain(OpenRequest request, JsonMap params) {
+        jobOf(request, params).askAgain(params.text("question"));
+        return Json.object();
+    }
+
     private static JobHandle jobOf(OpenRequest request, JsonMap params) {
         return JobOperations.find(request, params.with("id", params.requiredText("job")));
     }

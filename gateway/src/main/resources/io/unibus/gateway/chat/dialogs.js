@@ -1,6 +1,6 @@
-// The dialogs that invite, remove and ask for confirmation.
+// The dialogs that submit a job, invite, remove and ask for confirmation.
 
-import { button, byId, el, problemLine } from './dom.js';
+import { button, byId, el, problemLine, route } from './dom.js';
 import { GatewayError } from './gateway.js';
 
 /** @import { Child } from './dom.js' */
@@ -53,6 +53,41 @@ export function confirmAction(title, effect, verb, action) {
   });
 }
 
+/**
+ * Submits a job to a queue, and opens its page.
+ * @param {Room} room
+ * @param {string} [chosen] a service
+ */
+export function newJob(room, chosen = room.queue.filter.service) {
+  const offers = [...room.present.values()].flatMap(({ services }) => services.filter((offer) => offer.takes_jobs));
+  const names = [...new Set(offers.map(({ name }) => name))].sort();
+  const service = Object.assign(el('input', ''), { required: true, autocomplete: 'off', spellcheck: false });
+  service.value = chosen || (names.length === 1 ? names.join() : '');
+  const suggestions = Object.assign(el('datalist', '', ...names.map((name) => new Option(name))), { id: 'service-names' });
+  service.setAttribute('list', suggestions.id);
+  const text = Object.assign(el('textarea', 'source'), { rows: 4, spellcheck: false });
+  const json = Object.assign(el('input', ''), { type: 'checkbox' });
+  const content = [
+    el('label', '', 'Service', service),
+    suggestions,
+    el('p', 'hint', names.length > 0 ? `Workers take ${names.join(', ')}.` : 'No worker has been seen yet. The job waits for one.'),
+    el('label', '', 'Content', text),
+    el('label', '', json, 'Send as JSON'),
+  ];
+  open(`New job in ${room.info.subject}`, content, el('button', 'primary', 'Submit job'), async () => {
+    if (json.checked) JSON.parse(text.value); // its error names the mistake
+    const type = json.checked ? 'application/json' : 'text/plain';
+    const { id } = await room.ask('jobs.submit', { service: service.value.trim(), text: text.value, type }).catch((error) => {
+      throw GatewayError.of(error).isUncertain ? new Error(`The job may be stored, so look at the list first: ${error.message}`) : error;
+    });
+    room.queue.outdate();
+    if (!text.isConnected) return;
+    dialog.close();
+    location.hash = route({ room: room.info.room_id, job: id });
+  });
+  if (service.value) text.focus();
+}
+
 /** @param {Room} room */
 export function invite(room) {
   const name = el('input', '');
@@ -66,7 +101,7 @@ export function invite(room) {
     command.rows = 6;
     command.ariaLabel = 'The command to join';
     const until = new Date(made.expires_at).toLocaleString();
-    const advice = `Pass it on in private. It works once, until ${until}. Keep unibus chat running: it lets them in.`;
+    const advice = `Pass it on in private. It works once, until ${until}. Keep the command of this page running: it lets them in.`;
     const copy = el('button', 'primary', 'Copy');
     open(`Invitation for ${name.value}`, [command, el('p', 'hint', advice)], copy, async () => {
       await navigator.clipboard.writeText(command.value);

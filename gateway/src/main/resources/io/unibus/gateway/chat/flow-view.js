@@ -1,6 +1,7 @@
 // Shows the children of a job, and what it waits for.
 
 import { button, el, routeLink } from './dom.js';
+import { exactLabel } from './exact-text.js';
 
 /** @import { Room } from './room.js' */
 /** @import { ChildInfo, Job } from './types.js' */
@@ -21,7 +22,7 @@ export function isAnswer(signal, { steps }) {
 /** @param {Job} job */
 export function waitWords({ waits_for, awaited_signal, steps }) {
   if (isAnswer(awaited_signal, { steps })) return ['Waits for an answer'];
-  if (waits_for === 'signal') return ['Waits for the signal ', el('bdi', 'name', awaited_signal)];
+  if (waits_for === 'signal') return ['Waits for the signal ', el('span', 'name', exactLabel(awaited_signal ?? ''))];
   return [waits_for === 'children' ? 'Waits for its children' : 'Waits for space in the queue'];
 }
 

@@ -23,6 +23,11 @@ export class GatewayError extends Error {
     this.code = code;
   }
 
+  /** True if the request may have had its effect. */
+  get isUncertain() {
+    return ['gateway-lost', 'outcome-unknown', 'closed'].includes(this.code);
+  }
+
   /** @param {unknown} thrown */
   static of(thrown) {
     return thrown instanceof GatewayError
@@ -41,7 +46,7 @@ export function pause(millis) {
   return new Promise((resolve) => setTimeout(resolve, millis));
 }
 
-const lost = () => new GatewayError('gateway-lost', 'the page has lost unibus chat');
+const lost = () => new GatewayError('gateway-lost', 'the page has lost unibus');
 
 export class Gateway {
   /** @type {FeedState} */
@@ -175,7 +180,7 @@ export class Gateway {
     ended.onabort = null;
     const { result, error, detail } = lastLine();
     if (error) throw GatewayError.read(error);
-    if (!result) throw new Error(detail ?? 'the file is a folder or cannot be read, or the page has lost unibus chat');
+    if (!result) throw new Error(detail ?? 'the file is a folder or cannot be read, or the page has lost unibus');
   }
 
   /**

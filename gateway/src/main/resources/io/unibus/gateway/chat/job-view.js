@@ -6,13 +6,17 @@ import { confirmAction } from './dialogs.js';
 import { actionButton, button, byId, el, fill, moment, route, routeLink } from './dom.js';
 import { allChildren, isAnswer } from './flow-view.js';
 import { showOutput } from './output-view.js';
+import { showObstacle } from './queue-health.js';
 import { showWait } from './signal-form.js';
-import { showSteps } from './step-view.js';
+import { showStory } from './story-view.js';
 
 /** @import { Child } from './dom.js' */
 /** @import { Poll } from './poll.js' */
 /** @import { Room } from './room.js' */
 /** @import { Content, FailedAttempt, Job } from './types.js' */
+
+/** All that a worker stores of a foreign exception, unless it is told otherwise. */
+const CLASS_ONLY = /^(the handler has failed with )?[\w.$]+$/;
 
 /** @param {{ id: string }} job */
 export const shortId = (job) => job.id.slice(0, 8);
@@ -76,18 +80,13 @@ export function showJob(room, id, me) {
   const facts = job && { ...job, progress: undefined, steps: undefined, children: undefined };
   fill(byId('job-facts'), facts, () => (job ? factsOf(room, job) : []));
   const { errors = [], children = [], progress } = job ?? {};
-  const signals = job?.signals?.filter(({ name }) => !isAnswer(name, job)) ?? [];
+  showObstacle(room, job);
   showWait(room, job && isAnswer(job.awaited_signal, job) ? undefined : job, me);
   showOutput(queue.output);
   section('children', children.length > 0 && children, () => allChildren(room, children));
-  section('signals', signals.length > 0 && signals, () =>
-    signals.map(({ name, sender }) =>
-      el('p', '', el('bdi', 'name', name), el('span', 'hint', ' sent by ', el('bdi', '', room.nameOf(sender)))),
-    ),
-  );
-  section('errors', errors.length > 0 && errors, () => [el('ul', '', ...errors.toReversed().map(errorRow))]);
+  section('errors', errors.length > 0 && errors, () => [el('ul', '', ...errors.toReversed().map(errorRow)), detailsHint(errors)]);
   section('progress', progress, () => [el('bdi', '', progress)]);
-  showSteps(room, job);
+  showStory(room, job);
   contentSection('content', room, job, queue.content);
   const headers = Object.entries((job && queue.content.isAnswered && queue.content.value?.headers) || {});
   section('headers', headers.length > 0 && headers, () => [el('dl', '', ...headers.map(fact))]);
@@ -145,6 +144,14 @@ function factsOf(room, job) {
   return Object.entries(facts)
     .filter(([, value]) => value)
     .map(fact);
+}
+
+/** @param {FailedAttempt[]} errors */
+function detailsHint(errors) {
+  const last = errors.at(-1);
+  if (last?.code !== 'failed' || !CLASS_ONLY.test(last.message)) return undefined;
+  const options = [el('code', '', 'error_details=True'), ' (', el('code', '', 'errorDetails'), ' in TypeScript and Java).'];
+  return el('p', 'hint', 'The worker’s log has the message and the stack. To show them to all members here, give the worker ', ...options);
 }
 
 /** @param {FailedAttempt} error */

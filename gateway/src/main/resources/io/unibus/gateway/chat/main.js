@@ -2,7 +2,7 @@
 
 import { showComposer } from './composer.js';
 import { showDetails } from './details.js';
-import { invite } from './dialogs.js';
+import { invite, newJob } from './dialogs.js';
 import { byId, route } from './dom.js';
 import { showUploads } from './file-input.js';
 import { Gateway, GatewayError, pause } from './gateway.js';
@@ -92,9 +92,10 @@ async function countQuestions() {
 
 /** @param {Target} target */
 function aim(target) {
+  showPane('talk');
+  if (current?.showsJobs && target.service.takes_jobs) return newJob(current, target.service.name);
   current?.aim(target);
   if (current?.showsJobs) location.hash = route({ room: current.info.room_id, view: 'talk' });
-  showPane('talk');
   show();
   byId('draft').focus();
 }

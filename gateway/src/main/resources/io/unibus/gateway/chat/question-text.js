@@ -1,54 +1,72 @@
-// Shows words that a model may have written, and on which a person decides.
+// Shows words that a model may have written, and on which a person decides. A Markdown parser would drop and move characters,
+// so this only cuts the text into parts, and gives each part a style.
 
 import { el } from './dom.js';
-import { render } from './markdown.js';
-import { parse } from './markdown-parser.js';
+import { exactText } from './exact-text.js';
 
-/** Control and format characters, except white space and the joiners that some scripts and emoji need. */
-const INVISIBLE = /(?![\t\n\r]|\p{Join_Control})[\p{Cc}\p{Cf}]/gu;
+const STYLED = new RegExp(
+  [
+    /(?<fence>^```[^`\n]*\n[\s\S]*?^```$)/,
+    /(?<row>^\|.*\|$)/,
+    /(?<code>(?<!`)`[^`\n]+`(?!`))/,
+    /(?<strong>(?<![^\s(])\*\*(?=[\p{L}\p{N}\p{Sc}])[^*\n]+(?<![\s/\\])\*\*(?=[.,:;!?)]*(?!\S)))/u,
+    /(?<address>\bhttps?:\/\/[^\s<>()"'`]*[^\s<>()"'`.,:;!?])/,
+  ]
+    .map((pattern) => pattern.source)
+    .join('|'),
+  'gmu',
+);
+const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
 
 /**
- * Spells out the characters that could hide words, or turn 480 into 084.
+ * Returns whether the browser may draw the parts of a number or a command in another order than they have.
  * @param {string} text
  */
-export function revealed(text) {
-  return text.replace(INVISIBLE, (character) => `[U+${character.codePointAt(0)?.toString(16).toUpperCase().padStart(4, '0')}]`);
+export const mixesDirections = (text) => RIGHT_TO_LEFT.test(text) && /[A-Za-z0-9]/.test(text);
+
+/**
+ * Returns a text strictly from left to right, with a sign on each space.
+ * @param {string} text
+ */
+export const asTyped = (text) => el('span', 'exact typed', exactText(text, { marksEachSpace: true }));
+
+/** @param {string} text */
+export function wordingOf(text) {
+  const body = Object.assign(el('p', 'exact'), { dir: 'auto' });
+  /** @type {(from: number, to: number) => Node} */
+  const plain = (from, to) => exactText(text.slice(from, to), { before: text[from - 1] ?? '\n', after: text[to] ?? '\n' });
+  let done = 0;
+  for (const { 0: part, index, groups = {} } of text.matchAll(STYLED)) {
+    body.append(plain(done, index), ...styled(part, groups));
+    done = index + part.length;
+  }
+  body.append(plain(done, text.length));
+  return body;
 }
 
 /**
- * Returns the blocks of a question, without what the page itself has: headings, hints, buttons, and links with a label.
- * @param {string} text
- * @param {boolean} isSource
+ * @param {string} part
+ * @param {Record<string, string | undefined>} kind
  */
-export function wordingOf(text, isSource) {
-  const source = revealed(text);
-  const blocks = !isSource && parse(source);
-  if (!blocks) return [el('p', 'source', source)];
-  const body = el('div', '', ...blocks.map(render));
-  for (const part of body.querySelectorAll('.bar button')) part.remove();
-  for (const part of body.querySelectorAll('h3, h4, h5, h6, .hint')) part.replaceWith(el('p', '', ...part.childNodes));
-  for (const link of [...body.querySelectorAll('a')].reverse()) {
-    if ([link.textContent, `${link.textContent}/`, `mailto:${link.textContent}`].includes(link.href)) continue;
-    link.before(...link.childNodes, ' ');
-    link.textContent = link.href;
-  }
-  return showsAll(body, source) ? [...body.childNodes] : [...body.childNodes, el('hr', ''), el('p', 'source', source)];
+function styled(part, { fence, row, code, strong }) {
+  /** @type {(length: number, style: (inner: string) => Node) => Node[]} */
+  const betweenMarks = (length, style) => [
+    el('span', 'mark', part.slice(0, length)),
+    style(part.slice(length, -length)),
+    el('span', 'mark', part.slice(-length)),
+  ];
+  if (fence) return betweenMarks(3, asTyped);
+  if (code) return betweenMarks(1, asTyped);
+  if (strong) return betweenMarks(2, (inner) => el('strong', '', exactText(inner)));
+  return [row ? el('span', 'row', exactText(part)) : link(part)];
 }
 
 /**
- * Returns whether each letter and digit is visible. Markdown drops surplus cells and the titles of links, and renumbers lists.
- * @param {HTMLElement} body
- * @param {string} source
+ * Returns a link only if it leads exactly where it seems to.
+ * @param {string} address
  */
-function showsAll(body, source) {
-  const copy = el('div', '', body.cloneNode(true));
-  for (const list of copy.querySelectorAll('ol')) {
-    for (const [index, item] of [...list.children].entries()) item.prepend(String(list.start + index));
-  }
-  const shown = (copy.textContent ?? '').toLowerCase();
-  let next = 0;
-  return (source.toLowerCase().match(/[\p{L}\p{N}]/gu) ?? []).every((character) => {
-    next = shown.indexOf(character, next) + 1;
-    return next > 0;
-  });
+function link(address) {
+  const url = URL.canParse(address) && new URL(address);
+  if (!url || url.username || url.password || ![address, `${address}/`].includes(url.href)) return exactText(address);
+  return Object.assign(el('a', '', address), { href: url.href, dir: 'ltr', target: '_blank', rel: 'noopener noreferrer' });
 }

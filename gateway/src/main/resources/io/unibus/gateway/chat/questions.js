@@ -87,6 +87,21 @@ export class Questions {
     this.mine = mine;
   }
 
+  /**
+   * @param {Reply} reply
+   * @param {string} draft
+   */
+  edit(reply, draft) {
+    reply.saveDraft(draft);
+    this.#changed();
+  }
+
+  /** @param {Reply} reply */
+  async askAgain({ question }) {
+    await this.#room.ask('questions.ask_again', { job: question.job, question: question.id });
+    this.poll.outdate();
+  }
+
   clearClosed() {
     for (const reply of this.replies) if (!reply.isOpen) reply.dropSavedDraft();
     this.replies = this.replies.filter((reply) => reply.isOpen || reply.state === 'sending');

@@ -1,10 +1,12 @@
 // Shows a queue: counts, chart, filters, one page of jobs, and schedules.
 
+import { showBulkActions } from './bulk-actions.js';
 import { button, byId, counted, el, fill, moment, place, routeLink } from './dom.js';
 import { foldedChildren, waitWords } from './flow-view.js';
 import { jobActions, phasePill, shortId } from './job-view.js';
 import { DEPTHS, PAGE_JOBS } from './queue.js';
 import { chart } from './queue-chart.js';
+import { showHealth } from './queue-health.js';
 
 /** @import { Queue } from './queue.js' */
 /** @import { Room } from './room.js' */
@@ -39,13 +41,17 @@ export function showQueue(room, me) {
   if (queue !== shown) {
     search.value = queue.filter.text;
     rows.clear();
+    byId('questions-fold').toggleAttribute('open', true);
     byId('job-refusal').textContent = '';
   }
   shown = queue;
   phases.value = queue.filter.phase;
-  const problem = [queue.stats, queue.found, queue.chart, queue.schedules, room.questions.poll].find((poll) => poll.problem)?.problem;
+  const polls = [queue.stats, queue.found, queue.chart, queue.schedules, queue.health, room.questions.poll];
+  const problem = polls.find((poll) => poll.problem)?.problem;
   fill(byId('queue-problem'), problem, () => [problem && `This view is not up to date: ${problem}`]);
   showCounts(queue);
+  showBulkActions(room);
+  showHealth(queue);
   fill(byId('chart'), queue.chart.value, () => (queue.chart.value ? chart(queue.chart.value.endings) : []));
   showJobs(room, me);
   showPager(queue);
@@ -56,26 +62,29 @@ export function showQueue(room, me) {
 }
 
 /** @param {Queue} queue */
-function showCounts({ stats, filter }) {
+function showCounts(queue) {
+  const { stats, filter } = queue;
   const all = stats.value?.services ?? [];
   const names = [...new Set(['', ...all.map(({ service }) => service), filter.service])];
   fill(services, names, () => names.map((name) => new Option(name || 'All services', name)));
   services.value = filter.service;
-  const chosen = all.filter(({ service }) => !filter.service || service === filter.service);
   COUNTS.forEach(([phase, field], index) => {
-    const toggle = () => shown?.search({ phase: shown.filter.phase === phase ? '' : phase });
-    const tile = byId('counts').children[index] ?? byId('counts').appendChild(button(phase, '', toggle));
-    const count = stats.value && chosen.reduce((sum, service) => sum + service[field], 0);
+    const tile = byId('counts').children[index] ?? byId('counts').appendChild(button(phase, '', () => togglePhase(phase)));
+    const count = queue.count(field);
     tile.ariaPressed = String(filter.phase === phase);
     tile.classList.toggle('none', !count);
     fill(tile, count, () => [el('strong', '', count?.toLocaleString() ?? '–'), ` ${phase}`]);
   });
-  const oldest = chosen.flatMap((service) => service.oldest_waiting_at ?? []).sort()[0];
-  const percent = stats.value && Math.floor(stats.value.fullness * 100);
-  fill(byId('backlog'), [oldest, percent], () => [
-    percent !== undefined && el('span', percent >= 80 ? 'caution' : '', `The queue is ${percent} % full.`),
-    oldest && el('span', '', ' The oldest waiting job has been due since ', moment(oldest), '.'),
-  ]);
+}
+
+/**
+ * Lists one phase, or all again. The questions fold meanwhile, so that the list comes into view.
+ * @param {string} phase
+ */
+function togglePhase(phase) {
+  const wasChosen = shown?.filter.phase === phase;
+  byId('questions-fold').toggleAttribute('open', wasChosen);
+  shown?.search({ phase: wasChosen ? '' : phase });
 }
 
 /**
@@ -126,10 +135,11 @@ function jobCells(room, job, me) {
 }
 
 /** @param {Queue} queue */
-function showPager({ found, filter }) {
+function showPager({ found, filter, stats }) {
   const { jobs = [], more = false, partial = false, depth = 0 } = found.value ?? {};
   const { offset } = filter;
-  const range = jobs.length > 0 ? `Jobs ${offset + 1} to ${offset + jobs.length}.` : offset > 0 ? 'No further jobs.' : 'No jobs found.';
+  const none = stats.value?.services.length === 0 ? 'No jobs yet. Press New job to submit one.' : 'No jobs found.';
+  const range = jobs.length > 0 ? `Jobs ${offset + 1} to ${offset + jobs.length}.` : offset > 0 ? 'No further jobs.' : none;
   const limit = partial ? ` Only the last ${counted(depth, 'done or cancelled job')} were searched.` : '';
   const words = !found.isAnswered ? 'Searching…' : found.value ? range + limit : '';
   fill(byId('job-range'), words, () => [words]);

@@ -284,7 +284,7 @@ export class Room {
       sent.state = (await this.ask('publish', { text })).stored ? 'stored' : 'sent';
     } catch (thrown) {
       const error = GatewayError.of(thrown);
-      sent.state = ['gateway-lost', 'outcome-unknown', 'closed'].includes(error.code) ? 'unknown' : 'failed';
+      sent.state = error.isUncertain ? 'unknown' : 'failed';
       sent.problem = error.message;
     }
     this.#changed();

@@ -1,6 +1,7 @@
 // Says what a job waits for, and lets a person answer a signal. Only the handler knows whom it hears, so "stored" is all that is promised.
 
 import { byId, fill, moment } from './dom.js';
+import { draftWarning } from './exact-text.js';
 import { waitWords } from './flow-view.js';
 import { GatewayError } from './gateway.js';
 
@@ -52,6 +53,11 @@ export function showWait(room, job, me) {
   );
   fill(byId('signal-status'), status, () => [status]);
   fill(byId('signal-problem'), question?.problem, () => [question?.problem]);
+  showWarning();
+}
+
+function showWarning() {
+  fill(byId('signal-warning'), input.value, () => draftWarning(input.value));
 }
 
 /** @param {Question} question */
@@ -68,6 +74,7 @@ async function send(question) {
 
 input.addEventListener('input', () => {
   if (shown) shown.draft = input.value;
+  showWarning();
 });
 byId('signal-form').addEventListener('submit', (event) => {
   event.preventDefault();

@@ -1,6 +1,7 @@
 // Chooses what the middle of the page shows: a conversation, the jobs of a queue, or one job.
 
-import { byId, fill, routeLink } from './dom.js';
+import { newJob } from './dialogs.js';
+import { button, byId, fill, routeLink } from './dom.js';
 import { showJob } from './job-view.js';
 import { showQuestions } from './question-list.js';
 import { showQueue } from './queue-view.js';
@@ -43,6 +44,8 @@ function showTabs(queue) {
     const jobs = routeLink({ room }, 'Jobs');
     const talk = routeLink({ room, view: 'talk' }, 'Conversation');
     (queue.showsJobs ? jobs : talk).ariaCurrent = 'page';
-    return [jobs, talk];
+    const submit = button('primary', 'New job', () => newJob(queue));
+    submit.id = 'job-new';
+    return [jobs, talk, submit];
   });
 }

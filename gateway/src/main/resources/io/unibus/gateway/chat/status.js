@@ -7,10 +7,10 @@ import { button, byId, counted, el, fill, routeLink } from './dom.js';
 
 /** @type {Record<string, [string, string] | undefined>} */
 const OUTAGES = {
-  lost: ['This page has lost unibus chat.', 'Nothing arrives or is sent. If the command has ended, start it again and open its new link.'],
+  lost: ['This page has lost unibus.', 'Nothing arrives or is sent. If the command has ended, start it again and open its new link.'],
   displaced: ['The chat is open in too many tabs.', 'Reload to go on in this one.'],
-  unauthorized: ['This browser is not let in.', 'Run unibus chat, and open the link that it prints.'],
-  'link-used': ['This link has been used.', 'It works once. If that was not you, end unibus chat now. Start it again for a new link.'],
+  unauthorized: ['This browser is not let in.', 'Run unibus chat or unibus dev, and open the link that it prints.'],
+  'link-used': ['This link has been used.', 'It works once. If that was not you, end its command now. Start it again for a new link.'],
   bus: ['The connection to the bus is lost.', 'Reconnecting. What you send waits until then.'],
 };
 
@@ -119,7 +119,7 @@ export function showHead(room, hasNoRooms) {
       (verified.encrypted
         ? el('span', '', el('span', 'wide', 'End-to-end '), 'encrypted')
         : el('strong', 'caution', '⚠ Not encrypted, not signed')),
-    verified && (verified.history ? ` · keeps ${span(verified.history.max_age_ms)}` : ' · no history'),
+    verified && (verified.queue ? ' · queue' : verified.history ? ` · keeps ${span(verified.history.max_age_ms)}` : ' · no history'),
     verified && room?.problem && el('span', 'caution', ` · ⚠ ${room.problem}`),
   ]);
   const words = startOf(room, hasNoRooms);

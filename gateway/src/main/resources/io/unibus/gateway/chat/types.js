@@ -26,6 +26,16 @@
  *   cancelled_total: number, oldest_waiting_at?: string }} ServiceStats
  * @typedef {{ services: ServiceStats[], fullness: number }} QueueStats
  * @typedef {{ name: string, cron: string, zone: string, service: string, next_at: string }} Schedule
+ * @typedef {{ kind: string, text: string, ahead?: string }} Obstacle
+ * @typedef {{ holder: string, service?: string, count: number, share: number }} SpaceUse
+ * @typedef {{ loads: { service: string, obstacle?: Obstacle }[], space: SpaceUse[], ended_since?: string }} QueueHealth
+ * @typedef {{ selection: number, count: number, of_others: number, descendants: number, not_permitted: number,
+ *   stranded_children: number }} JobSelection
+ * @typedef {Content & { size: number, truncated?: boolean }} StoryValue
+ * @typedef {{ kind: string, name?: string, at?: string, by?: string, by_name?: string, outcome?: string, missing?: true,
+ *   value?: StoryValue, step?: string, until?: string, text?: string, choices?: string[], comment?: string, child?: string,
+ *   code?: string, attempt?: number }} StoryEvent
+ * @typedef {{ story: StoryEvent[], story_missing: number }} Story
  * @typedef {{ at: number, phase: string }} Ending
  * @typedef {{ room_id: string, subject: string, author?: string, members: Member[] }} Invitation
  * @typedef {{ message: string, data: { code: string } }} WireError

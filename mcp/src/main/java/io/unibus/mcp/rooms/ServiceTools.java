@@ -15,6 +15,7 @@ import io.unibus.client.job.OpenQuestion;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.view.FileViews;
+import io.unibus.gateway.view.QuestionText;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.chain.MemberName;
@@ -27,9 +28,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The tools {@code call}, {@code submit_job} and {@code signal_job}, and {@code read} of a job. */
 final class ServiceTools {
+    private static final Pattern ANSWER = Pattern.compile("answer ([0-9a-f]{32})");
+
     private final RoomAccess access;
 
     ServiceTools(RoomAccess access) {
@@ -118,15 +123,29 @@ final class ServiceTools {
                 .with("next", "The job decides whom it hears. Use `read` with job_id to see whether it goes on."));
     }
 
-    /** Sends a signal. One for an open question is checked like any answer. */
+    /** Sends a signal. One for a question is checked like any answer, also if that question has been replaced. */
     private static boolean send(JobHandle job, String name, byte[] text) {
-        Optional<String> question = job.questions().stream()
-                .map(OpenQuestion::id)
-                .filter(name::contains)
+        Optional<OpenQuestion> open = job.questions().stream()
+                .filter(question -> name.contains(question.id()))
                 .findFirst();
+        if (open.flatMap(question -> textOf(question).get("cut")).isPresent()) {
+            throw new ToolException(
+                    "too-large",
+                    "This question is too long to be shown whole. Ask your user to read it with `unibus job questions`,"
+                            + " and to answer it with `unibus job answer`.");
+        }
+        Optional<String> question = open.map(OpenQuestion::id).or(() -> storedQuestionIn(name, job));
         return question.isPresent()
                 ? job.answer(new String(text, StandardCharsets.UTF_8), Optional.empty(), question)
                 : job.signal(name, MessageType.TEXT, text);
+    }
+
+    /** Returns the id in the name of a signal, if the job has asked such a question. The name of its step ends with that id. */
+    private static Optional<String> storedQuestionIn(String signal, JobHandle job) {
+        return Optional.of(ANSWER.matcher(signal))
+                .filter(Matcher::lookingAt)
+                .map(name -> name.group(1))
+                .filter(id -> job.details().steps().stream().anyMatch(step -> step.endsWith("↻" + id)));
     }
 
     private JobQueue jobsOf(ToolArguments arguments) throws InterruptedException {
@@ -168,6 +187,7 @@ final class ServiceTools {
                         "waits_for", job.waitsFor().map(reason -> reason.name().toLowerCase(Locale.ROOT)));
         Optional<OpenQuestion> question = handle.question();
         return job.awaitedSignal()
+                .filter(name -> question.stream().allMatch(open -> name.contains(open.id())))
                 .or(() -> question.map(open -> "answer " + open.id())) // before the job has parked
                 .map(name -> UntrustedText.of(name, UntrustedText.MAX_SIZE))
                 .map(name -> wait.with("awaited_signal", Json.object().with(UntrustedText.FIELD, name))
@@ -176,9 +196,12 @@ final class ServiceTools {
     }
 
     private static JsonMap questionOf(OpenQuestion question) {
+        return Json.object().with("question", Json.object().with(UntrustedText.FIELD, textOf(question)));
+    }
+
+    private static JsonMap textOf(OpenQuestion question) {
         String choices = question.choices().isEmpty() ? "" : "\n\nChoices:\n" + String.join("\n", question.choices());
-        JsonMap text = UntrustedText.of(question.text() + choices, UntrustedText.MAX_SIZE);
-        return Json.object().with("question", Json.object().with(UntrustedText.FIELD, text));
+        return UntrustedText.of(QuestionText.visible(question.text() + choices), UntrustedText.MAX_SIZE);
     }
 
     /** Reads only as much of a result as a model is shown, since it may be a file of any size. */
