@@ -51,6 +51,18 @@ class FakeQuestionsTest(Test):
         with self.assertNoLogs("unibus"):
             self.assertEqual((await fake.run(handler)).json(), [3, 3, 3])
 
+    @asynchronous
+    async def test_answer_that_was_acted_on_is_never_contradicted(self) -> None:
+        async def handler(job: unibus.IncomingJob) -> None:
+            await job.ask("a", f"How much after {len(fake.steps)} steps?")
+            await job.step("pay", lambda: None)
+            await job.sleep("parcel", 60)
+
+        fake = answered(a="480")
+        fake.answer("a", "48")
+        with self.fails("question-changed", "480"):
+            await fake.run(handler)
+
     def test_threads_ask_together(self) -> None:
         def handler(job: sync.IncomingJob) -> list[str]:
             def tool(name: str) -> str:
@@ -100,9 +112,9 @@ class QuestionsTest(BusTest):
             await asyncio.gather(*map(tool, names))
             return [await job.ask("more", "More?", timeout=0)]
 
-        queue, bobs = await self.shared_room(queue=True, flows=True)
+        queue, bobs = await self.shared_room(flows=True)
         async with queue.work("pay", handler):
-            job = await bobs.submit("pay")
+            job = await bobs.submit("pay", key="17", rerun_expired=True)
             first = await open_question(job)
             self.assertEqual(
                 (first.job, first.name, first.choices, first.allow, first.may_answer), (job.id, "a", ("Yes", "No"), ("bob",), True)
@@ -119,5 +131,9 @@ class QuestionsTest(BusTest):
             while "pay a" not in (await job.info()).steps:  # noqa: ASYNC110
                 await asyncio.sleep(0.02)
             self.assertEqual([await job.step_value("pay a"), await job.step_value("pay b")], [["Yes", "gladly", "bob"], None])
+            second = await open_question(job)
+            await (await queue.job(job.id)).ask_again(second.id)
+            while (await open_question(job)).id == second.id:  # noqa: ASYNC110
+                await asyncio.sleep(0.02)
             await job.answer("no")
             self.assertEqual((await job.result()).json(), [None])

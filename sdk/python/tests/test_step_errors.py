@@ -2,6 +2,8 @@
 
 import asyncio
 import contextlib
+import copy
+from datetime import timedelta
 from unittest.mock import Mock, patch
 
 import unibus
@@ -11,6 +13,23 @@ from unibus.testing import FakeJob
 
 
 class FakeStepErrorsTest(Test):
+    def test_errors_need_no_code(self) -> None:
+        for error, arguments in [
+            (unibus.PermanentError("no such order"), ("failed", "no such order")),
+            (unibus.PermanentError(message="no such order"), ("failed", "no such order")),
+            (unibus.PermanentError("no such order", "17"), ("failed", "no such order: 17")),
+            (unibus.PermanentError(), ("failed", "the handler has failed")),
+            (unibus.PermanentError("expired"), ("failed", "expired")),
+            (unibus.CallError("declined"), ("declined", "declined")),
+            (unibus.CallError("declined", ""), ("declined", "")),
+            (unibus.RetryAfterError("too busy", 30), ("failed", "too busy", 30)),
+            (unibus.RetryAfterError("too busy", delay=timedelta(minutes=1)), ("failed", "too busy", 60)),
+            (unibus.RetryAfterError(0), ("failed", "the handler has failed", 0)),
+        ]:
+            self.assertEqual(copy.copy(error).args, arguments)
+        with self.assertRaisesRegex(TypeError, "seconds"):
+            unibus.RetryAfterError("too busy")
+
     def test_handler_does_without_a_refused_value_in_each_run(self) -> None:
         def handler(job: sync.IncomingJob) -> None:
             with self.fails("too-large"):

@@ -55,6 +55,7 @@ export interface Hello extends Greeting {
   flows?: boolean;
   files?: boolean;
   flushes?: boolean;
+  reruns?: boolean;
   limits: {
     lineBytes: number;
     requests: number;
@@ -109,6 +110,7 @@ export class Gateway {
   #hasPorts = false;
   #hasRights = false;
   #hasFlows = false;
+  #hasReruns = false;
   hasFiles = false;
   /** Whether a gateway is connected that knows `flush`. */
   flushes = false;
@@ -148,6 +150,7 @@ export class Gateway {
     if (!this.onLost) this.#adoptLimits(hello);
     if (transport !== this.#transport) return hello;
     this.flushes = hello.flushes ?? false;
+    this.#hasReruns = hello.reruns ?? false;
     for (const exchange of this.#exchanges.values()) this.#offerAgain(exchange, transport);
     this.#reads.resume();
     return hello;
@@ -233,6 +236,11 @@ export class Gateway {
     throw new GatewayError('gateway-incompatible', 'This command unibus has no rights: install version 0.4 or newer');
   }
 
+  checkReruns(): void {
+    if (this.#hasReruns) return;
+    throw new GatewayError('gateway-incompatible', 'This command unibus has no rerunExpired or askAgain: install version 0.6 or newer');
+  }
+
   checkFiles(): void {
     if (!this.hasFiles) throw new GatewayError('gateway-incompatible', 'This command unibus has no files: install version 0.3 or newer');
   }
@@ -243,6 +251,7 @@ export class Gateway {
   }
 
   #checkFlows(method: string, { flows }: Abortable & { flows?: boolean }): void {
+    if (method === 'questions.ask_again') this.checkReruns();
     if (this.#hasFlows || !(flows || FLOW_METHODS.test(method))) return;
     throw new GatewayError(
       'gateway-incompatible',

@@ -69,7 +69,10 @@ export interface JsonCall extends IncomingCall {
   [Symbol.asyncIterator](): AsyncIterator<WithJson<Content>>;
 }
 
-/** A job as its handler sees it. A job may be run more than once: use its id to make an effect happen once. */
+/**
+ * The part of a {@link WorkerJob} that needs no queue.
+ * @deprecated Use {@link WorkerJob}.
+ */
 export interface IncomingJob extends Content {
   readonly id: string;
   readonly service: string;
@@ -82,7 +85,10 @@ export interface IncomingJob extends Content {
   giveUp(): void;
 }
 
-/** An {@link IncomingJob} with all that a queue adds. */
+/**
+ * An {@link IncomingJob} with all that a queue adds.
+ * @deprecated Use {@link WorkerJob}.
+ */
 export interface QueueJob extends WithJson<IncomingJob>, JobSteps, LargeContent {
   /** Uploads a file, which you may delete afterwards. It is the job's result if the handler then returns nothing. */
   replyFile(path: string | URL, options?: { type?: string | undefined }): Promise<void>;
@@ -90,14 +96,23 @@ export interface QueueJob extends WithJson<IncomingJob>, JobSteps, LargeContent 
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** A {@link QueueJob} that can also spawn children, wait for signals and emit output. */
+/**
+ * A {@link QueueJob} that can also spawn children, wait for signals and emit output.
+ * @deprecated Use {@link WorkerJob}.
+ */
 export interface FlowJob extends QueueJob, JobFlows {}
 
-/** A {@link FlowJob} that can also ask a person. */
+/**
+ * A {@link FlowJob} that can also ask a person.
+ * @deprecated Use {@link WorkerJob}.
+ */
 export interface AskingJob extends FlowJob, JobQuestions {}
 
-/** An {@link AskingJob} that can also give up a question or the work of a step. */
-export interface BranchingJob extends AskingJob {
+/**
+ * A job as its handler sees it. A job may be run more than once: use its id to make an effect happen once.
+ * This type gains members in later versions, so do not implement it. Tests can use `FakeJob`.
+ */
+export interface WorkerJob extends AskingJob {
   step: TimedSteps['step'] & JobSteps['step'];
   /**
    * Withdraws the open question of this name, whose `ask` rejects with a {@link PermanentError} of the code `question-withdrawn`.
@@ -115,11 +130,20 @@ export type CallHandler = (call: IncomingCall) => Answer | AsyncIterable<Body> |
 /** A {@link CallHandler} that may read JSON. */
 export type JsonCallHandler = (call: JsonCall) => ReturnType<CallHandler>;
 
-/** Returns the result. After an error, a queue tries the job again, and a room with history fails it for good. */
+/**
+ * Returns the result. After an error, a queue tries the job again, and a room with history fails it for good.
+ * @deprecated Use {@link WorkerJobHandler}.
+ */
 export type JobHandler = (job: IncomingJob) => Answer | Promise<Answer>;
 
-/** A {@link JobHandler} that may use headers, progress, steps and sleeps. */
+/**
+ * A {@link JobHandler} that may use headers, progress, steps and sleeps.
+ * @deprecated Use {@link WorkerJobHandler}.
+ */
 export type QueueJobHandler = (job: QueueJob) => Answer | JobBody | Promise<Answer | JobBody>;
+
+/** Returns the result of a job. `input` is its content, if the worker has that option. After an error, a queue tries the job again. */
+export type WorkerJobHandler<T = undefined> = (job: WorkerJob, input: T) => unknown;
 
 /** A stream that the gateway has opened for one call or job. */
 export class IncomingStream implements RunningJob {
@@ -170,7 +194,7 @@ export class IncomingStream implements RunningJob {
   }
 
   /** Runs the handler of a job. Returns its result, unless that has been uploaded as a file. */
-  async work(handler: (job: BranchingJob) => unknown, room: JobRoom, errorDetails: boolean): Promise<Answer> {
+  async work(handler: (job: WorkerJob) => unknown, room: JobRoom, errorDetails: boolean): Promise<Answer> {
     const { contents } = room;
     this.#hasErrorDetails = errorDetails;
     this.#isInQueue = room.isQueue;
@@ -196,7 +220,7 @@ export class IncomingStream implements RunningJob {
     return new SerialHost(() => this.#gateway.request('jobs.get', { room: room.id, id: this.#fields.id, signal }, 'part'));
   }
 
-  #asJob(steps: StepRun, queue: StepStore, pages: StepPages, room: JobRoom): BranchingJob {
+  #asJob(steps: StepRun, queue: StepStore, pages: StepPages, room: JobRoom): WorkerJob {
     const replyFile: QueueJob['replyFile'] = async (path, options) => {
       this.#gateway.checkFiles();
       await this.#request('reply', { path: absolute(path), type: options?.type });

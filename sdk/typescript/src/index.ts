@@ -7,7 +7,6 @@ export type { AskOptions, ChildOutcome, ChildResult, JobFlows, JobQuestions, Sig
 export type { Hook, Operation } from './hook.js';
 export type {
   AskingJob,
-  BranchingJob,
   CallHandler,
   FlowJob,
   IncomingCall,
@@ -17,8 +16,10 @@ export type {
   JsonCallHandler,
   QueueJob,
   QueueJobHandler,
+  WorkerJob,
+  WorkerJobHandler,
 } from './incoming.js';
-export { type AnswerOptions, type AskingJobHandle, BulkSubmitError, type JobHandle } from './jobs.js';
+export { type AnswerOptions, type AskingJobHandle, BulkSubmitError, type JobHandle, type SubmittedJob } from './jobs.js';
 export { json, type WithJson } from './json.js';
 export type { Room } from './room.js';
 export type { InputOption, Schema } from './schema.js';

@@ -29,7 +29,10 @@ export type RoomRequest = <T>(method: string, params: Abortable & Fields) => Pro
 export type JobFields = Omit<Job, 'result' | 'content' | 'cancel' | 'retry' | 'forget'>;
 export type Change = { changed: boolean };
 
-/** A {@link Job} with its children, its signals and its live output. */
+/**
+ * A {@link Job} with its children, its signals and its live output.
+ * @deprecated Use {@link SubmittedJob}.
+ */
 export interface JobHandle extends Job {
   /** The id of the job that has spawned it. */
   readonly parent?: string;
@@ -52,7 +55,10 @@ export interface AnswerOptions extends Abortable {
   question?: string | undefined;
 }
 
-/** A {@link JobHandle} with its open question and the values of its steps. */
+/**
+ * A {@link JobHandle} with its open question and the values of its steps.
+ * @deprecated Use {@link SubmittedJob}.
+ */
 export interface AskingJobHandle extends JobHandle {
   /** Gives the question for whose answer the job waits. */
   question(options?: Abortable): Promise<JobQuestion | undefined>;
@@ -61,8 +67,22 @@ export interface AskingJobHandle extends JobHandle {
    * It rejects as `invalid-answer`, `question-closed` or `question-not-yours`.
    */
   answer(text: string, options?: AnswerOptions): Promise<boolean>;
-  /** Gives the value of one of the `steps` of an open or failed job, as text, bytes or parsed JSON. Nothing checks that it is a `V`. */
+  /** Gives the value of one of the `steps` while the log has it, as text, bytes or parsed JSON. Nothing checks that it is a `V`. */
   stepValue<V = unknown>(name: string, options?: Abortable): Promise<V | undefined>;
+}
+
+/**
+ * A job as it was when it was submitted or looked up. Only its submitter and the owners of its queue may cancel, retry or forget it.
+ * This type gains members in later versions, so do not implement it.
+ */
+export interface SubmittedJob extends AskingJobHandle {
+  /** Gives the job with its present state. The fields of this object do not change. */
+  info(options?: Abortable): Promise<SubmittedJob>;
+  /**
+   * Has a worker ask the oldest open question anew, or the one with the id `question`. Only an owner may.
+   * It gets a new id and a new time-out. The allowed names are looked up again, so a member with a new key can answer.
+   */
+  askAgain(options?: Abortable & { question?: string | undefined }): Promise<void>;
 }
 
 /** The room of a job, as the job needs it. */
@@ -76,10 +96,12 @@ export interface JobRoom {
   submitting<T>(jobs: JobRequest[], store: () => Promise<T>): Promise<T>;
 }
 
-export function jobOf({ request, contents, follow }: JobRoom, fields: JobFields): AskingJobHandle {
+export function jobOf(room: JobRoom, fields: JobFields): SubmittedJob {
+  const { request, contents, follow } = room;
   const { id } = fields;
   return {
     ...fields,
+    info: async (options) => jobOf(room, await request('jobs.get', { ...options, id })),
     async result({ timeoutMs, signal } = {}) {
       const start = performance.now();
       const result = await request<WithJson<JobResult>>('jobs.wait', { id, service: fields.service, timeoutMs, takesFiles: true, signal });
@@ -93,6 +115,9 @@ export function jobOf({ request, contents, follow }: JobRoom, fields: JobFields)
     signal: async (name, body, options) => (await request<Change>('jobs.signal', { ...options, ...encodeBody(body), id, name })).changed,
     question: async (options) => (await request<{ questions: JobQuestion[] }>('questions.list', { ...options, job: id })).questions[0],
     answer: async (text, options) => (await request<Change>('questions.answer', { ...options, job: id, text })).changed,
+    async askAgain(options) {
+      await request('questions.ask_again', { ...options, job: id });
+    },
     async stepValue(name, options) {
       const { value } = await request<{ value?: Content }>('jobs.step', { ...options, id, name });
       return value ? decodeStep(value) : undefined;
@@ -139,10 +164,10 @@ export async function submitAll(
   requests: Iterable<JobRequest>,
   options: Abortable,
   onQueued: (() => void) | undefined,
-): Promise<AskingJobHandle[]> {
+): Promise<SubmittedJob[]> {
   const { request, contents } = room;
   const batches = await inBatches(requests, contents, copies); // first, so that a TypeError leaves nothing stored
-  const accepted: AskingJobHandle[] = [];
+  const accepted: SubmittedJob[] = [];
   const accept = (jobs: JobFields[]) => accepted.push(...jobs.map((job) => jobOf(room, job)));
   try {
     for (const jobs of batches) {

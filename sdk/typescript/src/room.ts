@@ -2,9 +2,8 @@ import { Contents } from './contents.js';
 import { type Files, filesOf, withCopies } from './files.js';
 import type { Gateway } from './gateway.js';
 import { type Around, around, type Hook, type Operation } from './hook.js';
-import type { BranchingJob, JsonCall } from './incoming.js';
+import type { WorkerJob, JsonCall } from './incoming.js';
 import {
-  type AskingJobHandle,
   type Change,
   type JobFields,
   type JobRoom,
@@ -12,6 +11,7 @@ import {
   jobParams,
   paramsWith,
   type RoomRequest,
+  type SubmittedJob,
   submitAll,
 } from './jobs.js';
 import type { WithJson } from './json.js';
@@ -109,12 +109,12 @@ export class Room {
     return this.#files;
   }
 
-  /** The named values that the members of an upgraded queue share. */
+  /** The named values that the members of a queue with flows share. */
   get values(): Values {
     return this.#values;
   }
 
-  /** Is true if the room was an upgraded queue when it was joined, and after {@link upgrade}. */
+  /** Is true if the room was a queue with flows when it was joined, and after {@link upgrade}. */
   get flows(): boolean {
     return this.#hasFlows;
   }
@@ -197,9 +197,10 @@ export class Room {
   }
 
   /** Stores a job, which waits for a worker. The jobs of a group keep the order of these calls, also if they are not awaited one by one. */
-  async submit(service: string, body?: JobBody, options?: SubmitOptions): Promise<AskingJobHandle> {
+  async submit(service: string, body?: JobBody, options?: SubmitOptions): Promise<SubmittedJob> {
     const { delayMs, at, priority, group, timeLimitMs, backoffMs, headers } = options ?? {};
     this.#gateway.checkQueueOptions(delayMs, at, priority, group, timeLimitMs, backoffMs, headers);
+    if (options?.rerunExpired) this.#gateway.checkReruns();
     const store = async (sent: Fields) => jobOf(this.#jobs, await this.#request('jobs.submit', sent));
     const hooked = this.#around('submit', service, { headers: headers ?? {} });
     if (!hooked && this.#contents.isInline(body) && this.#gateway.writeOrder.isIdle) {
@@ -222,8 +223,9 @@ export class Room {
   }
 
   /** Stores any number of jobs in their order. At the first that is refused, a `BulkSubmitError` says which were accepted. */
-  async submitAll(requests: Iterable<JobRequest>, options?: Abortable): Promise<AskingJobHandle[]> {
+  async submitAll(requests: Iterable<JobRequest>, options?: Abortable): Promise<SubmittedJob[]> {
     const jobs: JobRequest[] = Array.from(requests, listSnapshots());
+    if (jobs.some((job) => job.rerunExpired)) this.#gateway.checkReruns();
     const signal = options?.signal;
     const turn = this.#gateway.writeOrder.take(this.roomId, jobs);
     try {
@@ -235,12 +237,12 @@ export class Room {
   }
 
   /** Looks a job up. In a queue, the first six or more characters of its id are enough. */
-  async job(id: string, options?: Abortable): Promise<AskingJobHandle> {
+  async job(id: string, options?: Abortable): Promise<SubmittedJob> {
     return jobOf(this.#jobs, await this.#request('jobs.get', { ...options, id }));
   }
 
   /** Lists jobs, oldest first. Done and cancelled jobs of a queue follow the others, the latest first, and take longer to find. */
-  async jobs(options?: JobListOptions): Promise<AskingJobHandle[]> {
+  async jobs(options?: JobListOptions): Promise<SubmittedJob[]> {
     this.#gateway.checkQueueOptions(options?.phases, options?.limit);
     return (await this.#request<{ jobs: JobFields[] }>('jobs.list', { ...options })).jobs.map((job) => jobOf(this.#jobs, job));
   }
@@ -281,7 +283,7 @@ export class Room {
   /** Takes the jobs of a service. A cancelled job holds its slot and its group until its handler has ended. */
   async work<T = undefined>(
     service: string,
-    handler: (job: BranchingJob, input: T) => unknown,
+    handler: (job: WorkerJob, input: T) => unknown,
     options?: WorkOptions & InputOption<T>,
   ): Promise<Service> {
     const { rateLimit, input, errorDetails = false, ...offer } = options ?? {};

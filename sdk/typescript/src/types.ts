@@ -74,7 +74,7 @@ export interface RoomInfo {
   readonly history?: { readonly maxAgeMs: number; readonly maxBytes: number };
   /** Is true if the room is a queue. */
   readonly queue?: boolean;
-  /** Is true for an upgraded queue. Only creating, joining and upgrading a room tell it. */
+  /** Is true for a queue with flows. Only creating, joining and upgrading a room tell it. */
   readonly flows?: boolean;
 }
 
@@ -195,6 +195,8 @@ export interface RateLimit {
 export interface SubmitOptions extends Abortable {
   /** Makes submitting repeatable: the same key gives the same job. */
   key?: string | undefined;
+  /** Makes a new job if the job of this `key` is done, and the queue no longer has its result. */
+  rerunExpired?: boolean | undefined;
   /** How long a worker may be silent before another takes the job; 60 s by default. */
   leaseMs?: number | undefined;
   /** How often the job is tried; 5 by default. */
@@ -242,6 +244,7 @@ export interface JobListOptions extends Abortable {
 /**
  * A job as it was when it was looked up. Only a queue gives `phase` and the fields after it.
  * Only the submitter and the owners of the queue may cancel, retry or forget a job.
+ * @deprecated Use `SubmittedJob`.
  */
 export interface Job {
   readonly id: string;
@@ -461,7 +464,7 @@ export interface CreateRoomOptions extends Abortable {
   history?: boolean | { maxAgeMs?: number; maxBytes?: number } | undefined;
   /** Makes a queue, which keeps each job until it has ended. `history` then gives its size, and how long it keeps ended jobs. */
   queue?: boolean | undefined;
-  /** Makes an upgraded queue; see `Room.upgrade`. */
+  /** Makes a queue with flows; see `Room.upgrade`. */
   flows?: boolean | undefined;
   /** The rights of members who get none of their own; see `Room.allow`. */
   membersMay?: string | undefined;

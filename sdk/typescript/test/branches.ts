@@ -5,7 +5,7 @@ import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { type AskingJob, type BranchingJob, RetryAfterError } from 'unibus';
+import { type AskingJob, type WorkerJob, RetryAfterError } from 'unibus';
 import { FakeJob } from 'unibus/testing';
 import { packageRoot, test } from './fixture.js';
 
@@ -15,7 +15,7 @@ true satisfies Extract<keyof AskingJob, 'withdraw'> extends never ? true : false
 const DAY = 86_400_000;
 const KEEP = { keepFailure: true };
 
-type Handler = (job: BranchingJob, act: (name: string) => Promise<unknown>) => Promise<unknown>;
+type Handler = (job: WorkerJob, act: (name: string) => Promise<unknown>) => Promise<unknown>;
 
 /** Runs a handler to its end, replays it whole, and gives the work that its `act` steps have done. */
 async function effectsOf(handler: Handler, fake = new FakeJob('')): Promise<string> {
@@ -65,7 +65,7 @@ test('branches: a native time-out around a step has one outcome', async () => {
 test('branches: a native time-out that fails the attempt is not repeated', async () => {
   const fake = new FakeJob('');
   const gate = new AbortController();
-  const handler = async ({ step }: BranchingJob) => {
+  const handler = async ({ step }: WorkerJob) => {
     if (await Promise.race([step('slow', () => once(gate.signal, 'abort').then(Boolean)), pause(100, false)])) return 'done';
     await step('log', () => gate.abort());
     throw new Error('Timed out');
@@ -189,7 +189,7 @@ test('branches: a RetryAfterError is not kept if the same step follows', async (
 test('branches: a RetryAfterError that is logged and thrown on lets the next attempt work', async () => {
   for (const wrap of [(error: unknown) => error, (cause: unknown) => new Error('', { cause }), () => new RetryAfterError('own', '', 1)]) {
     const [fake, pay] = [new FakeJob(''), busyOnce()];
-    const handler = ({ step, sleep }: BranchingJob) =>
+    const handler = ({ step, sleep }: WorkerJob) =>
       step('pay', pay, KEEP).catch(async (error) => {
         await step('log', String);
         await sleep('replay', 1);
@@ -202,7 +202,7 @@ test('branches: a RetryAfterError that is logged and thrown on lets the next att
 
 test('branches: work runs in the context of its caller', async () => {
   const trace = new AsyncLocalStorage<string>();
-  const handler = ({ step }: BranchingJob) =>
+  const handler = ({ step }: WorkerJob) =>
     Promise.all(['a', 'b'].map((name) => trace.run(name, () => step(name, () => trace.getStore()))));
   assert.deepEqual((await new FakeJob('').run(handler)).json(), ['a', 'b']);
 });

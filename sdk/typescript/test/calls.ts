@@ -55,8 +55,7 @@ test("a caller gets the code that a handler chose, and none of the worker's secr
   await assert.rejects(reply.next(), { name: 'CallError', code: 'not-found', message: /no such build/, ran: 'yes' });
   await assert.rejects(caller.request('fail', 'secret'), { code: 'failed', message: /RangeError$/ });
   assert.deepEqual(reported.splice(0), [secret]);
-  await assert.rejects(caller.request('fail', 'Not a Code!'), { code: 'failed' });
-  assert.equal(reported.splice(0).length, 1);
+  await assert.rejects(caller.request('fail', 'Not a Code!'), { code: 'failed', message: /Not a Code!: no such build/ });
   await assert.rejects(caller.request('nobody'), { code: 'no-worker', ran: 'no' });
 });
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type BranchingJob, RetryAfterError, type Room } from 'unibus';
+import { type WorkerJob, RetryAfterError, type Room } from 'unibus';
 import { alice, open, sharedGateway, socketPath, test, testBus, until } from './fixture.js';
 
 const QUEUE = { flows: true, history: { maxBytes: 16 << 20 } };
@@ -34,7 +34,7 @@ test('idle runs: a drain costs no attempt, withdraws nothing, and keeps each dec
   const queue = await alice.createRoom('idle.drain', QUEUE);
   const effects: string[] = [];
   const pay = () => Promise.reject(new RetryAfterError('busy', `${effects.push('card')}`, 7));
-  const handler = async ({ step, ask, sleep, withdraw, attempt }: BranchingJob) => {
+  const handler = async ({ step, ask, sleep, withdraw, attempt }: WorkerJob) => {
     await assert.rejects(
       step('pay', () => step('inner', String).then(pay), { keepFailure: true }),
       { delayMs: 7, message: '1' },
@@ -77,7 +77,7 @@ test('idle runs: those that go on stay within the concurrency of each program', 
       working--;
       return seen;
     };
-    const handler = ({ id, waitForSignal, step }: BranchingJob) => {
+    const handler = ({ id, waitForSignal, step }: WorkerJob) => {
       begun.add(id);
       return Promise.all([pause(50).then(() => step('beside', work)), waitForSignal('go')]).then(
         async ([seen]) => seen * (await step('after', work)),

@@ -17,9 +17,10 @@ function print(name: string, fact: string): void {
     .replace(/^(returns .*)\bJobHandle/, '$1Job')
     .replace(/(^extends |\(job: )FlowJob/, '$1QueueJob')
     .replace(/^(returns .*)AskingJobHandle/, '$1JobHandle')
+    .replace(/^(returns .*)SubmittedJob/, '$1AskingJobHandle')
     .replace(/(^extends |\((?:job|child): )AskingJob/, '$1FlowJob')
-    .replace(/(^extends |\((?:job|child): )BranchingJob/, '$1AskingJob')
-    .replace("BranchingJob['step']", "QueueJob['step']");
+    .replace(/(^extends |\((?:job|child): )WorkerJob/, '$1AskingJob')
+    .replace("WorkerJob['step']", "QueueJob['step']");
   if (older !== fact) print(name, older);
 }
 
@@ -57,6 +58,9 @@ function printIfUnexported(reference: ts.TypeReferenceNode): void {
 }
 
 function overloadsOf(callable: Callable): Callable[] {
+  if (ts.isConstructorDeclaration(callable) && ts.isClassDeclaration(callable.parent)) {
+    return [...callable.parent.members].filter(ts.isConstructorDeclaration).filter(({ body }) => !body);
+  }
   if (!ts.isMethodSignatureDeclaration(callable) || !ts.isInterfaceDeclaration(callable.parent)) return [];
   return [...callable.parent.members]
     .filter(ts.isMethodSignatureDeclaration)
@@ -69,7 +73,7 @@ function printCallable(name: string, callable: Callable): void {
     const argument = `argument ${index + 1}`;
     print(name, `takes ${parameter.dotDotDotToken ? '...' : ''}${argument}: ${outline(`${name} ${argument}`, parameter.type)}`);
     const isOptional = parameter.questionToken || parameter.initializer || parameter.dotDotDotToken;
-    if (!isOptional && overloadsOf(callable).every(({ parameters }) => parameters.length > index)) print(name, `must pass ${argument}`);
+    if (!isOptional && overloadsOf(callable).every(({ parameters }) => parameters.length > index && !parameters[index]?.questionToken)) print(name, `must pass ${argument}`);
   }
 }
 
@@ -107,7 +111,7 @@ function printDeclaration(name: string, node: ts.Node, isValue: boolean): void {
     }
     for (const member of node.members) {
       if (!ts.isConstructorDeclaration(member)) printMember(name, member);
-      else if (isValue) printCallable(`${name}.constructor`, member);
+      else if (isValue && !(member.body && overloadsOf(member).length > 0)) printCallable(`${name}.constructor`, member);
     }
   }
 }

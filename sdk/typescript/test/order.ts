@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { BranchingJob } from 'unibus';
+import type { WorkerJob } from 'unibus';
 import { open, socketPath, test, until } from './fixture.js';
 
 type Event = { kind: string; use: string; age_ms: number; loose?: boolean };
@@ -31,7 +31,7 @@ function resultOf(method: string, { name = '', text }: Params, past: Past | unde
 }
 
 /** Runs one job, and gives what the library says and logs about it. Without a past, the gateway has no pending waits. */
-async function linesOf(past: Past | undefined, handler: (job: BranchingJob) => unknown): Promise<string[]> {
+async function linesOf(past: Past | undefined, handler: (job: WorkerJob) => unknown): Promise<string[]> {
   const [path, lines] = [socketPath(randomUUID()), [] as string[]];
   await using _server = createServer((socket) => {
     const say = (message: object) => socket.write(`${JSON.stringify(message)}\n`);
@@ -91,6 +91,6 @@ test('order: a step that was cancelled does not start again', async () => {
 test('order: an older gateway gets a wait after the steps beside it, and no race', async () => {
   const lines = await linesOf(undefined, ({ step, sleep }) => Promise.all([sleep('nap', 1), step('a', () => pause(20, ''))]));
   assert.deepEqual(lines, ['steps.find a', 'steps.find a ↻failed', 'steps.store a', 'sleep nap', 'cancel']);
-  const race = ({ sleep, waitForSignal }: BranchingJob) => Promise.race([sleep('nap', 1), waitForSignal('go')]).catch(String);
+  const race = ({ sleep, waitForSignal }: WorkerJob) => Promise.race([sleep('nap', 1), waitForSignal('go')]).catch(String);
   assert.deepEqual(await linesOf(undefined, race), ['finish step-overlap']);
 });

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { AskingJob, FlowJob, JobHandle } from 'unibus';
+import type { AskingJob, FlowJob, JobHandle, WorkerJobHandler } from 'unibus';
 import { FakeJob } from 'unibus/testing';
 import { bob, sharedRoom, test, until } from './fixture.js';
 
@@ -57,6 +57,19 @@ test('questions: mistakes fail the job although they are caught', async () => {
   await assert.rejects(new FakeJob('').ask('a', 'Pay?', Object(['Yes'])), TypeError);
 });
 
+test('questions: an answer that was acted on is never contradicted', async () => {
+  const fake = new FakeJob('');
+  let payments = 0;
+  const handler: WorkerJobHandler = async ({ ask, step, sleep }) => {
+    await ask('a', `How much after ${payments} payments?`);
+    await step('pay', () => ++payments);
+    await sleep('parcel', 60_000);
+  };
+  for (const amount of ['480', '48']) fake.answer('a', amount);
+
+  await assert.rejects(fake.run(handler), { code: 'question-changed', message: /480/ });
+});
+
 test('questions: people see them together, and answer them', async () => {
   const [queue, bobs] = await sharedRoom('questions.turns', { flows: true, history: { maxBytes: 16 << 20 } });
   const names = ['a', 'b'];
@@ -65,7 +78,7 @@ test('questions: people see them together, and answer them', async () => {
     await Promise.all(names.map((name) => ask(name, 'Pay?', options).then((answer) => step(`pay ${name}`, () => answer))));
     return String(await ask('more', 'More?', { timeoutMs: 0 }));
   });
-  const job = await bobs.submit('pay');
+  const job = await bobs.submit('pay', '', { key: '17', rerunExpired: true });
 
   await until(async () => (await queue.questions()).length === 2 && (await job.question())?.mayAnswer === true);
   const [first] = await queue.questions();
@@ -82,6 +95,10 @@ test('questions: people see them together, and answer them', async () => {
   assert.equal(await job.answer('yes', { question: id }), false);
   assert.deepEqual(await job.stepValue('pay a'), { text: 'Yes', comment: 'gladly', sender: bob.endpoint, senderName: 'bob' });
   assert.equal(await job.stepValue('pay b'), undefined);
+  const second = (await job.question())?.id;
+  await (await queue.job(job.id)).askAgain({ question: second });
+  await until(async () => ![second, undefined].includes((await job.question())?.id));
   await job.answer('no');
   assert.equal((await job.result()).text, 'undefined');
+  assert.equal((await job.info()).phase, 'done');
 });

@@ -1,8 +1,23 @@
 // What a worker logs about a handler, and what follows when unibus refuses a value or an argument.
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { CallError, PermanentError, RetryAfterError } from 'unibus';
 import { FakeJob } from 'unibus/testing';
 import { open, test } from './fixture.js';
+
+test('errors need no code', () => {
+  const cases: [CallError & { delayMs?: number }, string][] = [
+    [new PermanentError('no such order', { cause: 17 }), 'failed|no such order|17|'],
+    [new PermanentError('no such order', '17'), 'failed|no such order: 17||'],
+    [new PermanentError('expired'), 'failed|expired||'],
+    [new CallError('declined'), 'declined|declined||'],
+    [new CallError('declined', '', { cause: 17 }), 'declined||17|'],
+    [new RetryAfterError('too busy', 30, { cause: 17 }), 'failed|too busy|17|30'],
+    [new RetryAfterError(0), 'failed|The handler has failed||0'],
+  ];
+  for (const [{ code, message, cause, delayMs }, expected] of cases) assert.equal([code, message, cause, delayMs].join('|'), expected);
+  assert.throws(() => new RetryAfterError('too busy', Number.NaN), RangeError);
+});
 
 test('a handler can do without a large or invalid value in each run', async (t) => {
   t.mock.method(console, 'warn', () => {});

@@ -83,7 +83,7 @@ class _JobFields(_Attached):
 class IncomingJob(_JobFields):
     """A job as its handler gets it. A handler may run more than once: use `id` or `step` to make an effect happen once.
 
-    Outside a queue, `progress`, `emit`, `step` and `sleep` fail as ``room-not-a-queue``. Children and signals need an upgraded queue.
+    Outside a queue, `progress`, `emit`, `step` and `sleep` fail as ``room-not-a-queue``. Children and signals need a queue with flows.
     """
 
     async def reply_file(self, path: str | os.PathLike[str], *, type: str | None = None) -> None:

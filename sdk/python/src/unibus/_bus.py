@@ -117,13 +117,14 @@ class Bus:
         """Creates a room, in which this identity is an owner called `name`.
 
         A `queue` holds jobs, and keeps each until it has ended. `history` then gives its size, and how long it keeps ended jobs.
-        With `flows`, the queue is upgraded from the start; see `Room.upgrade`.
+        `flows` makes a queue with children, questions, signals and values; see `Room.upgrade`.
         `members_may` limits the members who get no rights of their own; see `Room.allow`.
         """
+        queue = queue or flows
         if queue:
             require(self._link, "queues", "queues")
         if flows:
-            require(self._link, "flows", "upgraded queues", "0.4")
+            require(self._link, "flows", "queues with flows", "0.4")
         if members_may is not None:
             require(self._link, "rights", "rights", "0.4")
         kept: Json | bool | None = True if history else None

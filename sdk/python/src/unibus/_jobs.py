@@ -10,7 +10,7 @@ from typing import Any
 
 from . import _wire
 from ._contents import Downloads
-from ._errors import UnibusError
+from ._errors import GatewayError, UnibusError
 from ._group_turns import GroupTurn
 from ._step_values import decode_step
 from ._streams import Stream
@@ -93,10 +93,22 @@ class Job:
         params = {"job": self.id, "question": question, "text": text, "comment": comment}
         return bool((await self._room.request("questions.answer", params))["changed"])
 
+    async def ask_again(self, question: str | None = None) -> None:
+        """Has a worker ask the oldest open question anew, or the one with this id. Only an owner may.
+
+        It gets a new id and a new time-out. The allowed names are looked up again, so a member with a new key can answer.
+        """
+        try:
+            await self._room.request("questions.ask_again", {"job": self.id, "question": question})
+        except UnibusError as error:
+            if error.code != "unknown-method":
+                raise
+            raise GatewayError("gateway-version", "this command `unibus` has no ask_again: install version 0.6 or newer") from None
+
     async def step_value(self, name: str) -> Any:
         """Returns the value of one of the `JobInfo.steps` as text, bytes or parsed JSON. It is `None` without that step.
 
-        A job that is done or cancelled has no steps.
+        A job that is done or cancelled has its values for as long as the queue's log has them.
         """
         found = await self._request("jobs.step", name=name)
         return decode_step(_wire.content(found["value"])) if "value" in found else None

@@ -210,6 +210,7 @@ class Room:
         *,
         json: object = ABSENT,
         key: str | None = None,
+        rerun_expired: bool = False,
         lease: float | None = None,
         attempts: int | None = None,
         delay: float | None = None,
@@ -228,6 +229,7 @@ class Room:
             content: Text, bytes, or a `pathlib.Path` for the content of that file. More than 896 KiB need a queue.
             json: A value to send as JSON, in place of `content`.
             key: Names the job. If this identity has submitted this key to the service before, that job is returned.
+            rerun_expired: Makes a new job if the job of this key is done, and the queue no longer has its result.
             lease: How long a worker may be silent before another takes the job; 60 s by default.
             attempts: How often the job is tried; 5 by default.
             delay: How long the job waits.
@@ -246,6 +248,7 @@ class Room:
             content,
             json=json,
             key=key,
+            rerun_expired=rerun_expired,
             delay=delay,
             at=at,
             lease=lease,
@@ -257,7 +260,7 @@ class Room:
             inline_limit=inline_limit,
             headers=headers,
         )
-        params = _wire.job_options(request)
+        params = self._job_options(request)
         operation = self._operation("submit", params)
         with scope_of(self._hook, operation) if self._hook else NO_SCOPE, Copies(self._link) as copies:
             params = self._with_headers(params, operation) | self._body(request, copies)
@@ -273,12 +276,18 @@ class Room:
         with Copies(self._link) as copies:  # all are encoded first, so that a TypeError leaves nothing stored
             encoded, is_lazy = [], isinstance(requests, Iterator)
             for each in requests:
-                encoded.append(_wire.job_options(each) | self._body(each, copies))
+                encoded.append(self._job_options(each) | self._body(each, copies))
                 if is_lazy and copies.holds_much:  # a generator's contents may not fit into memory
                     await copies.complete()
             with self._submitting(encoded), self._link.take_turn(self.id, encoded) as turn:
                 await copies.complete()
                 return await submit_all(self._downloads, encoded, turn)
+
+    def _job_options(self, request: JobRequest) -> Json:
+        options = _wire.job_options(request)
+        if request.rerun_expired:
+            require(self._link, "reruns", "rerun_expired", "0.6")
+        return options
 
     def _body(self, request: JobRequest, copies: Copies) -> Json:
         return job_body(self._link, copies, _wire.either(request.content, request.json))

@@ -224,7 +224,7 @@ class RoomInfo:
     history: Retention | None
     queue: bool = False
     flows: bool = False
-    """True for an upgraded queue. `Bus.rooms` does not know it, and gives false."""
+    """True for a queue with flows. `Bus.rooms` does not know it, and gives false."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -326,6 +326,7 @@ class JobRequest:
     backoff: float | None = None
     headers: Mapping[str, str] | None = field(default=None, hash=False, repr=False)
     inline_limit: int | None = None
+    rerun_expired: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

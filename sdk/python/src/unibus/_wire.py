@@ -329,6 +329,7 @@ def job_options(request: values.JobRequest) -> Json:
     options = {
         "service": request.service,
         "key": request.key,
+        "rerun_expired": request.rerun_expired or None,
         "lease_ms": millis(request.lease),
         "attempts": request.attempts,
         "delay_ms": millis(request.delay),

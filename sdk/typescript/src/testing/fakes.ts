@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { inPieces, LOADED_BYTES, RECORD_BYTES, withoutData } from '../contents.js';
 import { CallError, JobSleep, PermanentError, UnibusError } from '../errors.js';
 import { type AskedQuestion, flowsOf } from '../flows.js';
-import { type AskingJob, type BranchingJob, type FlowJob, isAsyncIterable, type JsonCall, type QueueJob, readWhole } from '../incoming.js';
+import { type AskingJob, type WorkerJob, type FlowJob, isAsyncIterable, type JsonCall, type QueueJob, readWhole } from '../incoming.js';
 import type { WithJson } from '../json.js';
 import type { Look } from '../run/host.js';
 import { isExcused, unexcuse } from '../run/rejections.js';
@@ -121,9 +121,9 @@ class FakeStore implements StepStore {
 }
 
 /** A job of the service `test` that runs a handler without a node. It keeps its steps from one `run` to the next. */
-export class FakeJob implements BranchingJob {
+export class FakeJob implements WorkerJob {
   readonly #store = new FakeStore();
-  readonly #questions = new FakeQuestions(this.#store.host, this.#store);
+  readonly #questions: FakeQuestions = new FakeQuestions(this.#store.host, this.#store, () => this.#store.steps.size + this.#flows.children.size);
   readonly #flows: FakeFlows;
   #reply: Body = '';
   #abort = new AbortController();
@@ -148,7 +148,7 @@ export class FakeJob implements BranchingJob {
     this.#reply = { type: options?.type ?? BYTES, data: readFileSync(path) };
   };
   readonly progress: QueueJob['progress'] = this.#steps.progress;
-  readonly step: BranchingJob['step'] = this.#steps.step;
+  readonly step: WorkerJob['step'] = this.#steps.step;
   readonly sleep: QueueJob['sleep'] = this.#steps.sleep;
   readonly emit: FlowJob['emit'];
   readonly spawn: FlowJob['spawn'];
@@ -157,7 +157,7 @@ export class FakeJob implements BranchingJob {
   readonly joinSettled: FlowJob['joinSettled'];
   readonly waitForSignal: FlowJob['waitForSignal'];
   readonly ask: AskingJob['ask'];
-  readonly withdraw: BranchingJob['withdraw'];
+  readonly withdraw: WorkerJob['withdraw'];
   readonly giveUp: () => void = () => this.#abort.abort(new CallError('abandoned', 'The job was given up', { ran: 'unknown' }));
 
   /**
@@ -174,7 +174,7 @@ export class FakeJob implements BranchingJob {
       endpoint?: string;
       headers?: Record<string, string>;
       steps?: Record<string, unknown>;
-      children?: Record<string, (child: BranchingJob) => unknown>;
+      children?: Record<string, (child: WorkerJob) => unknown>;
     } = {},
   ) {
     ({ type: this.type, text: this.text, data: this.data } = contentOf(body));
@@ -272,7 +272,7 @@ export class FakeJob implements BranchingJob {
    * something, and then the earliest sleep or time-out.
    * After a {@link PermanentError}, the next run keeps only the children that are done, as a retry does.
    */
-  async run<T = undefined>(handler: (job: BranchingJob, input: T) => unknown, options?: InputOption<T>): Promise<WithJson<Content>> {
+  async run<T = undefined>(handler: (job: WorkerJob, input: T) => unknown, options?: InputOption<T>): Promise<WithJson<Content>> {
     const { signal } = this;
     try {
       signal.throwIfAborted();

@@ -9,7 +9,7 @@ import type { FakeHost } from './host.js';
 
 const MAX_CHANGES = 3;
 
-type Stored = { question: AskedQuestion; changes: number; outcome?: JobAnswer | 'timed-out' };
+type Stored = { question: AskedQuestion; changes: number; outcome?: JobAnswer | 'timed-out'; actionsAtOutcome: number };
 
 /** Ends the handler at each new or changed question, and then gives it the next answer that the test has prepared for its name. */
 export class FakeQuestions implements QuestionStore {
@@ -18,8 +18,12 @@ export class FakeQuestions implements QuestionStore {
   readonly #current = new Map<string, Stored>();
   readonly #budget: StepBudget;
   readonly #host: FakeHost;
+  /** The answers to changed questions that a step or a child has followed. */
+  readonly #actedOn = new Map<string, string>();
+  readonly #countActions: () => number;
 
-  constructor(host: FakeHost, budget: StepBudget) {
+  constructor(host: FakeHost, budget: StepBudget, countActions: () => number) {
+    this.#countActions = countActions;
     this.#host = host;
     this.#budget = budget;
   }
@@ -35,14 +39,27 @@ export class FakeQuestions implements QuestionStore {
     const stored = isSame ? last : this.#store(use, question, last);
     if (isSame) stored.changes = 0;
     const providedAt = () => this.#prepared.get(question.name)?.[0]?.tick;
-    return this.#host.look(use, { timeoutMs: question.timeoutMs, inTurn, providedAt }, () => {
+    const look = this.#host.look(use, { timeoutMs: question.timeoutMs, inTurn, providedAt }, () => {
       stored.outcome = this.#decide(question);
-      return stored.outcome === 'timed-out' ? undefined : stored.outcome;
+      stored.actionsAtOutcome = this.#countActions();
+      return answerOf(stored);
     });
+    if (stored.outcome) this.#requireNoReversal(use, question, [answerOf(stored)?.text]);
+    return look;
+  }
+
+  #requireNoReversal(use: string, { name, choices = [] }: AskedQuestion, possible: readonly (string | undefined)[]): void {
+    const earlier = this.#actedOn.get(use);
+    if (!earlier || possible.includes(match(earlier, choices))) return;
+    const reason = `The question '${name}' has changed, and the job has already acted on the answer '${earlier}'`;
+    throw new PermanentError('question-changed', `${reason}: make its text in a step`);
   }
 
   #store(use: string, question: AskedQuestion, last: Stored | undefined): Stored {
     if (last && !last.outcome) this.#prepared.get(question.name)?.shift(); // it has answered the old question
+    const answer = last && this.#countActions() > last.actionsAtOutcome ? answerOf(last) : undefined;
+    if (answer && !this.#actedOn.has(use)) this.#actedOn.set(use, answer.text);
+    if (question.choices?.length) this.#requireNoReversal(use, question, question.choices);
     const changes = last ? last.changes + 1 : 0;
     this.#current.delete(use);
     this.#host.forget(use);
@@ -54,7 +71,7 @@ export class FakeQuestions implements QuestionStore {
     }
     this.#budget.countAsStep(use);
     this.#budget.countAsStep(`${use} ↻question ${this.asked.length}`);
-    const stored = { question, changes };
+    const stored = { question, changes, actionsAtOutcome: 0 };
     this.#current.set(use, stored);
     this.asked.push(question);
     return stored;
@@ -69,12 +86,20 @@ export class FakeQuestions implements QuestionStore {
   }
 }
 
+function answerOf({ outcome }: Stored): JobAnswer | undefined {
+  return outcome === 'timed-out' ? undefined : outcome;
+}
+
 function termsOf({ text, choices, allow }: AskedQuestion): string {
   return JSON.stringify([text, [...new Set(choices)].sort(), [...new Set(allow)].sort()]);
 }
 
 function folded(text: string): string {
   return text.trim().toLowerCase().normalize();
+}
+
+function match(text: string, choices: readonly string[]): string {
+  return choices.length === 0 ? text : (choices.find((choice) => folded(choice) === folded(text)) ?? '');
 }
 
 function check({ name, text, choices = [], allow = [] }: AskedQuestion): void {
@@ -94,7 +119,7 @@ function check({ name, text, choices = [], allow = [] }: AskedQuestion): void {
 /** Returns an answer as the first member whom the question allows would give it. */
 function heard(given: JobAnswer, { name, choices = [], allow = [] }: AskedQuestion): JobAnswer {
   const isFree = choices.length === 0;
-  const text = isFree ? given.text : choices.find((choice) => folded(choice) === folded(given.text));
+  const text = match(given.text, choices);
   if (!text || (isFree && given.comment)) {
     const wanted = isFree ? 'a text and no comment' : `one of ${choices.join(', ')}`;
     throw new UnibusError('invalid-answer', `The question '${name}' does not take '${given.text}': answer with ${wanted}`);

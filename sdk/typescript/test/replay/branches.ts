@@ -1,6 +1,6 @@
 // Runs the generated handlers of BranchesIT, also with released libraries. BranchOp.java describes them.
 import { setTimeout as pause } from 'node:timers/promises';
-import { type BranchingJob, CallError, RetryAfterError, type Service } from 'unibus';
+import { type WorkerJob, CallError, RetryAfterError, type Service } from 'unibus';
 import { ask, obey, outcomeOf, say } from './lines.js';
 
 type Reported =
@@ -23,7 +23,7 @@ function outcomeWithDelay(error: unknown): string {
   return outcomeOf(error) + (error instanceof RetryAfterError ? `-${error.delayMs}` : '');
 }
 
-async function handle(job: BranchingJob): Promise<string> {
+async function handle(job: WorkerJob): Promise<string> {
   const { key, handler } = job.json<{ key: number; handler: Op }>();
   const [run] = await ask(key, 0, 'run');
   const lastHolders = new Map<number, Promise<string>>();

@@ -51,6 +51,7 @@ class Job(_Twinned[_jobs.Job]):
     signal = blocking(_jobs.Job.signal)
     question = blocking(_jobs.Job.question)
     answer = blocking(_jobs.Job.answer)
+    ask_again = blocking(_jobs.Job.ask_again)
     step_value = blocking(_jobs.Job.step_value)
     output = converted(forwarded(_jobs.Job.output), Stream[OutputPart])
 
@@ -98,7 +99,7 @@ class Files(_Twinned[_files.Files]):
 
 
 class RoomValues(_Twinned[_room_values.RoomValues]):
-    """The named values of an upgraded queue. Each read sees all writes that were acknowledged before it began."""
+    """The named values of a queue with flows. Each read sees all writes that were acknowledged before it began."""
 
     def __init__(self, twin: _room_values.RoomValues) -> None:
         self._twin = twin

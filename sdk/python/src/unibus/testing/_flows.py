@@ -34,7 +34,7 @@ class FakeFlows:
         self.sleeps: dict[str, float] = {}
         self.spawned: dict[str, JobRequest] = {}
         self.signals: dict[tuple[str, str], JobSignal] = {}
-        self.questions = FakeQuestions(self.clock, steps.count)
+        self.questions = FakeQuestions(self.clock, steps.count, lambda: len(steps.values) + len(self.spawned))
         self._submitter = submitter
         self._answers = answers
         self._ids: dict[str, str] = {}

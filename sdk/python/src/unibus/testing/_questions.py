@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import unicodedata
 from collections import Counter, defaultdict, deque
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 
 from .. import _wire
 from .._errors import PermanentError, UnibusError
@@ -20,7 +20,7 @@ _MAX_CHANGES = 3
 class FakeQuestions:
     """Gives each new or changed question the next answer that the test has prepared for its name."""
 
-    def __init__(self, clock: FakeClock, count_as_step: Callable[[str], None]) -> None:
+    def __init__(self, clock: FakeClock, count_as_step: Callable[[str], None], count_actions: Callable[[], int]) -> None:
         self.asked: list[AskedQuestion] = []
         self.prepared: defaultdict[str, deque[JobAnswer]] = defaultdict(deque)
         self._current: dict[str, AskedQuestion] = {}
@@ -28,6 +28,9 @@ class FakeQuestions:
         self._count_as_step = count_as_step
         self._changes: Counter[str] = Counter()
         self._outcomes: dict[str, JobAnswer | None] = {}
+        self._count_actions = count_actions
+        self._actions_at_outcome: dict[str, int] = {}
+        self._acted_on: dict[str, str] = {}
 
     def ask(self, use: str, question: AskedQuestion) -> Ended[JobAnswer | None] | None:
         _check(question)
@@ -48,12 +51,25 @@ class FakeQuestions:
                 return None
             self._outcomes[use], wait.ended = given and _heard(given, question), ended
             del self._changes[use]
-        return Ended(self._outcomes[use], ended)
+            self._actions_at_outcome[use] = self._count_actions()
+        answer = self._outcomes[use]
+        self._require_no_reversal(use, question, [answer.text] if answer else [])
+        return Ended(answer, ended)
+
+    def _require_no_reversal(self, use: str, question: AskedQuestion, possible: Iterable[str]) -> None:
+        earlier = self._acted_on.get(use)
+        if earlier and _match(earlier, question) not in possible:
+            reason = f"the question {question.name!r} has changed, and the job has already acted on the answer {earlier!r}"
+            raise PermanentError("question-changed", f"{reason}: make its text in a step")
 
     def _take(self, name: str) -> JobAnswer | None:
         return self.prepared[name].popleft() if self.prepared[name] else None
 
     def _store(self, use: str, question: AskedQuestion) -> None:
+        if (answer := self._outcomes.get(use)) and self._count_actions() > self._actions_at_outcome[use]:
+            self._acted_on.setdefault(use, answer.text)
+        if question.choices:
+            self._require_no_reversal(use, question, question.choices)
         if self._current.pop(use, None):
             if self._outcomes.pop(use, None) is None:
                 self._take(question.name)  # it has answered the old question
@@ -77,6 +93,10 @@ def _folded(text: str) -> str:
     return unicodedata.normalize("NFC", text.strip().lower())
 
 
+def _match(text: str, question: AskedQuestion) -> str:
+    return next((each for each in question.choices or [text] if _folded(each) == _folded(text)), "")
+
+
 def _check(question: AskedQuestion) -> None:
     def fits(text: str, most: int = 200) -> bool:
         return bool(text.strip()) and len(text.encode()) <= most
@@ -95,7 +115,7 @@ def _check(question: AskedQuestion) -> None:
 
 def _heard(given: JobAnswer, question: AskedQuestion) -> JobAnswer:
     """Returns an answer as the first member whom the question allows would give it."""
-    text = next((each for each in question.choices or [given.text] if _folded(each) == _folded(given.text)), "")
+    text = _match(given.text, question)
     if not text or (given.comment and not question.choices):
         wanted = f"one of {list(question.choices)}" if question.choices else "a text and no comment"
         raise UnibusError("invalid-answer", f"the question {question.name!r} does not take {given.text!r}: answer with {wanted}")
