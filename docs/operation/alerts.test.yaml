@@ -114,3 +114,112 @@ tests:
             exp_annotations:
               summary: "The disk of b has damaged data, which was repaired"
               description: "Check that disk. `unibus status` says what else to do."
+  - name: a lasting problem of a node is told
+    interval: 1m
+    input_series:
+      - { series: 'unibus_health{instance="a", verdict="degraded"}', values: "1x20" }
+      - { series: 'unibus_health{instance="b", verdict="degraded"}', values: "0x10 1x10" }
+      - { series: 'unibus_health{instance="c", verdict="healthy"}', values: "1x20" }
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: UnibusDegraded
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, verdict: degraded }
+            exp_annotations:
+              summary: "a works, but has a problem"
+              description: "`unibus status` names it, such as a disk that fills or a certificate that expires."
+  - name: a missing worker is told only if jobs wait, and not during a deployment
+    interval: 1m
+    input_series:
+      - { series: 'unibus_queue_slots{room="q", service="mail"}', values: "0x10" }
+      - { series: 'unibus_queue_jobs{room="q", service="mail", state="waiting"}', values: "2x10" }
+      - { series: 'unibus_queue_slots{room="q", service="idle"}', values: "0x10" }
+      - { series: 'unibus_queue_jobs{room="q", service="idle", state="waiting"}', values: "0x10" }
+      - { series: 'unibus_queue_slots{room="q", service="deployed"}', values: "16x3 0x3 16x3" }
+      - { series: 'unibus_queue_jobs{room="q", service="deployed", state="waiting"}', values: "2x10" }
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: UnibusQueueWithoutWorker
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q, service: mail }
+            exp_annotations:
+              summary: "No worker takes the waiting jobs of mail in q"
+              description: "Start a worker, or compare the service's name with those in `unibus job stats`."
+  - name: a backlog is told, but not an old job that has just woken
+    interval: 1m
+    input_series:
+      - { series: 'unibus_queue_oldest_waiting_seconds{room="q", service="mail"}', values: "960+60x20" }
+      - { series: 'unibus_queue_oldest_waiting_seconds{room="q", service="woken"}', values: "0x15 90000 0x3" }
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: UnibusQueueBacklog
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q, service: mail }
+            exp_annotations:
+              summary: "Jobs of mail in q wait long for a worker"
+              description: "`unibus job stats` says why."
+  - name: a schedule without a worker is told
+    interval: 1m
+    input_series:
+      - { series: 'unibus_queue_overdue_tick_seconds{room="q", service="mail"}', values: "0+60x10" }
+      - { series: 'unibus_queue_overdue_tick_seconds{room="q", service="fine"}', values: "1x10" }
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: UnibusScheduleOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q, service: mail }
+            exp_annotations:
+              summary: "A schedule of mail in q makes no jobs"
+              description: "It needs a worker that allows its submitter, and space in the queue. See `unibus job stats`."
+  - name: a forgotten question is told
+    interval: 1m
+    input_series:
+      - { series: 'unibus_queue_oldest_question_seconds{room="q", service="mail"}', values: "86400+60x5" }
+      - { series: 'unibus_queue_oldest_question_seconds{room="q", service="fresh"}', values: "3600+60x5" }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: UnibusQuestionUnanswered
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q, service: mail }
+            exp_annotations:
+              summary: "A question of mail in q has been open for a day"
+              description: "`unibus job questions` shows who can answer it."
+  - name: failed jobs are told until they are dealt with
+    interval: 1m
+    input_series:
+      - { series: 'unibus_queue_jobs{room="q", service="mail", state="failed"}', values: "1x10" }
+      - { series: 'unibus_queue_jobs{room="q", service="retried", state="failed"}', values: "9x5 0x5" }
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: UnibusJobsFailed
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q, service: mail, state: failed }
+            exp_annotations:
+              summary: "Jobs of mail in q have failed"
+              description: "`unibus job list` shows them. The alert ends when they are retried or forgotten."
+  - name: a queue that stays nearly full is told
+    interval: 1m
+    input_series:
+      - { series: 'unibus_queue_fullness_ratio{room="q"}', values: "0.9x10" }
+      - { series: 'unibus_queue_fullness_ratio{room="burst"}', values: "0x4 0.9x2 0x3" }
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: UnibusQueueNearlyFull
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q }
+            exp_annotations:
+              summary: "q is 90% full"
+              description: "A full queue refuses new jobs. `unibus job stats` shows what holds the space."
+  - name: a file that is no longer written is told
+    interval: 1m
+    input_series:
+      - { series: 'unibus_queue_stats_time_seconds{room="q"}', values: "0x15" }
+      - { series: 'unibus_queue_stats_time_seconds{room="fresh"}', values: "0+60x15" }
+    alert_rule_test:
+      - eval_time: 11m
+        alertname: UnibusQueueMetricsStale
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q }
+            exp_annotations:
+              summary: "The metrics of q are outdated"
+              description: "The timer that runs `unibus job stats --prometheus` has stopped, or that command fails."

@@ -76,3 +76,59 @@ groups:
         annotations:
           summary: "The backup of {{ $labels.instance }} is overdue"
           description: "`unibus status` shows the age of the last good one, and why the last attempt failed."
+      - alert: UnibusDegraded
+        expr: unibus_health{verdict="degraded"} == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} works, but has a problem"
+          description: "`unibus status` names it, such as a disk that fills or a certificate that expires."
+  # These need the metrics of `unibus job stats --prometheus`.
+  - name: unibus-queues
+    rules:
+      - alert: UnibusQueueWithoutWorker
+        expr: unibus_queue_slots == 0 and ignoring (state) unibus_queue_jobs{state="waiting"} > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "No worker takes the waiting jobs of {{ $labels.service }} in {{ $labels.room }}"
+          description: "Start a worker, or compare the service's name with those in `unibus job stats`."
+      - alert: UnibusQueueBacklog
+        expr: unibus_queue_oldest_waiting_seconds > 900
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Jobs of {{ $labels.service }} in {{ $labels.room }} wait long for a worker"
+          description: "`unibus job stats` says why."
+      - alert: UnibusScheduleOverdue
+        expr: unibus_queue_overdue_tick_seconds > 300
+        labels: { severity: warning }
+        annotations:
+          summary: "A schedule of {{ $labels.service }} in {{ $labels.room }} makes no jobs"
+          description: "It needs a worker that allows its submitter, and space in the queue. See `unibus job stats`."
+      - alert: UnibusQuestionUnanswered
+        expr: unibus_queue_oldest_question_seconds > 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "A question of {{ $labels.service }} in {{ $labels.room }} has been open for a day"
+          description: "`unibus job questions` shows who can answer it."
+      - alert: UnibusJobsFailed
+        expr: unibus_queue_jobs{state="failed"} > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Jobs of {{ $labels.service }} in {{ $labels.room }} have failed"
+          description: "`unibus job list` shows them. The alert ends when they are retried or forgotten."
+      - alert: UnibusQueueNearlyFull
+        expr: unibus_queue_fullness_ratio > 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.room }} is {{ $value | humanizePercentage }} full"
+          description: "A full queue refuses new jobs. `unibus job stats` shows what holds the space."
+      - alert: UnibusQueueMetricsStale
+        expr: time() - unibus_queue_stats_time_seconds > 600
+        labels: { severity: warning }
+        annotations:
+          summary: "The metrics of {{ $labels.room }} are outdated"
+          description: "The timer that runs `unibus job stats --prometheus` has stopped, or that command fails."

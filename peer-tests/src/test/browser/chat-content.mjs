@@ -232,13 +232,14 @@ async function failedJobIsInspectedAndRetried(page) {
   await page.getByRole('link', { name: 'scan bad' }).press('Enter');
   await see(page, '#job-title:focus', 'scan bad failed');
   await see(page, '#job-errors', /Attempt 2.*<b>torn<\/b>.*Attempt 1/);
-  await see(page, '#job-steps', 'fetch');
+  await see(page, '#story', 'fetch');
   await see(page, '#job-content pre', '<b>torn</b>');
   await page.getByRole('button', { name: 'Retry bad' }).press('Enter');
   await see(page, '#job-progress', 'page 7');
   await step('finish the job');
   assert.equal((await download(page, '#job-result', 'content.bin')).length, 1 << 20);
 
+  await page.getByRole('link', { name: 'Conversation' }).click();
   await press(page, 'Submit scan of Alice');
   await type(page, 'plain');
   await page.locator('.call.done').waitFor();

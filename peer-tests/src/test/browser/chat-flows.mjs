@@ -61,11 +61,11 @@ async function onlyTheFirstAnswerCounts(page) {
   await see(page, '#wait-reason', markup);
   await page.getByLabel('Your answer').fill('yes');
   await step('wake the job');
-  await see(page, '#job-signals', 'other sent by Alice');
+  await see(page, '#story', 'Alice sent the signal other');
   await page.keyboard.type(', please');
   await send.click();
   await see(page, '#job-progress', 'yes, please');
-  await see(page, '#job-signals', markup);
+  await see(page, '#story', `Alice sent the signal ${markup}`);
 
   await see(page, '#wait-reason', 'second');
   assert.equal(await page.getByLabel('Your answer').inputValue(), '');

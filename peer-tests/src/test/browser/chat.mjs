@@ -167,5 +167,5 @@ await withBrowser(async (open) => {
   assert.equal(await page.locator('#composer').isVisible(), false);
 
   await step('end the command');
-  await see(page, '#outage', 'This page has lost unibus chat');
+  await see(page, '#outage', 'This page has lost unibus');
 });

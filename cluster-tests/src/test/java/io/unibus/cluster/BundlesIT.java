@@ -3,6 +3,8 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.unibus.client.BrowserScript;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,13 +29,25 @@ final class BundlesIT {
             asyncio.run(main())
             """;
 
+    private static final String NODE_WORKER = """
+            import { connect } from 'unibus';
+            const bus = await connect();
+            const queue = await bus.room('team.jobs');
+            await queue.work('publish', async (job) => {
+              const draft = await job.step('draft', () => job.text.toUpperCase());
+              const answer = await job.ask('approve', `Publish ${draft}?`, { choices: ['Yes', 'No'] });
+              return `${draft}, approved by ${answer.senderName}`;
+            });
+            await bus.run({ drainMs: 30_000 });
+            """;
+
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
     private final SdkTools tools = new SdkTools(scenario);
 
     @Test
-    void pipAndNpmInstallAllThatABotNeeds(@TempDir Path directory) throws IOException, InterruptedException {
+    void pipAndNpmInstallAllThatABotNeeds(@TempDir Path directory) throws Exception {
         Path project = Files.createDirectory(directory.resolve("my project"));
         Path jdk = newestJdk();
         tools.buildBundles(project, jdk.toString());
@@ -55,6 +69,28 @@ final class BundlesIT {
                             project, "UNIBUS_JAVA_OPTS=-Xlog:class+load " + command + " version | grep cli.Main"))
                     .contains("Main source: " + source);
         }
+
+        String worker = GuideShell.block("tutorial.md", "python", "job.ask");
+        approveFirstJob(project, "worker.py", worker, "../site/bin/unibus dev -- python");
+        approveFirstJob(project, "worker.mjs", NODE_WORKER, "../node_modules/.bin/unibus dev -- node");
+    }
+
+    /** Runs one file in an empty directory, and clicks its job to the end. */
+    private void approveFirstJob(Path project, String file, String worker, String command) throws Exception {
+        BrowserScript clicks = BrowserScript.install(Path.of("src/test/browser/first-job.mjs"));
+        Path empty = Files.createTempDirectory(project, "first job");
+        Files.writeString(empty.resolve(file), worker);
+        DevRun dev = DevRun.start(
+                scenario,
+                shellWithoutJava(project, "exec " + command + " " + file).directory(empty.toFile()));
+
+        clicks.run(dev.awaitLink(), System.getProperty("user.name"));
+
+        dev.stop();
+        Await.until(
+                "the end of all processes",
+                HangLimit.DURATION,
+                () -> Proc.touching(empty).isEmpty());
     }
 
     private void assertEachPackageHasTheManual(Path project) throws IOException {
@@ -74,8 +110,11 @@ final class BundlesIT {
 
     /** Runs a script. A launcher without a runtime of its own would fail, since {@code JAVA_HOME} has no Java. */
     private String withoutJava(Path project, String script) {
-        return tools.run(
-                project,
+        return tools.run(shellWithoutJava(project, script).directory(project.toFile()));
+    }
+
+    private static ProcessBuilder shellWithoutJava(Path project, String script) {
+        return new ProcessBuilder(
                 "env",
                 "-i",
                 "PATH=" + SdkTools.pinned("python").getParent() + ":/usr/bin:/bin",

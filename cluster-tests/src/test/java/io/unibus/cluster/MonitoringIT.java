@@ -82,6 +82,7 @@ final class MonitoringIT {
                 "a scrape that shows it",
                 HangLimit.DURATION,
                 () -> metricsOf(lonely).contains("unibus_ready 0.0")
+                        && metricsOf(lonely).contains("unibus_health{verdict=\"no-quorum\"} 1.0")
                         && metricsOf(lonely).lines().noneMatch(line -> line.matches("unibus_cluster_quorum.* 1\\.0")));
         System.out.println("MonitoringIT: a scrape shows the lost quorum after " + took.toMillis() + " ms");
     }

@@ -33,8 +33,10 @@ final class OperatorQueries {
         return queries;
     }
 
+    /** Returns the queries of a node's metrics. Those of a queue come from a member. */
     static List<String> all() {
         return Stream.concat(ofDashboard().stream(), find("expr: (.*)", read("alerts.yaml")))
+                .filter(query -> !query.contains("unibus_queue_"))
                 .toList();
     }
 

@@ -31,12 +31,17 @@ final class TutorialIT {
             .results()
             .toList());
 
+    /** Sets the variables that the reader's terminal has by now. */
+    private String typedBefore = "";
+
     @Test
     void everyStepPrintsWhatThePageShows() throws IOException {
         tools.assumePython();
         Path server = Files.createDirectory(scenario.directory("server"));
         Path laptop = Files.createDirectory(scenario.directory("laptop"));
         assertThat(blocks.remove(0).group(1)).contains("pip install");
+
+        runFirstJob(server);
 
         Terminal node = type(server, "unibus node", "");
         type(server, "--admin", "").awaitSuccess();
@@ -58,6 +63,38 @@ final class TutorialIT {
         }
     }
 
+    private void runFirstJob(Path machine) throws IOException {
+        Files.writeString(machine.resolve("worker.py"), blocks.remove(0).group(1));
+        Terminal first = type(machine, "unibus dev", "");
+        List<String> printed = read(first.output()).lines().toList();
+        typedBefore = printed.get(0) + "\nPID=" + printed.get(2).replaceAll("\\D", "") + "\n";
+        Terminal submit = type(machine, "job submit", "");
+        submit.awaitSuccess();
+        typedBefore += "id=" + read(submit.output());
+        Terminal questions = type(machine, "job questions", "");
+        Await.until(
+                "the question",
+                HangLimit.DURATION,
+                () -> read(questions.output()).contains("Publish GOOD MORNING?"));
+        questions.process().destroy();
+        type(machine, "kill -9", "").awaitSuccess();
+        Await.until(
+                "the end of unibus dev",
+                HangLimit.DURATION,
+                () -> !first.process().isAlive());
+
+        Terminal second = type(machine, "unibus dev", "");
+        Await.until(
+                "the worker", HangLimit.DURATION, () -> read(second.output()).contains("is ready"));
+        type(machine, "job answer", "").awaitSuccess();
+        type(machine, "job result", "").awaitSuccess();
+        second.process().destroy();
+        second.awaitSuccess();
+        assertThat(read(first.output())).contains("Writing the draft");
+        assertThat(read(second.output())).doesNotContain("Writing the draft");
+        typedBefore = "";
+    }
+
     /** Starts the next block, which must contain the text, and waits for the output that the page shows after it. */
     private Terminal type(Path machine, String text, String input) throws IOException {
         MatchResult block = blocks.remove(0);
@@ -66,7 +103,9 @@ final class TutorialIT {
         String name = scenario.nextName("terminal");
         Path output = machine.resolve(name + ".out");
         Path errors = scenario.logs().resolve(name + ".err");
-        ProcessBuilder shell = tools.builder(List.of("bash", "-o", "pipefail", "-c", "exec " + command))
+        // A program replaces its shell, so that it gets the test's signals.
+        String script = typedBefore + command.replace(" PID", " $PID").replaceFirst("^(?=unibus|python3)", "exec ");
+        ProcessBuilder shell = tools.builder(List.of("bash", "-o", "pipefail", "-c", script))
                 .directory(machine.toFile())
                 .redirectInput(
                         Files.writeString(machine.resolve(name + ".in"), input).toFile())

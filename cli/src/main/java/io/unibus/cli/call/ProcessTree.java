@@ -65,11 +65,28 @@ public final class ProcessTree implements AutoCloseable {
     static ProcessTree startUntilClosed(
             List<String> words, Consumer<Map<String, String>> environment, Redirect output, Redirect errors)
             throws IOException {
+        return launch(words, environment, Redirect.PIPE, output, errors);
+    }
+
+    /** Starts a command with the input and output of this process. Its other processes go on after its exit. */
+    public static ProcessTree startInheriting(List<String> words, Consumer<Map<String, String>> environment)
+            throws IOException {
+        return launch(words, environment, Redirect.INHERIT, Redirect.INHERIT, Redirect.INHERIT);
+    }
+
+    private static ProcessTree launch(
+            List<String> words,
+            Consumer<Map<String, String>> environment,
+            Redirect input,
+            Redirect output,
+            Redirect errors)
+            throws IOException {
         if (findProgram(words.get(0)).isEmpty()) { // setsid would start, and turn this into an exit code
             throw new NoSuchFileException(words.get(0), null, "there is no such program that you may run");
         }
         String mark = "CALL_TREE_" + UUID.randomUUID().toString().replace("-", "");
-        ProcessBuilder builder = inNewSession(words).redirectOutput(output).redirectError(errors);
+        ProcessBuilder builder =
+                inNewSession(words).redirectInput(input).redirectOutput(output).redirectError(errors);
         UserLocale.restoreIn(builder.environment());
         environment.accept(builder.environment());
         builder.environment().put(mark, "1");
@@ -112,7 +129,7 @@ public final class ProcessTree implements AutoCloseable {
     }
 
     /** Returns the file that a shell would run for a name. */
-    static Optional<Path> findProgram(String name) {
+    public static Optional<Path> findProgram(String name) {
         Stream<Path> candidates = name.contains("/")
                 ? Stream.of(Path.of(name))
                 : Stream.of(System.getenv()

@@ -2,16 +2,10 @@ package io.unibus.cli.gateway;
 
 import io.unibus.cli.options.PeerOptions;
 import io.unibus.cli.peer.RekeyOption;
-import io.unibus.cli.program.Version;
 import io.unibus.cli.terminal.ExitHook;
 import io.unibus.client.ClientListener;
 import io.unibus.client.UnibusClient;
-import io.unibus.gateway.Gateway;
-import io.unibus.gateway.chat.ChatServer;
-import io.unibus.gateway.chat.EventJournal;
 import io.unibus.gateway.loopback.LoopbackAddress;
-import io.unibus.gateway.loopback.LoopbackServer;
-import java.time.InstantSource;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,22 +35,14 @@ public final class ChatCommand extends PageCommand {
     @Override
     public void run() {
         LoopbackAddress address = LoopbackListener.address(http);
-        EventJournal journal = new EventJournal(InstantSource.system());
-        try (Gateway gateway = Gateway.start(Version.current(), this::connect, journal::add)) {
-            ChatServer chat = new ChatServer(gateway, journal);
-            gateway.awaitConnection();
-            Optional<String> first = Optional.ofNullable(room)
-                    .map(name -> gateway.room(name).id().value());
-            // The handler asks for its secrets itself, since the page's files need none.
-            try (LoopbackServer server = LoopbackListener.start(address, ChatServer.LIMITS, exchange -> {}, chat)) {
-                ExitHook.during(
-                        () -> {
-                            announce(chat.link(server.url(), first));
-                            gateway.awaitEnd();
-                            return true;
-                        },
-                        gateway::close);
-            }
+        try (ChatPage page = ChatPage.start(address, Optional.ofNullable(room), this::connect)) {
+            ExitHook.during(
+                    () -> {
+                        announce(page.link());
+                        page.awaitEnd();
+                        return true;
+                    },
+                    page::disconnect);
         }
     }
 

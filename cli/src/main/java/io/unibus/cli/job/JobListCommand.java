@@ -1,12 +1,21 @@
 package io.unibus.cli.job;
 
+import io.unibus.cli.archive.ArchiveFile;
+import io.unibus.cli.archive.FeedCopier;
+import io.unibus.cli.archive.StoryPrinter;
+import io.unibus.cli.archive.StorySink;
 import io.unibus.cli.job.table.JobCells;
 import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.JsonOption;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.PipeWatcher;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
+import io.unibus.client.internal.inspect.QueueAdmin;
+import io.unibus.client.internal.inspect.StoryFeed;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobPhase;
@@ -14,9 +23,12 @@ import io.unibus.client.job.JobQueue;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.view.JobViews;
 import io.unibus.gateway.view.JsonViews;
+import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.MemberRoom;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -40,11 +52,13 @@ import picocli.CommandLine.ParameterException;
             "Examples:",
             "  unibus job list --identity alice.seed team.jobs",
             "  unibus job list team.jobs --state failed --json",
-            "  unibus job list team.jobs --state done,cancelled --limit 20"
+            "  unibus job list team.jobs --state done,cancelled --limit 20",
+            "  unibus job list team.jobs --follow --archive jobs.jsonl"
         })
 final class JobListCommand extends JobRoomCommand {
     private static final Set<JobPhase> USUAL_PHASES =
             Set.of(JobPhase.WAITING, JobPhase.DELAYED, JobPhase.RUNNING, JobPhase.FAILED);
+    private static final Set<JobPhase> ENDED_PHASES = Set.of(JobPhase.DONE, JobPhase.FAILED, JobPhase.CANCELLED);
     private static final int USUAL_LIMIT_OF_ENDED = 1_000;
     private static final List<String> HEADINGS =
             List.of("JOB", "SERVICE", "STATE", "ATTEMPTS", "SUBMITTED", "BY", "WORKER");
@@ -66,14 +80,34 @@ final class JobListCommand extends JobRoomCommand {
             description = "List at most this many. Default: all, or 1000 with done or cancelled jobs.")
     private @Nullable Long limit;
 
+    @Option(names = "--service", paramLabel = "NAME", description = "List only the jobs of this service.")
+    private @Nullable String service;
+
+    @Option(
+            names = "--follow",
+            description =
+                    "List the ended jobs, oldest first, and then each job as it ends, until Ctrl-C. With --json, each is one line with its story.")
+    private boolean follow;
+
+    @Option(
+            names = "--archive",
+            paramLabel = "FILE",
+            description =
+                    "Append the ended jobs to this file as JSON lines, from where it stopped. Without --follow, the exit code is 1 after a gap.")
+    private @Nullable Path archive;
+
     @Mixin
     private final JsonOption json = new JsonOption();
 
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
         refuseMistypedState(identity, client);
+        if (follow || archive != null) {
+            listEnds(identity);
+            return;
+        }
         withJobs(identity, jobs -> {
-            if (jobs.isQueue() || !states.isEmpty() || limit != null) {
+            if (jobs.isQueue() || !states.isEmpty() || limit != null || service != null) {
                 listQueue(jobs);
             } else {
                 print(jobs.list(), JsonViews::job, HEADINGS, job -> row(job, JobCells.state(job)));
@@ -99,11 +133,62 @@ final class JobListCommand extends JobRoomCommand {
                 && List.of(room.subject().value(), room.roomId().value()).contains(roomName());
     }
 
+    private void listEnds(Identity identity) {
+        if (limit != null || !ENDED_PHASES.containsAll(states)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--follow and --archive list jobs as they end: give no --limit, and only the states done, failed or cancelled");
+        }
+        if (archive == null) {
+            withJobs(identity, this::printEnds);
+            return;
+        }
+        try (ArchiveFile file = ArchiveFile.open(archive)) {
+            Optional<String> cursor = file.resume();
+            if (file.isEmpty() && cursor.isPresent()) {
+                notices()
+                        .tell("the archive is empty, and goes on from " + archive
+                                + ".cursor: delete that file to begin where the log does");
+            }
+            withJobs(identity, jobs -> {
+                FeedCopier copier = new FeedCopier(feedOf(jobs, cursor), file, notices()::tell);
+                if (follow) {
+                    copier.follow();
+                } else if (!copier.catchUp()) {
+                    throw new FatalException(ExitCode.UNEXPECTED, "the archive is up to date, but has a gap");
+                }
+            });
+        }
+    }
+
+    private void printEnds(JobQueue jobs) {
+        Function<JobDetails, String> asText = job -> String.join("  ", row(job.info(), JobCells.state(job)));
+        StorySink printer = new StoryPrinter(out(), json.isSet() ? Optional.empty() : Optional.of(asText));
+        FeedCopier copier = new FeedCopier(feedOf(jobs, Optional.empty()), printer, notices()::tell);
+        try (PipeWatcher pipe = new PipeWatcher(copier::stop)) {
+            pipe.start();
+            copier.follow();
+        }
+    }
+
+    private StoryFeed feedOf(JobQueue jobs, Optional<String> cursor) {
+        try {
+            return QueueAdmin.of(jobs)
+                    .stories()
+                    .feed(states.isEmpty() ? ENDED_PHASES : Set.copyOf(states), Optional.ofNullable(service), cursor);
+        } catch (MalformedException e) {
+            throw new FatalException(
+                    ExitCode.USAGE,
+                    "--archive: " + archive + " or its .cursor file belongs to another queue: name a new file",
+                    e);
+        }
+    }
+
     private void listQueue(JobQueue jobs) {
         Set<JobPhase> phases = states.isEmpty() ? USUAL_PHASES : Set.copyOf(states);
         long usual = USUAL_PHASES.containsAll(phases) ? Long.MAX_VALUE : USUAL_LIMIT_OF_ENDED;
         int most = (int) Math.min(limit == null ? usual : limit, Integer.MAX_VALUE - 1);
-        List<JobDetails> found = jobs.list(phases, most + 1);
+        List<JobDetails> found = QueueAdmin.of(jobs).stories().list(phases, Optional.ofNullable(service), most + 1);
         List<JobDetails> shown = found.stream().limit(most).toList();
         if (jobs.hasFlows()) {
             print(

@@ -1,8 +1,10 @@
 package io.unibus.cli.job;
 
+import io.unibus.cli.job.move.QueueCreation;
 import io.unibus.cli.job.move.QueueMove;
 import io.unibus.cli.job.move.QueueMove.Fate;
 import io.unibus.cli.job.table.JobCells;
+import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.ConfirmationPrompt;
@@ -11,11 +13,19 @@ import io.unibus.client.BusRoom;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.ProblemException;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.VerifiedChain;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobSchedule;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.HistoryPolicy;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,7 +43,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  unibus room create team.jobs2 --queue --flows --history-bytes 256M",
+            "  unibus job move team.jobs team.jobs2 --create --history-bytes 256M",
             "  unibus job move team.jobs team.jobs2"
         })
 final class JobMoveCommand extends JobRoomCommand {
@@ -46,45 +56,117 @@ final class JobMoveCommand extends JobRoomCommand {
                     "Copy the values although ROOM has open jobs. Give it only if these write no values. Default: refuse, with exit code 75.")
     private boolean allowsOpenJobs;
 
+    @Option(
+            names = "--create",
+            description = "Create NEW with the members, rights and limits of ROOM. Revoked users are left out.")
+    private boolean creates;
+
+    @Option(
+            names = "--history-bytes",
+            paramLabel = "SIZE",
+            converter = ArgumentConverters.ToByteSize.class,
+            description = "The size of NEW, such as 256M. Implies --create.")
+    private @Nullable Long historyBytes;
+
+    @Option(
+            names = "--history",
+            paramLabel = "AGE",
+            converter = ArgumentConverters.ToHistoryAge.class,
+            description = "How long NEW keeps ended jobs at most, such as 7d. Implies --create.")
+    private @Nullable Duration history;
+
     @Mixin
     private final ConfirmationPrompt confirmation = new ConfirmationPrompt();
 
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
-        inRoom(identity, notices(), (bus, room) -> {
-            BusRoom target = bus.room(targetName);
-            if (target.id().equals(room.id()) || !target.jobs().isQueue()) {
-                throw new ParameterException(
-                        spec.commandLine(),
-                        "NEW must be another queue: create one with `unibus room create NAME --queue`");
-            }
-            List<JobSchedule> schedules = room.jobs().schedules();
-            if (!room.verify().orElseThrow().state().isOwner(identity.endpoint())) {
-                throw new ProblemException(
-                        403,
-                        "owner-only",
-                        "Only an owner of " + roomName() + " may remove all its schedules. Ask one to move it.");
-            }
-            if (room.hasFlows() && !target.hasFlows()) {
-                throw new ProblemException(
-                        409,
-                        "queue-not-upgraded",
-                        "Unlike " + roomName()
-                                + ", the new queue has no children, signals or values. Run `unibus room upgrade "
-                                + targetName + "` first.");
-            }
-            QueueMove move = new QueueMove(room, target, notices()::tell);
-            int values = move.values().size();
-            if (mayFork(values, openJobs(room.jobs()))) {
-                throw new FatalException(
-                        ExitCode.TRY_AGAIN,
-                        "nothing was moved, since open jobs could change the values after their copy: wait until "
-                                + commandText("list")
-                                + " shows none, or give --allow-open-jobs if they write no values");
-            }
-            confirm(schedules, values);
-            report(move.run(schedules), room.jobs());
+        inRoom(identity, notices(), this::move);
+    }
+
+    private void move(UnibusClient bus, BusRoom room) {
+        Optional<BusRoom> existing = findTarget(bus);
+        if (existing.filter(target ->
+                        target.id().equals(room.id()) || !target.jobs().isQueue())
+                .isPresent()) {
+            throw new ParameterException(spec.commandLine(), "NEW must be another queue: give a new name and --create");
+        }
+        List<JobSchedule> schedules = room.jobs().schedules();
+        VerifiedChain chain = room.verify().orElseThrow();
+        if (!chain.state().isOwner(bus.endpoint())) {
+            throw new ProblemException(
+                    403,
+                    "owner-only",
+                    "Only an owner of " + roomName() + " may remove all its schedules. Ask one to move it.");
+        }
+        Optional<QueueCreation> creation =
+                isCreating() ? Optional.of(planCreation(bus, room, chain)) : Optional.empty();
+        existing.ifPresent(target -> {
+            creation.ifPresent(planned -> planned.requireResumable(target));
+            requireSameFeatures(room, target);
         });
+        int values = QueueMove.valuesOf(room).size();
+        requireNoFork(values, room.jobs());
+        creation.ifPresent(planned -> planned.describe(err()));
+        confirm(schedules, values);
+        BusRoom target = creation.map(planned -> planned.complete(existing)).orElseGet(existing::orElseThrow);
+        report(new QueueMove(room, target, notices()::tell).run(schedules), room.jobs());
+    }
+
+    private boolean isCreating() {
+        return creates || historyBytes != null || history != null;
+    }
+
+    private Optional<BusRoom> findTarget(UnibusClient bus) {
+        try {
+            return Optional.of(bus.room(targetName));
+        } catch (ProblemException e) {
+            if (!e.hasCode("room-not-found")) {
+                throw e;
+            }
+            if (!isCreating()) {
+                throw new ProblemException(
+                        e.status(), e.code(), e.detail() + " To create the new queue, give --create.");
+            }
+            return Optional.empty();
+        }
+    }
+
+    private QueueCreation planCreation(UnibusClient bus, BusRoom room, VerifiedChain chain) {
+        Set<Endpoint> lost = withRooms(
+                peer().identity(),
+                bus.controlPlane(),
+                rooms -> rooms.rollback(room.id()).lostRemovals());
+        if (lost.stream().anyMatch(chain.state().members()::containsKey)) {
+            throw new FatalException(
+                    ExitCode.UNEXPECTED,
+                    "nothing was moved, since a restore has brought removed members back: run `unibus room rekey "
+                            + roomName() + "` first");
+        }
+        HistoryPolicy old = chain.state().policy().history().orElseThrow();
+        HistoryPolicy limits = new HistoryPolicy(
+                history == null ? old.maxAge() : history, historyBytes == null ? old.maxBytes() : historyBytes);
+        return new QueueCreation(bus, room, chain, targetName, limits);
+    }
+
+    private void requireSameFeatures(BusRoom room, BusRoom target) {
+        if (room.hasFlows() && !target.hasFlows()) {
+            throw new ProblemException(
+                    409,
+                    "queue-not-upgraded",
+                    "Unlike " + roomName()
+                            + ", the new queue has no children, signals or values. Run `unibus room upgrade "
+                            + targetName + "` first.");
+        }
+    }
+
+    private void requireNoFork(int values, JobQueue old) {
+        if (mayFork(values, openJobs(old))) {
+            throw new FatalException(
+                    ExitCode.TRY_AGAIN,
+                    "nothing was moved, since open jobs could change the values after their copy: wait until "
+                            + commandText("list")
+                            + " shows none, or give --allow-open-jobs if they write no values");
+        }
     }
 
     private void report(QueueMove.Outcome outcome, JobQueue old) {
@@ -97,7 +179,7 @@ final class JobMoveCommand extends JobRoomCommand {
         if (!outcome.isComplete()) {
             throw new FatalException(
                     ExitCode.UNEXPECTED,
-                    "the move is not complete: mend what is left out, or remove it with "
+                    "the move is not complete: repair what is left out, or remove it with "
                             + commandText("unschedule", "NAME") + " or `unibus value delete " + roomName()
                             + " NAME`, and run this command again");
         }

@@ -36,6 +36,6 @@ final class JobOutputCommand extends JobRoomCommand {
 
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
-        withJobs(identity, jobs -> printOutput(find(jobs, id), timeout, json.isSet()));
+        withJobs(identity, jobs -> explaining(jobs, find(jobs, id), job -> printOutput(job, timeout, json.isSet())));
     }
 }

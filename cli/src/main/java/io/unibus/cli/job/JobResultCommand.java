@@ -37,6 +37,6 @@ final class JobResultCommand extends JobRoomCommand {
 
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
-        withJobs(identity, jobs -> printResult(find(jobs, id), timeout, json.isSet()));
+        withJobs(identity, jobs -> explaining(jobs, find(jobs, id), job -> printResult(job, timeout, json.isSet())));
     }
 }

@@ -3,11 +3,14 @@ package io.unibus.cli.job;
 import io.unibus.cli.call.BusRoomCommand;
 import io.unibus.cli.call.OutputFollower;
 import io.unibus.cli.call.ReplyPrinter;
+import io.unibus.cli.job.stats.StartWatch;
+import io.unibus.cli.job.table.JobCells;
 import io.unibus.cli.options.ContentJson;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.client.Identity;
+import io.unibus.client.internal.inspect.QueueAdmin;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobQueue;
@@ -33,12 +36,27 @@ abstract class JobRoomCommand extends BusRoomCommand {
     }
 
     final JobHandle find(JobQueue jobs, String id) {
-        return jobs.find(id)
-                .orElseThrow(() -> new FatalException(
-                        ExitCode.UNEXPECTED,
-                        "the room has no job '" + PrintableText.of(id) + "', or no longer has it: give "
-                                + (jobs.isQueue() ? "at least six characters of " : "") + "an id from "
-                                + commandText("list")));
+        return jobs.find(id).orElseThrow(() -> new FatalException(ExitCode.UNEXPECTED, whyNotFound(jobs, id)));
+    }
+
+    private String whyNotFound(JobQueue jobs, String id) {
+        String absent = "the room has no job '" + PrintableText.of(id) + "', or no longer has it";
+        if (!jobs.isQueue()) {
+            return absent + ": give an id from " + commandText("list");
+        }
+        return id.matches("[0-9a-fA-F]{6,32}")
+                ? absent + reachOf(jobs) + ": check the id and the room, or look in your archive"
+                : absent + ": give at least six characters of an id from " + commandText("list") + ", or find it with "
+                        + commandText("show", "--key KEY");
+    }
+
+    /** Returns a clause on how far back the ended jobs of a queue reach, if it has dropped any. */
+    static String reachOf(JobQueue jobs) {
+        return QueueAdmin.of(jobs)
+                .stories()
+                .endedSince()
+                .map(since -> "; jobs that ended before " + JobCells.time(since) + " have expired")
+                .orElse("");
     }
 
     /** Returns another command for this room, to be quoted in advice. */
@@ -48,6 +66,14 @@ abstract class JobRoomCommand extends BusRoomCommand {
 
     final void printJson(Json value) {
         out().println(PrintableText.ofJson(value.toBytes()));
+    }
+
+    /** Runs a wait for a job, and tells meanwhile why the job does not start. */
+    final void explaining(JobQueue jobs, JobHandle job, Consumer<JobHandle> wait) {
+        try (StartWatch watch = new StartWatch(job, notices()::tell)) {
+            watch.start(jobs);
+            wait.accept(job);
+        }
     }
 
     /** Waits for a job, and prints its result. */

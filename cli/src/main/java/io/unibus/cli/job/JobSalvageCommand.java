@@ -60,7 +60,7 @@ final class JobSalvageCommand extends JobRoomCommand {
             if (other.id().equals(room.id())) {
                 throw new ParameterException(
                         spec.commandLine(),
-                        "NEW must be another queue: create one with `unibus room create NAME --queue`");
+                        "NEW must be another queue: create one with `unibus room create NAME --queue --flows`");
             }
             JobQueue target = other.jobs();
             Set<String> taken =

@@ -3,6 +3,7 @@ package io.unibus.cli.job;
 import io.unibus.cli.call.ReplyPrinter;
 import io.unibus.cli.job.table.JobCells;
 import io.unibus.cli.job.table.QuestionRows;
+import io.unibus.cli.job.table.StoryRows;
 import io.unibus.cli.options.ContentJson;
 import io.unibus.cli.options.JsonOption;
 import io.unibus.cli.program.ExitCode;
@@ -12,19 +13,23 @@ import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.CallException;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
+import io.unibus.client.internal.inspect.JobStory;
+import io.unibus.client.internal.inspect.QueueAdmin;
 import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
-import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.view.AdminViews;
 import io.unibus.gateway.view.FlowViews;
 import io.unibus.gateway.view.JobViews;
 import io.unibus.gateway.view.JsonViews;
-import java.util.Optional;
-import java.util.Set;
+import io.unibus.gateway.view.StoryViews;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,20 +41,25 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "show",
         description =
-                "Show a job with its progress, its steps and their values, its children and signals, what it waits for or asks, and the error of each attempt.",
+                "Show a job, what it waits for, and its story: steps, children, signals, questions, answers and errors.",
         footer = {
             "",
             "Examples:",
             "  unibus job show team.jobs 3fa9c1",
+            "  unibus job show team.jobs --key order-4711",
             "  unibus job show team.jobs 3fa9c1 --body > page.png"
         })
 final class JobShowCommand extends JobRoomCommand {
-    /** The number of oldest jobs among which the head of a group is sought. The details of all could fill the heap. */
-    private static final int MOST_SEARCHED = 10_000;
+    private static final int JSON_VALUE_BYTES = 4 << 10;
 
-    @Parameters(index = "1", paramLabel = "ID", description = ID_HELP)
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private String id;
+    @Parameters(index = "1", arity = "0..1", paramLabel = "ID", description = ID_HELP)
+    private @Nullable String id;
+
+    @Option(
+            names = "--key",
+            paramLabel = "KEY",
+            description = "Show the job with this key, in place of an ID. Needs a queue.")
+    private @Nullable String key;
 
     @Option(names = "--body", description = "Print only the body that was submitted.")
     private boolean body;
@@ -62,6 +72,9 @@ final class JobShowCommand extends JobRoomCommand {
 
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
+        if ((id == null) == (key == null)) {
+            throw new ParameterException(spec.commandLine(), "give either the job's ID or --key");
+        }
         if (body && json.isSet()) {
             throw new ParameterException(spec.commandLine(), "--body and --json are two formats: give one of them");
         }
@@ -70,23 +83,47 @@ final class JobShowCommand extends JobRoomCommand {
                     spec.commandLine(), "--body and --step each print one thing: give one of them");
         }
         withJobs(identity, jobs -> {
-            JobHandle job = find(jobs, id);
+            JobHandle job = find(jobs, id != null ? id : idOfKey(jobs, Objects.requireNonNull(key)));
             if (body) {
                 printBody(job);
             } else if (step != null) {
                 printStep(job, step);
             } else if (json.isSet()) {
-                printJson(jobs.isQueue() ? viewOf(job) : JsonViews.job(job.info()));
+                printJson(jobs.isQueue() ? viewOf(job, QueueAdmin.of(jobs)) : JsonViews.job(job.info()));
             } else if (jobs.isQueue()) {
-                details(job, jobs).print(out());
+                printDetails(job, jobs);
             } else {
                 summary(job.info(), JobCells.state(job.info())).print(out());
             }
         });
     }
 
-    private static JsonMap viewOf(JobHandle job) {
-        JsonMap view = JobViews.job(job.details());
+    private String idOfKey(JobQueue jobs, String wanted) {
+        List<JobInfo> found = QueueAdmin.of(jobs).stories().withKey(wanted);
+        String quoted = "the key '" + PrintableText.of(wanted) + "'";
+        if (found.isEmpty()) {
+            throw new FatalException(
+                    ExitCode.UNEXPECTED,
+                    "the queue has no job with " + quoted + reachOf(jobs) + ": see "
+                            + commandText("list", "--state done"));
+        }
+        if (found.size() > 1) {
+            String ids = found.stream()
+                    .map(job -> job.id() + " (" + job.service() + ", by " + JobCells.submitter(job) + ")")
+                    .collect(Collectors.joining(", "));
+            throw new FatalException(
+                    ExitCode.UNEXPECTED,
+                    found.size() + " jobs have " + quoted + ": give one of the ids " + PrintableText.of(ids));
+        }
+        return found.get(0).id();
+    }
+
+    private static JsonMap viewOf(JobHandle job, QueueAdmin admin) {
+        JobStory story = admin.stories().of(job, JSON_VALUE_BYTES);
+        JsonMap told = JobViews.job(story.job()).withAll(StoryViews.story(story));
+        JsonMap view = admin.obstacleOf(job.id())
+                .map(why -> told.with("obstacle", AdminViews.obstacle(why)))
+                .orElse(told);
         return job.question()
                 .map(question -> view.with("question", FlowViews.question(question)))
                 .orElse(view);
@@ -97,7 +134,7 @@ final class JobShowCommand extends JobRoomCommand {
                 .orElseThrow(() -> new FatalException(
                         ExitCode.UNEXPECTED,
                         "job " + job.id() + " has no step '" + PrintableText.of(name)
-                                + "', or is done or cancelled: see " + commandText("show", job.id())));
+                                + "', or the log no longer has it: see " + commandText("show", job.id())));
         if (json.isSet()) {
             printJson(ContentJson.of(value));
         } else {
@@ -124,51 +161,32 @@ final class JobShowCommand extends JobRoomCommand {
         return table;
     }
 
-    private static TextTable details(JobHandle handle, JobQueue jobs) {
-        JobDetails job = handle.details();
+    private void printDetails(JobHandle handle, JobQueue jobs) {
+        QueueAdmin admin = QueueAdmin.of(jobs);
+        JobStory story = admin.stories().of(handle, StoryRows.VALUE_BYTES);
+        TextTable table = details(story.job());
+        admin.obstacleOf(handle.id()).ifPresent(why -> {
+            table.row("HELD UP", why.text());
+            why.ahead()
+                    .flatMap(jobs::find)
+                    .ifPresent(head -> table.row("BEHIND", head.id() + " " + JobCells.state(head.details())));
+        });
+        handle.questions().forEach(question -> QuestionRows.addQuestion(table, question));
+        table.print(out());
+        out().println();
+        StoryRows.print(story, out());
+    }
+
+    private static TextTable details(JobDetails job) {
         TextTable table = summary(job.info(), JobCells.state(job));
         table.row("PRIORITY", job.priority());
         job.group().ifPresent(group -> table.row("GROUP", group));
-        headOfGroup(job, jobs).ifPresent(head -> table.row("BEHIND", head.info().id() + " " + JobCells.state(head)));
         job.schedule().ifPresent(schedule -> table.row("SCHEDULE", schedule));
         job.parent().ifPresent(parent -> table.row("PARENT", parent));
         JobCells.awaited(job).ifPresent(awaited -> table.row("WAITS FOR", awaited));
         job.due().ifPresent(due -> table.row("DUE", JobCells.time(due)));
         job.ended().ifPresent(ended -> table.row("ENDED", JobCells.time(ended)));
         job.progress().ifPresent(progress -> table.row("PROGRESS", progress));
-        QuestionRows.addSteps(table, handle, job.steps());
-        handle.questions().forEach(question -> QuestionRows.addQuestion(table, question));
-        job.children().forEach(child -> table.row("CHILD", JobCells.child(child)));
-        job.signals()
-                .forEach(signal -> table.row(
-                        "SIGNAL",
-                        "from " + JobCells.member(signal.sender(), signal.senderName()) + ": " + signal.name()
-                                + (isUnheard(signal, job)
-                                        ? " (not heard by this wait: its sender is not allowed or was removed, or it came too late)"
-                                        : "")));
-        for (var error : job.errors()) {
-            String first =
-                    error.text().lines().findFirst().map(line -> ": " + line).orElse("");
-            table.row("ATTEMPT " + error.attempt(), JobCells.time(error.time()) + " " + error.code() + first);
-            error.text().lines().skip(1).forEach(line -> table.row("", line));
-        }
         return table;
-    }
-
-    /** Returns whether the handler has passed over a signal. Each one wakes the job, so a job that waits has seen them all. */
-    private static boolean isUnheard(JobDetails.SignalInfo signal, JobDetails job) {
-        return job.awaitedSignal().equals(Optional.of(signal.name()));
-    }
-
-    /** Returns the older job that holds up this one's group. */
-    private static Optional<JobDetails> headOfGroup(JobDetails job, JobQueue jobs) {
-        if (job.group().isEmpty() || (job.phase() != JobPhase.WAITING && job.phase() != JobPhase.DELAYED)) {
-            return Optional.empty();
-        }
-        return jobs.list(Set.of(JobPhase.WAITING, JobPhase.DELAYED, JobPhase.RUNNING), MOST_SEARCHED).stream()
-                .filter(open -> open.group().equals(job.group())
-                        && open.info().service().equals(job.info().service()))
-                .findFirst()
-                .filter(head -> !head.info().id().equals(job.info().id()));
     }
 }

@@ -1,16 +1,13 @@
 package io.unibus.cli.job;
 
+import io.unibus.cli.job.stats.QueueMetrics;
+import io.unibus.cli.job.stats.StatsReport;
 import io.unibus.cli.options.JsonOption;
-import io.unibus.cli.terminal.TableWidth;
-import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
-import io.unibus.client.job.QueueStats;
-import io.unibus.client.job.QueueStats.ServiceStats;
-import io.unibus.gateway.view.JobViews;
+import io.unibus.client.internal.inspect.QueueAdmin;
+import io.unibus.client.job.JobQueue;
 import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 /** {@code unibus job stats}: counts the jobs of a queue. */
 @Command(
         name = "stats",
-        description = "Count the jobs of each service, and show how full the queue is.",
+        description = "Count the jobs of each service, and show why they wait and what holds the space.",
         footer = {"", "Examples:", "  unibus job stats team.jobs", "  unibus job stats team.jobs --prometheus"})
 final class JobStatsCommand extends JobRoomCommand {
     @Option(names = "--prometheus", description = "Print the text format of Prometheus.")
@@ -35,36 +32,16 @@ final class JobStatsCommand extends JobRoomCommand {
                     spec.commandLine(), "--json and --prometheus are two formats: give one of them");
         }
         inRoom(identity, notices(), (bus, room) -> {
-            QueueStats stats = room.jobs().stats();
-            Instant now = Clock.systemUTC().instant();
+            JobQueue jobs = room.jobs();
+            Clock clock = Clock.systemUTC();
             if (prometheus) {
-                new QueueMetrics(out(), room.subject(), stats).print(now);
+                new QueueMetrics(out(), room.subject(), jobs.stats())
+                        .print(QueueAdmin.of(jobs).loads(), jobs.questions(), clock.instant());
             } else if (json.isSet()) {
-                printJson(JobViews.stats(stats));
+                printJson(StatsReport.read(jobs).toJson());
             } else {
-                print(stats, now);
+                StatsReport.read(jobs).print(out(), roomName(), clock.instant());
             }
         });
-    }
-
-    private void print(QueueStats stats, Instant now) {
-        TextTable table = new TextTable(
-                "SERVICE", "WAITING", "DELAYED", "RUNNING", "FAILED", "DONE", "CANCELLED", "OLDEST WAITING");
-        for (ServiceStats service : stats.services()) {
-            table.row(
-                    service.service(),
-                    service.waiting(),
-                    service.delayed(),
-                    service.running(),
-                    service.failed(),
-                    service.doneTotal(),
-                    service.cancelledTotal(),
-                    service.oldestWaiting()
-                            .map(due -> TableWidth.age(Duration.between(due, now)))
-                            .orElse("-"));
-        }
-        table.print(out());
-        out().println();
-        out().println("The queue is " + Math.round(100 * stats.fullness()) + "% full.");
     }
 }

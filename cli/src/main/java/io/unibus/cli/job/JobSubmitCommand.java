@@ -77,6 +77,11 @@ final class JobSubmitCommand extends JobRoomCommand {
     private @Nullable String key;
 
     @Option(
+            names = "--rerun-expired",
+            description = "With --key: run the job again if it is done and the queue no longer has its result.")
+    private boolean rerunsExpired;
+
+    @Option(
             names = "--lines",
             description = "Submit each line of standard input that is not empty. Stop at the first that is refused."
                     + " With --key, equal lines make one job, so the command can be repeated.")
@@ -107,6 +112,7 @@ final class JobSubmitCommand extends JobRoomCommand {
     protected void run(Identity identity, ControlPlaneClient client) {
         refuseIf(timeout != null && !wait && !follow, "--timeout limits --wait: give that too");
         refuseIf(delay != null && at != null, "--delay and --at both say when the job starts: give one of them");
+        refuseIf(rerunsExpired && key == null, "--rerun-expired is for a job with a key: give --key too");
         refuseIf(lines && !words.isEmpty(), "--lines reads standard input: leave out TEXT");
         refuseIf(lines && follow, "--follow is for one job: pass an id that --lines prints to `unibus job output`");
         refuseIf(lines && wait, "--wait is for one job: pass the ids that --lines prints to `unibus job result`");
@@ -133,6 +139,7 @@ final class JobSubmitCommand extends JobRoomCommand {
     private JobRequest request() {
         JobRequest request = jobOptions.requestTo(service);
         request = key == null ? request : request.key(key);
+        request = rerunsExpired ? request.rerunExpired(true) : request;
         request = delay == null ? request : request.delay(delay);
         return at == null ? request : request.at(at);
     }
@@ -149,6 +156,10 @@ final class JobSubmitCommand extends JobRoomCommand {
         }
         err().println("waiting for job " + job.id());
         err().flush();
+        explaining(jobs, job, this::printOutcome);
+    }
+
+    private void printOutcome(JobHandle job) {
         if (follow) {
             printOutput(job, timeout, json.isSet());
         }

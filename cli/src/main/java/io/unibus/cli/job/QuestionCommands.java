@@ -1,22 +1,29 @@
 package io.unibus.cli.job;
 
+import io.unibus.cli.call.StandardInput;
 import io.unibus.cli.job.table.QuestionRows;
 import io.unibus.cli.options.JsonOption;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.InheritedInput;
 import io.unibus.cli.terminal.PipeWatcher;
 import io.unibus.cli.terminal.PrintableText;
+import io.unibus.cli.terminal.TerminalProbe;
 import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
+import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.OpenQuestion;
 import io.unibus.gateway.view.FlowViews;
 import io.unibus.gateway.view.JsonViews;
+import io.unibus.gateway.view.QuestionText;
+import io.unibus.protocol.frame.MessageType;
 import java.net.HttpURLConnection;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -119,6 +127,40 @@ final class QuestionCommands {
         }
     }
 
+    /** A command for one open question of a job. */
+    abstract static class OneQuestionCommand extends JobRoomCommand {
+        private static final int SHORTEST_ID = 6;
+
+        @Parameters(index = "1", paramLabel = "JOB", description = ID_HELP)
+        private String id = "";
+
+        @Option(
+                names = "--question",
+                paramLabel = "ID",
+                description =
+                        "The question. The first six or more characters of its id are enough. Default: the oldest open one.")
+        private @Nullable String meant;
+
+        /** Runs an action with the job and the id of the question, and then reports it with the question's text. */
+        void withQuestion(Identity identity, String report, BiConsumer<JobHandle, Optional<String>> action) {
+            if (meant != null && !meant.matches("[0-9a-f]{" + SHORTEST_ID + ",}")) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "--question: give at least six characters of an id from " + commandText("questions"));
+            }
+            String prefix = Objects.requireNonNullElse(meant, "");
+            withJobs(identity, jobs -> {
+                JobHandle job = find(jobs, id);
+                Optional<OpenQuestion> open = job.questions().stream()
+                        .filter(question -> question.id().startsWith(prefix))
+                        .findFirst();
+                action.accept(job, Optional.of(open.map(OpenQuestion::id).orElse(prefix)));
+                String text = QuestionText.visible(open.map(OpenQuestion::text).orElse(prefix));
+                out().println("job " + job.id() + " " + report + ": " + PrintableText.of(text));
+            });
+        }
+    }
+
     @Command(
             name = "answer",
             description = {
@@ -127,56 +169,67 @@ final class QuestionCommands {
                 "The exit code is 1 if the answer is no choice, comes too late, or would not be heard."
             },
             footer = {"", "Examples:", "  unibus job answer team.jobs 3fa9c1 Refund --question 7be204"})
-    static final class Answer extends JobRoomCommand {
-        private static final int SHORTEST_ID = 6;
-
-        @Parameters(index = "1", paramLabel = "JOB", description = ID_HELP)
-        private String id = "";
-
+    static final class Answer extends OneQuestionCommand {
         @Parameters(
                 index = "2..*",
                 arity = "1..*",
                 paramLabel = "TEXT",
-                description = "A choice in any letter case, or else free text; words are joined by a space.")
+                description =
+                        "A choice in any letter case, or else free text; words are joined by a space. A lone dash reads a pipe or a file on standard input, unless it follows `--`.")
         private List<String> words = List.of();
 
         @Option(names = "--comment", paramLabel = "TEXT", description = "A remark that goes with the choice.")
         private @Nullable String comment;
 
-        @Option(
-                names = "--question",
-                paramLabel = "ID",
-                description =
-                        "Answer only this question. Its first six or more characters are enough. Default: the oldest open one.")
-        private @Nullable String meant;
-
         @Override
         protected void run(Identity identity, ControlPlaneClient client) {
-            if (meant != null && !meant.matches("[0-9a-f]{" + SHORTEST_ID + ",}")) {
-                throw new ParameterException(
-                        spec.commandLine(),
-                        "--question: give at least six characters of an id from " + commandText("questions"));
-            }
-            withJobs(identity, jobs -> send(find(jobs, id)));
+            String text = meansInput() ? input() : String.join(" ", words);
+            withQuestion(identity, "has your answer to", (job, question) -> {
+                if (!job.answer(text, Optional.ofNullable(comment), question)) {
+                    throw new FatalException(
+                            ExitCode.UNEXPECTED,
+                            "nothing was sent: job " + job.id()
+                                    + " has your answer already, and only the first one counts");
+                }
+            });
         }
 
-        private void send(JobHandle job) {
-            String prefix = Objects.requireNonNullElse(meant, "");
-            Optional<OpenQuestion> open = job.questions().stream()
-                    .filter(question -> question.id().startsWith(prefix))
-                    .findFirst();
-            if (!job.answer(
-                    String.join(" ", words),
-                    Optional.ofNullable(comment),
-                    Optional.of(open.map(OpenQuestion::id).orElse(prefix)))) {
-                throw new FatalException(
-                        ExitCode.UNEXPECTED,
-                        "nothing was sent: job " + job.id()
-                                + " has your answer already, and only the first one counts");
+        /** Returns whether TEXT is a dash for standard input. Refuses input that may belong to a loop, since an answer is final. */
+        private boolean meansInput() {
+            if (!words.equals(List.of("-"))
+                    || spec.root().commandLine().getParseResult().originalArgs().contains("--")) {
+                return false;
             }
-            out().println("job " + job.id() + " has your answer"
-                    + open.map(question -> " to: " + PrintableText.of(question.text()))
-                            .orElse(""));
+            boolean isOwn = InheritedInput.length() > 0 ? !InheritedInput.isPartlyRead() : InheritedInput.isOwnPipe();
+            if (!isOwn && (InheritedInput.hasBytes() || TerminalProbe.isTerminal(TerminalProbe.INPUT))) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "TEXT is a dash, but standard input is not a pipe or a file of its own: give the answer as TEXT, or write `-- -` for a dash");
+            }
+            return isOwn;
+        }
+
+        private String input() {
+            JobContent input = StandardInput.smallContent(List.of(), err());
+            if (!input.type().equals(MessageType.TEXT)) {
+                throw new ParameterException(spec.commandLine(), "standard input is not UTF-8: convert the answer");
+            }
+            return new String(input.bytes(), StandardCharsets.UTF_8).replaceFirst("\\A\\x{FEFF}", "");
+        }
+    }
+
+    @Command(
+            name = "ask-again",
+            description = {
+                "Have an open question asked anew, such as for a member with a new key.",
+                "",
+                "Only an owner may. The next worker looks the allowed names up again, and gives the question a new id and a new time-out. Workers of 0.5.0 ignore the request."
+            },
+            footer = {"", "Examples:", "  unibus job ask-again team.jobs 3fa9c1"})
+    static final class AskAgain extends OneQuestionCommand {
+        @Override
+        protected void run(Identity identity, ControlPlaneClient client) {
+            withQuestion(identity, "has your request to ask again", JobHandle::askAgain);
         }
     }
 }

@@ -52,6 +52,8 @@ public final class NodeChoice {
     @Mixin
     private final SourceNote source = new SourceNote();
 
+    private Optional<Profile> followedProfile = Optional.empty();
+
     /**
      * Returns the address of the chosen node, and prints it on a terminal.
      *
@@ -114,6 +116,7 @@ public final class NodeChoice {
                 : List.of(URI.create(named.toString().replaceFirst("/$", "")));
         URI first = urls.get(0);
         if (profile.urls().contains(first)) {
+            followedProfile = Optional.of(profile);
             Optional<SSLContext> trust =
                     isGiven("--ca") || profile.authorities().isEmpty()
                             ? ca.file().map(TrustedCa::contextOf)
@@ -177,6 +180,11 @@ public final class NodeChoice {
                         .filter(file -> address.publicUrl().getScheme().equals("https"))
                         .map(AuthorityFile::certificates))
                 .orElse(List.of());
+    }
+
+    /** Returns the profile whose nodes the command has chosen, if it has. */
+    public Optional<Profile> followedProfile() {
+        return followedProfile;
     }
 
     /** Returns the data directory on this host. */

@@ -65,7 +65,7 @@ public final class RoomCommand extends BaseCommand {
                 "Examples:",
                 "  unibus room create --name Alice team.chat",
                 "  unibus room create --history 168h --history-bytes 64M team.log",
-                "  unibus room create --queue --flows team.jobs"
+                "  unibus room create --flows team.jobs"
             })
     static final class Create extends RoomSubcommand {
         private static final Duration QUEUE_AGE = Duration.ofDays(7);
@@ -88,7 +88,7 @@ public final class RoomCommand extends BaseCommand {
         @Option(
                 names = "--flows",
                 description =
-                        "With --queue: allow child jobs, signals and values. Members with unibus 0.3.0 or earlier cannot use such a queue.")
+                        "Create a queue that also has child jobs, signals, questions and values. Members with unibus 0.3.0 or earlier cannot use such a queue.")
         private boolean flows;
 
         @Option(
@@ -112,7 +112,8 @@ public final class RoomCommand extends BaseCommand {
                 names = "--name",
                 paramLabel = "NAME",
                 description =
-                        "Your name, at most 32 characters. Other members see it beside your messages, signed by you.")
+                        "Your name, at most 32 characters. Other members see it beside your messages, signed by you."
+                                + " Default: the name with which you joined on this machine.")
         private @Nullable String name;
 
         @Option(
@@ -124,10 +125,7 @@ public final class RoomCommand extends BaseCommand {
 
         @Override
         protected void run(Identity identity, ControlPlaneClient client) {
-            if (flows && !queue) {
-                throw new CommandLine.ParameterException(
-                        spec.commandLine(), "--flows is for a queue: give --queue too");
-            }
+            queue |= flows;
             if (queue && unencrypted) {
                 throw new CommandLine.ParameterException(
                         spec.commandLine(), "a queue is always encrypted: leave out --unencrypted");
@@ -153,6 +151,20 @@ public final class RoomCommand extends BaseCommand {
                 usage.showFlows(true);
             }
             print(created, usage);
+            if (flows
+                    && peer().profile().isPresent()
+                    && withRooms(identity, client, rooms -> isNameless(rooms, created))) {
+                notices()
+                        .tell("you have no name in this queue, so your answers show only your key. To have one, delete"
+                                + " the queue, and create it with --name");
+            }
+        }
+
+        private static boolean isNameless(Rooms rooms, Room created) {
+            return rooms.remembered().stream()
+                    .filter(chain -> chain.room().equals(created.roomId()))
+                    .flatMap(chain -> chain.state().member(created.owner()).stream())
+                    .anyMatch(creator -> creator.name().isEmpty());
         }
 
         private RoomPolicy policy() {
@@ -218,7 +230,7 @@ public final class RoomCommand extends BaseCommand {
                 try {
                     usage.showFlows(withRooms(identity, client, rooms -> hasFlows(rooms, room)));
                 } catch (ClientException e) {
-                    notices().tell("it is not shown whether the queue is upgraded: " + e.getMessage());
+                    notices().tell("it is not shown whether the queue has flows: " + e.getMessage());
                 }
             }
             print(shown, usage);

@@ -35,7 +35,7 @@ final class RoomUpgradeCommand extends OneRoomCommand {
                 () -> out().println(
                                 isChanged
                                         ? "the queue now has child jobs, signals and values"
-                                        : "the queue is upgraded already"));
+                                        : "the queue has flows already"));
     }
 
     private boolean upgrade(Rooms rooms, RoomId room) {

@@ -81,7 +81,7 @@ final class RoomUsage {
         }
     }
 
-    /** Adds whether its only room, a queue, is upgraded. */
+    /** Adds whether its only room, a queue, has flows. */
     void showFlows(boolean hasFlows) {
         flows = Optional.of(hasFlows);
     }

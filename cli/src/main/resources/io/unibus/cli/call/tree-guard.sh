@@ -1,5 +1,5 @@
 #!/bin/sh
-# Ends the processes of one command of `serve` or `mcp expose`. It waits on a pipe from the JVM, so it also acts when that is killed.
+# Ends the processes of one command of `serve`, `dev` or `mcp expose`. It waits on a pipe from the JVM, so it also acts when that is killed.
 # $1 is a variable that only these processes have in their environment, and $2 is /proc. The first line of input is the command's
 # pid, which is also the id of its session. The line "exited" may follow. The last line has the pids of the command and its descendants.
 trap '' HUP INT TERM

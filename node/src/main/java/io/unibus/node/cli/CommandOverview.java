@@ -9,6 +9,7 @@ final class CommandOverview {
 
             Start:
               node           Run a node.
+              dev            Run a node, a queue, its page and your worker, to develop.
               demo           Show what unibus does, on a temporary node.
 
             Join:

@@ -41,6 +41,7 @@ import io.unibus.client.StateDirectoryException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
 import io.unibus.client.internal.token.TokenText;
+import io.unibus.node.cli.dev.DevCommand;
 import io.unibus.node.cli.monitor.CheckCommand;
 import io.unibus.node.cli.monitor.ConsoleCommand;
 import io.unibus.node.cli.operator.CaCommand;
@@ -82,6 +83,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Examples:",
+            "  unibus dev -- python3 worker.py",
             "  unibus demo",
             "  unibus node",
             "  unibus invite --name alice --admin",
@@ -126,6 +128,7 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
             ClusterKeyCommand.class,
             CaCommand.class,
             FlagsCommand.class,
+            DevCommand.class,
             DemoCommand.class,
             CompletionCommand.class,
             VersionCommand.class,
@@ -134,7 +137,7 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
 
     /** The commands that run a node, or work on its files. */
     private static final Set<String> NODE_COMMANDS =
-            Set.of("node", "demo", "test-node", "init", "cluster-key", "snapshot", "migrate", "verify");
+            Set.of("node", "dev", "demo", "test-node", "init", "cluster-key", "snapshot", "migrate", "verify");
 
     @SuppressWarnings("UnusedVariable") // picocli sets it, and prints the version itself
     @Option(
@@ -260,6 +263,8 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
             command.getErr().println("unibus: unexpected failure; please report it with the lines below");
             e.printStackTrace(command.getErr());
         }
+        ProfileAdvice.after(e, command.getCommandSpec())
+                .ifPresent(advice -> command.getErr().println(PrintableText.of("unibus: " + advice)));
         return code.code();
     }
 

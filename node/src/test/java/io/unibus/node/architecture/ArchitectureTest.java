@@ -115,15 +115,20 @@ class ArchitectureTest {
                 .resideInAPackage("io.unibus.(gateway|mcp)..")
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.unibus.client.internal..")
-                        .and(resideOutsideOfPackage("io.unibus.client.internal.(run|relay)")))
+                        .and(resideOutsideOfPackage("io.unibus.client.internal.(run|relay|inspect)")))
                 .because(
-                        "what they do, any Java program can do, except relaying the runs and writes of other languages")
+                        "what they do, any Java program can do, except relaying the runs and writes of other languages, and explaining a queue")
                 .check(unibus);
         allow("io.unibus.cli..", "io.unibus.(protocol|client|gateway|mcp)..")
                 .because("a peer has only its identity and the client library")
                 .check(unibus);
-        forbid("io.unibus.cli.(call|job)..", "io.unibus.client.internal..")
-                .because("what these commands do with calls and jobs, any program can do")
+        noClasses()
+                .that()
+                .resideInAPackage("io.unibus.cli.(call|job)..")
+                .should()
+                .dependOnClassesThat(resideInAPackage("io.unibus.client.internal..")
+                        .and(resideOutsideOfPackage("io.unibus.client.internal.inspect")))
+                .because("what these commands do with calls and jobs, any program can do, except explaining a queue")
                 .check(unibus);
         allow("io.unibus.store..", "io.unibus.protocol..")
                 .because("records are kept without knowing who asks for them")
@@ -184,7 +189,8 @@ class ArchitectureTest {
                 .resideInAPackage("io.unibus.(node|cli)..")
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.unibus.client.internal..")
-                        .and(resideOutsideOfPackage("io.unibus.client.internal.(host|http|invitation|state|token)")))
+                        .and(resideOutsideOfPackage(
+                                "io.unibus.client.internal.(host|http|inspect|invitation|state|token)")))
                 .because("they read the same files and invitations, but use the bus as any program does")
                 .check(unibus);
     }

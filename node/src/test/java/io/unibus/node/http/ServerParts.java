@@ -153,6 +153,7 @@ public final class ServerParts {
         ReadinessCheck readiness = new ReadinessCheck(store, bus, System::nanoTime, config);
         StoreIndex index = new StoreIndex(store, System::nanoTime);
         StopKeeper restarts = new StopKeeper(bus, clock, System::nanoTime);
+        HealthCheck health = new HealthCheck(config, Optional.empty(), census, tls, Optional.empty(), damage, clock);
         this.metrics = new HttpMetrics(
                 info,
                 bus,
@@ -160,6 +161,8 @@ public final class ServerParts {
                 Optional.empty(),
                 denials,
                 readiness,
+                health,
+                tls,
                 census,
                 keepers,
                 store,
@@ -190,7 +193,7 @@ public final class ServerParts {
                         tls,
                         Optional.empty(),
                         readiness,
-                        new HealthCheck(config, Optional.empty(), census, tls, Optional.empty(), damage, clock),
+                        health,
                         new StopCheck(config, damage, bus),
                         restarts,
                         metrics,

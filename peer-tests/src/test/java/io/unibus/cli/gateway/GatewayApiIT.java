@@ -199,10 +199,12 @@ final class GatewayApiIT {
         alice.ask("rooms.create", "'subject':'queue','name':'Alice','queue':true");
         String service = QUEUE + ",'service':'sum'";
         String job = QUEUE + ","
-                + idOf(alice.ask(
-                        "jobs.submit",
-                        service + ",'key':'k','group':'g','time_limit_ms':600000,'backoff_ms':5,'inline_limit':65536"));
-        alice.ask("jobs.submit_all", QUEUE + ",'jobs':[{'service':'sum','key':'k'}]");
+                + idOf(
+                        alice.ask(
+                                "jobs.submit",
+                                service
+                                        + ",'key':'k','rerun_expired':true,'group':'g','time_limit_ms':600000,'backoff_ms':5,'inline_limit':65536"));
+        alice.ask("jobs.submit_all", QUEUE + ",'jobs':[{'service':'sum','key':'k','rerun_expired':true}]");
         alice.error(
                 alice.begin("jobs.submit_all", QUEUE + ",'jobs':[{'service':'sum','delay_ms':600000},{'service':''}]"));
         alice.ask("jobs.content", job);
@@ -325,10 +327,15 @@ final class GatewayApiIT {
         JsonMap question =
                 (JsonMap) alice.ask("questions.list", asking).array("questions").get(0);
         assertThat(question.text("name")).contains("pay");
+        alice.ask("questions.ask_again", asking + ",'question':'" + question.requiredText("id") + "'");
+        stream = nextJob(alice, parents);
+        assertThat(alice.ask("questions.ask", stream + ask).bool("asleep")).contains(true);
+        alice.ask("finish", stream);
         alice.ask("questions.answer", asking + ",'text':'yes','comment':'now'");
         stream = nextJob(alice, parents);
         assertThat(alice.ask("questions.ask", stream + ask).object("answer")).isPresent();
-        assertThat(alice.ask("jobs.step", job + ",'name':'ask pay ↻2'").object("value"))
+        assertThat(alice.ask("jobs.step", job + ",'name':'ask pay ↻2 ↻answer 2'")
+                        .object("value"))
                 .isPresent();
         alice.ask("finish", waitSideBySide(alice, stream, parents, job));
         waitForSpace(alice);

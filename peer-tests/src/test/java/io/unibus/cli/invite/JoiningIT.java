@@ -112,6 +112,34 @@ final class JoiningIT {
     }
 
     @Test
+    void theCreatorOfARoomHasTheNameWithWhichTheyJoined() {
+        done("room create named.queue --flows --history-bytes 1M", "alice");
+        done("room create named.other --name Boss", "alice");
+        try (UnibusClient alice = UnibusClient.connect(profile("alice"))) {
+            assertThat(done("room verify " + alice.createRoom().id(), "alice").out())
+                    .contains("alice");
+        }
+
+        assertThat(done("room verify named.queue", "alice").out()).contains("alice");
+        assertThat(done("room verify named.other", "alice").out())
+                .contains("Boss")
+                .doesNotContain("alice");
+    }
+
+    @Test
+    void aProfileThatHasOutlivedItsBusIsNamed() {
+        Profile alice = Profile.load(Path.of(profile("alice")));
+        Profile.create(Path.of(profile("old-trust")), alice.identity(), alice.urls(), List.of());
+        Profile.create(Path.of(profile("old-user")), Identity.generate(RANDOM), alice.urls(), alice.authorities());
+
+        for (String old : List.of("old-trust", "old-user")) {
+            for (String command : List.of("invite --name alice --admin", "send team.chat Hello")) {
+                assertThat(run(command, old).err()).contains("used the profile " + profile(old), "set up anew");
+            }
+        }
+    }
+
+    @Test
     void aLaterCommandAdmitsAndASecondStringAddsARoom() {
         done("room create later.one", "alice");
         done("room create later.two --unencrypted", "alice");

@@ -64,7 +64,6 @@ final class FlowCommandsIT {
         assertFails("alice", "value list plain", 1, "unibus room upgrade");
         assertFails("bob", "room upgrade plain", 1, "(owner-only)");
         assertFails("alice", "room upgrade team", 1, "(room-not-a-queue)");
-        assertFails("alice", "room create other --flows", 2, "--queue");
         assertFails("alice", "room allow plain Bob call", 2, "0.3.0");
 
         assertThat(scene.run("alice", "room upgrade plain").err()).contains("0.3.0");
@@ -74,7 +73,7 @@ final class FlowCommandsIT {
         assertThat(queue.rights()).isEqualTo(RightsTable.UNLIMITED);
         assertThat(succeed("room upgrade plain")).contains("already");
         assertThat(succeed("room show plain --json")).contains("\"flows\":true", "\"epoch\":2");
-        succeed("room create fresh --queue --flows --history-bytes 8M");
+        succeed("room create fresh --flows --history-bytes 8M");
         assertThat(succeed("room show fresh --json")).contains("\"epoch\":1");
         assertThat(succeed("room show fresh")).contains("FLOWS").endsWith("yes");
     }
@@ -96,11 +95,11 @@ final class FlowCommandsIT {
                 .await("the wait", () -> job.details().awaitedSignal().isPresent());
 
         String child = job.details().children().get(0).id();
-        assertThat(succeed("job show flows " + job.id()).lines())
+        assertThat(succeed("job show flows " + job.id()))
                 .contains(
                         "WAITS FOR signal approve",
                         "CHILD " + child + " done page",
-                        "SIGNAL from Alice: approve (not heard by this wait: its sender is not allowed or was removed, or it came too late)");
+                        "SIGNAL ignored, from Alice: approve");
         assertThat(succeed("job show flows " + child)).contains("PARENT " + job.id());
         assertThat(succeed("job list flows")).contains("2/2 1 signal approve");
         assertThat(succeed("job list flows --json")).contains(child, "\"waits_for\":\"signal\"");
@@ -127,7 +126,7 @@ final class FlowCommandsIT {
         assertThat(follow.inputReader(UTF_8).readLine()).contains(job.id(), "\"may_answer\":true");
         String first = job.question().orElseThrow().id().substring(0, 6);
         assertThat(succeed("job questions flows"))
-                .contains("| Pay\\u001b[2J?", "| CHOICE All", "HEARS Bob (you cannot answer)");
+                .contains("| Pay[U+001B][2J?", "| CHOICE All", "HEARS Bob (you cannot answer)");
         Polling.everyMillis(50)
                 .await("the wait", () -> job.details().awaitedSignal().isPresent());
         assertThat(succeed("job show flows " + job.id()).lines()).contains("WAITS FOR answer");
@@ -148,7 +147,7 @@ final class FlowCommandsIT {
                                 .filter(name -> !name.contains(first))
                                 .isPresent());
         assertThat(succeed("job show flows " + job.id()))
-                .contains("| Pay\\nnow", "QUESTION ")
+                .contains("ANSWER accepted, from Bob", "comment | now", "QUESTION ")
                 .doesNotContain("\u001b");
         assertThat(scene.run("bob", answer + " PAY").exitCode()).isZero();
 

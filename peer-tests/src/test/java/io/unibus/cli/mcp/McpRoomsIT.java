@@ -374,5 +374,12 @@ final class McpRoomsIT {
         assertThat(host.use("read", "'room':'questions','job_id':'" + handle.id() + "'"))
                 .asString()
                 .contains("\"question\":{\"untrusted\":{\"text\":\"Pay?\\n\\nChoices:\\nYes\"}}");
+
+        String old = handle.question().orElseThrow().id();
+        handle.askAgain(Optional.of(old));
+        Polling.everyMillis(10)
+                .await("the new question", () -> handle.details().steps().size() > 1);
+        String answer = "'room':'questions','job_id':'" + handle.id() + "','text':'Yes','name':'answer " + old + "'";
+        assertThat(host.fail("signal_job", answer).text("error")).contains("question-closed");
     }
 }

@@ -95,8 +95,8 @@ public final class QueueMove {
         this.notices = notices;
     }
 
-    public List<ValueInfo> values() {
-        return old.hasFlows() ? old.values().list("") : List.of();
+    public static List<ValueInfo> valuesOf(BusRoom queue) {
+        return queue.hasFlows() ? queue.values().list("") : List.of();
     }
 
     /** @param confirmed the schedules as the owner has seen them; no other is stored in the owner's name */
@@ -104,13 +104,13 @@ public final class QueueMove {
         Tally ofValues = new Tally("value");
         Tally ofSchedules = new Tally("schedule");
         // The values come first, since the jobs of a moved schedule may read them.
-        List<ValueInfo> values = values();
+        List<ValueInfo> values = valuesOf(old);
         values.forEach(value -> ofValues.attempt(value.name(), () -> copy(value.name())));
         ChainState chain = old.verify().orElseThrow().state();
         confirmed.forEach(schedule -> ofSchedules.attempt(schedule.name(), () -> move(schedule, chain)));
 
         Set<ValueInfo> before = Set.copyOf(values);
-        Set<ValueInfo> after = Set.copyOf(values());
+        Set<ValueInfo> after = Set.copyOf(valuesOf(old));
         Stream.concat(before.stream(), after.stream())
                 .filter(value -> before.contains(value) != after.contains(value))
                 .forEach(value -> {

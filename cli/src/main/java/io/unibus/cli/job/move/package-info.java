@@ -1,4 +1,4 @@
-/** The work of {@code unibus job move}, without its arguments and its output. */
+/** The work of {@code unibus job move}, without its arguments. */
 @NullMarked
 package io.unibus.cli.job.move;
 

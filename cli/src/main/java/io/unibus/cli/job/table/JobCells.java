@@ -34,7 +34,7 @@ public final class JobCells {
                 : withError(JsonViews.word(job.phase()), job.info().error());
     }
 
-    private static String withError(String state, Optional<String> error) {
+    static String withError(String state, Optional<String> error) {
         return state
                 + error.filter(code -> !code.equals(state))
                         .map(code -> " (" + code + ")")
@@ -54,10 +54,6 @@ public final class JobCells {
     private static boolean awaitsAnswer(JobDetails job) {
         Matcher signal = ANSWER.matcher(job.awaitedSignal().orElse(""));
         return signal.matches() && job.steps().stream().anyMatch(step -> step.endsWith(signal.group(1)));
-    }
-
-    public static String child(JobDetails.ChildInfo child) {
-        return child.id() + " " + withError(JsonViews.word(child.phase()), child.error()) + " " + child.name();
     }
 
     /** Returns how many of a job's children are done, and how many it has. */

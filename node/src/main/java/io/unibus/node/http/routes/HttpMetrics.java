@@ -18,12 +18,15 @@ import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.control.DenialCounter;
 import io.unibus.node.control.DenialReason;
 import io.unibus.node.damage.KnownDamage;
+import io.unibus.node.health.HealthCheck;
 import io.unibus.node.health.HistoryCensus;
 import io.unibus.node.host.NodeInfo;
 import io.unibus.node.overview.DamageMetrics;
+import io.unibus.node.overview.HealthMetrics;
 import io.unibus.node.overview.StoreIndex;
 import io.unibus.node.overview.UsageMetrics;
 import io.unibus.node.restart.StopKeeper;
+import io.unibus.node.tls.NodeTls;
 import io.unibus.store.RecordCounts;
 import io.unibus.store.Store;
 import io.unibus.store.errors.StoreException;
@@ -52,8 +55,13 @@ public final class HttpMetrics {
 
     private final Counter unconfirmed;
     private final NodeBus bus;
+    private final ReadinessCheck readiness;
+    private final HealthCheck health;
     /** As of the present scrape. */
     private volatile Optional<ServerStatistics> server = Optional.empty();
+
+    private volatile Optional<HealthCheck.Report> report = Optional.empty();
+    private volatile boolean isReady;
 
     private boolean jvmRegistered;
 
@@ -65,6 +73,8 @@ public final class HttpMetrics {
             Optional<ClusterKeeper> cluster,
             DenialCounter denials,
             ReadinessCheck readiness,
+            HealthCheck health,
+            NodeTls tls,
             HistoryCensus census,
             KeeperServices keepers,
             Store store,
@@ -72,10 +82,13 @@ public final class HttpMetrics {
             KnownDamage damage,
             Optional<BackupKeeper> backups) {
         this.bus = bus;
+        this.readiness = readiness;
+        this.health = health;
         gauge(
                 "unibus_ready",
                 "1 while this node is ready, as in /readyz, otherwise 0; checked at each scrape.",
-                () -> readiness.report().isReady() ? 1 : 0);
+                () -> isReady ? 1 : 0);
+        HealthMetrics.register(registry, () -> report, tls);
         CounterWithCallback.builder()
                 .name("unibus_denials_total")
                 .help("Requests, logins and subscriptions that bus-auth enforce refuses, or with soft would"
@@ -289,6 +302,9 @@ public final class HttpMetrics {
     public String scrape() {
         registerJvm();
         server = bus.child().statistics();
+        var checks = readiness.report();
+        isReady = checks.isReady();
+        report = Optional.of(health.report(checks.failures()));
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         try {
             PrometheusTextFormatWriter.create().write(text, registry.scrape());

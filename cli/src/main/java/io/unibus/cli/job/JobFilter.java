@@ -1,0 +1,97 @@
+package io.unibus.cli.job;
+
+import io.unibus.cli.terminal.PrintableText;
+import io.unibus.client.internal.inspect.JobChange;
+import io.unibus.client.internal.inspect.JobSelection;
+import io.unibus.client.internal.inspect.QueueAdmin;
+import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.QueueStats;
+import io.unibus.gateway.view.JsonViews;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** The options that choose many jobs for a change. */
+final class JobFilter {
+    @Option(
+            names = "--phase",
+            paramLabel = "STATE",
+            split = ",",
+            converter = PhaseArguments.class,
+            description = "In place of ids: all jobs in these states. --state with the name of a state does the same.")
+    private List<JobPhase> phases = List.of();
+
+    @Option(
+            names = "--service",
+            paramLabel = "SERVICE",
+            description = "In place of ids: all jobs of this service. With --state, a job must match both.")
+    private @Nullable String service;
+
+    /** Refuses a command unless either its ids or this filter say which jobs it means. */
+    void check(CommandSpec spec, JobChange change, boolean hasIds) {
+        problemOf(spec, change, hasIds).ifPresent(problem -> {
+            throw new ParameterException(spec.commandLine(), problem);
+        });
+    }
+
+    private Optional<String> problemOf(CommandSpec spec, JobChange change, boolean hasIds) {
+        boolean isGiven = service != null || !phases.isEmpty();
+        if (hasIds) {
+            return isGiven
+                    ? Optional.of("ids and --state or --service both choose jobs: give either")
+                    : Optional.empty();
+        }
+        String rule = "--state: it must be " + namesOf(change.phases());
+        // Taken for a state directory, a mistyped state would widen the change to all states.
+        if (spec.findOption("--state").originalStringValues().stream()
+                .anyMatch(value -> !value.contains("/") && !value.contains("\\"))) {
+            return Optional.of(
+                    rule + ". Write a state directory as ./DIR, and use --phase if one has the name of a state");
+        }
+        if (!change.phases().containsAll(phases)
+                || (phases.isEmpty() && spec.commandLine().getParseResult().hasMatchedOption("--phase"))) {
+            return Optional.of(rule);
+        }
+        return isGiven
+                ? Optional.empty()
+                : Optional.of("give the ids of jobs, or choose them with --state or --service");
+    }
+
+    JobSelection select(JobQueue jobs, JobChange change) {
+        return QueueAdmin.of(jobs).select(change, phasesFor(change), Optional.ofNullable(service));
+    }
+
+    /** Returns a notice if the service is probably mistyped. */
+    Optional<String> doubtIn(JobQueue jobs) {
+        List<String> known = jobs.stats().services().stream()
+                .map(QueueStats.ServiceStats::service)
+                .toList();
+        return Optional.ofNullable(service)
+                .filter(name -> !known.isEmpty() && !known.contains(name))
+                .map(name -> "the queue has had no job of " + name + " lately, only of " + String.join(", ", known));
+    }
+
+    /** Returns words like "2 failed jobs of mail". */
+    String describe(int count, JobChange change) {
+        return count + " " + namesOf(phasesFor(change)) + (count == 1 ? " job" : " jobs")
+                + (service == null ? "" : " of " + PrintableText.of(service));
+    }
+
+    Set<JobPhase> phasesFor(JobChange change) {
+        return phases.isEmpty() ? change.phases() : EnumSet.copyOf(phases);
+    }
+
+    private static String namesOf(Set<JobPhase> some) {
+        return some.stream()
+                .map(JsonViews::word)
+                .collect(Collectors.joining(", "))
+                .replaceFirst(", (?=\\w+$)", " or ");
+    }
+}

@@ -1,0 +1,93 @@
+package io.unibus.cli.job.stats;
+
+import io.unibus.client.internal.inspect.ServiceLoad;
+import io.unibus.client.job.OpenQuestion;
+import io.unibus.client.job.QueueStats;
+import io.unibus.client.job.QueueStats.ServiceStats;
+import io.unibus.protocol.Subject;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+
+/** Prints the counts of a queue in the text format of Prometheus. Subjects and services have no characters that need an escape. */
+public final class QueueMetrics {
+    private static final String JOBS = "unibus_queue_jobs";
+    private static final String ENDED = "unibus_queue_jobs_ended_total";
+    private static final String OLDEST = "unibus_queue_oldest_waiting_seconds";
+    private static final String FULLNESS = "unibus_queue_fullness_ratio";
+    private static final String SLOTS = "unibus_queue_slots";
+    private static final String OVERDUE = "unibus_queue_overdue_tick_seconds";
+    private static final String QUESTION = "unibus_queue_oldest_question_seconds";
+    private static final String TIME = "unibus_queue_stats_time_seconds";
+
+    private final PrintWriter out;
+    private final String roomLabel;
+    private final QueueStats stats;
+
+    public QueueMetrics(PrintWriter out, Subject room, QueueStats stats) {
+        this.out = out;
+        this.roomLabel = "room=\"" + room.value() + "\"";
+        this.stats = stats;
+    }
+
+    public void print(List<ServiceLoad> loads, List<OpenQuestion> questions, Instant now) {
+        printCounts(now);
+        family(SLOTS, "gauge", "Jobs that the present workers can run at once; missing while that is unknown.");
+        loads.forEach(load -> load.slots().ifPresent(slots -> sample(SLOTS, load.service(), "", slots)));
+        family(OVERDUE, "gauge", "Time since the earliest tick of a schedule that has made no job yet, or 0.");
+        loads.forEach(load -> sample(OVERDUE, load.service(), "", ageOf(load.overdueTick(), now)));
+        family(QUESTION, "gauge", "Time since the oldest open question was asked, or 0.");
+        samples(
+                QUESTION,
+                "",
+                service -> ageOf(
+                        questions.stream()
+                                .filter(question -> question.service().equals(service.service()))
+                                .map(OpenQuestion::asked)
+                                .min(Comparator.naturalOrder()),
+                        now));
+        family(TIME, "gauge", "When these metrics were read, in seconds since 1970.");
+        out.println(TIME + "{" + roomLabel + "} " + now.getEpochSecond());
+    }
+
+    private static long ageOf(Optional<Instant> time, Instant now) {
+        return Math.max(0, Duration.between(time.orElse(now), now).toSeconds());
+    }
+
+    private void printCounts(Instant now) {
+        family(JOBS, "gauge", "Jobs that the queue keeps.");
+        samples(JOBS, state("waiting"), ServiceStats::waiting);
+        samples(JOBS, state("delayed"), ServiceStats::delayed);
+        samples(JOBS, state("running"), ServiceStats::running);
+        samples(JOBS, state("failed"), ServiceStats::failed);
+        family(ENDED, "counter", "Jobs that have ended.");
+        samples(ENDED, state("done"), ServiceStats::doneTotal);
+        samples(ENDED, state("failed"), ServiceStats::failedTotal);
+        samples(ENDED, state("cancelled"), ServiceStats::cancelledTotal);
+        family(OLDEST, "gauge", "Time since the oldest job that waits for a worker was submitted or became due, or 0.");
+        samples(OLDEST, "", service -> ageOf(service.oldestWaiting(), now));
+        family(FULLNESS, "gauge", "Used share of the space for jobs. At 1, new jobs are refused.");
+        out.println(FULLNESS + "{" + roomLabel + "} " + stats.fullness());
+    }
+
+    private static String state(String name) {
+        return ",state=\"" + name + "\"";
+    }
+
+    private void family(String name, String type, String help) {
+        out.println("# HELP " + name + " " + help);
+        out.println("# TYPE " + name + " " + type);
+    }
+
+    private void samples(String name, String moreLabels, ToLongFunction<ServiceStats> value) {
+        stats.services().forEach(service -> sample(name, service.service(), moreLabels, value.applyAsLong(service)));
+    }
+
+    private void sample(String name, String service, String moreLabels, long value) {
+        out.println(name + "{" + roomLabel + ",service=\"" + service + "\"" + moreLabels + "} " + value);
+    }
+}

@@ -1,0 +1,73 @@
+package io.unibus.cli.job.stats;
+
+import io.unibus.client.ClientException;
+import io.unibus.client.internal.inspect.QueueAdmin;
+import io.unibus.client.internal.inspect.StartObstacle;
+import io.unibus.client.job.JobDetails;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobQueue;
+import io.unibus.gateway.thread.DaemonThreads;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Tells why a job does not start while a command waits for it, each kind of reason once. Closed by its creator. */
+public final class StartWatch implements AutoCloseable {
+    private static final long FIRST_PAUSE_SECONDS = 2;
+    private static final long LONGEST_PAUSE_SECONDS = 30;
+
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Set<StartObstacle.Kind> told = EnumSet.noneOf(StartObstacle.Kind.class);
+    private final JobHandle job;
+    private final Consumer<String> notices;
+
+    public StartWatch(JobHandle job, Consumer<String> notices) {
+        this.job = job;
+        this.notices = notices;
+    }
+
+    /** Begins to watch, if the room is a queue. The thread ends with this watch, or during a query with the client. */
+    public void start(JobQueue jobs) {
+        if (jobs.isQueue()) {
+            DaemonThreads.start("start-watch", () -> watch(QueueAdmin.of(jobs)));
+        }
+    }
+
+    private void watch(QueueAdmin admin) {
+        try {
+            long pause = FIRST_PAUSE_SECONDS;
+            while (!closed.await(pause, TimeUnit.SECONDS)) {
+                obstacleIn(admin).ifPresent(this::tell);
+                pause = Math.min(2 * pause, LONGEST_PAUSE_SECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private Optional<StartObstacle> obstacleIn(QueueAdmin admin) {
+        try {
+            JobDetails now = job.details();
+            return now.phase() == JobPhase.WAITING || now.waitsFor().equals(Optional.of(JobDetails.WaitReason.CHILDREN))
+                    ? admin.obstacleOf(job.id())
+                    : Optional.empty();
+        } catch (ClientException e) { // the wait itself reports an outage
+            return Optional.empty();
+        }
+    }
+
+    private synchronized void tell(StartObstacle obstacle) {
+        if (closed.getCount() > 0 && told.add(obstacle.kind())) {
+            notices.accept("the job is waiting: " + obstacle.text());
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closed.countDown();
+    }
+}

@@ -1,0 +1,76 @@
+package io.unibus.cli.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.unibus.client.internal.inspect.StoryFeed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class ArchiveFileTest {
+    private static final StoryFeed.Gap GAP =
+            new StoryFeed.Gap(StoryFeed.GapReason.TRIMMED, Instant.EPOCH, Instant.EPOCH);
+
+    private final Path path;
+
+    ArchiveFileTest(@TempDir Path directory) {
+        this.path = directory.resolve("jobs.jsonl");
+    }
+
+    /** Opens the file, writes to it, and returns the cursor at which it went on. */
+    private Optional<String> run(Consumer<ArchiveFile> writes) {
+        try (ArchiveFile file = ArchiveFile.open(path)) {
+            Optional<String> cursor = file.resume();
+            writes.accept(file);
+            return cursor;
+        }
+    }
+
+    @Test
+    void goesOnAfterTheLastWholeLineWhereverAWriteWasTorn() throws IOException {
+        run(file -> List.of("a", "b").forEach(cursor -> file.skipped(GAP, cursor)));
+        String whole = Files.readString(path);
+        String first = StoryLines.of(GAP, "a");
+
+        for (int length = 0; length < whole.length(); length++) {
+            Files.writeString(path, whole.substring(0, length));
+            boolean hasFirst = length >= first.length();
+
+            assertThat(run(file -> file.skipped(GAP, "c"))).isEqualTo(hasFirst ? Optional.of("a") : Optional.empty());
+            assertThat(Files.readString(path)).isEqualTo((hasFirst ? first : "") + StoryLines.of(GAP, "c"));
+        }
+        Files.writeString(path, first + "{\"id\":\"" + "x".repeat(200_000));
+        assertThat(run(file -> {})).contains("a");
+    }
+
+    @Test
+    void bookmarkCountsAfterItsOwnLineAndAfterARotation() throws IOException {
+        run(file -> {
+            file.skipped(GAP, "a");
+            file.flush("after a");
+        });
+
+        assertThat(run(file -> file.skipped(GAP, "b"))).contains("after a");
+        assertThat(run(file -> file.flush("after b"))).contains("b");
+        Files.delete(path);
+        assertThat(run(file -> {})).contains("after b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"notes", "notes\nmore", "{\"id\":\"1\"}", "{\"id\":\"1\"}\n"})
+    void leavesAnotherFileUnchanged(String text) throws IOException {
+        Files.writeString(path, text);
+
+        assertThatThrownBy(() -> run(file -> {})).hasMessageContaining("name a new file");
+        assertThat(Files.readString(path)).isEqualTo(text);
+    }
+}
