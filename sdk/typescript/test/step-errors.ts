@@ -5,7 +5,7 @@ import { CallError, PermanentError, RetryAfterError } from 'unibus';
 import { FakeJob } from 'unibus/testing';
 import { open, test } from './fixture.js';
 
-test('errors need no code', () => {
+test('errors need no code', async () => {
   const cases: [CallError & { delayMs?: number }, string][] = [
     [new PermanentError('no such order', { cause: 17 }), 'failed|no such order|17|'],
     [new PermanentError('no such order', '17'), 'failed|no such order: 17||'],
