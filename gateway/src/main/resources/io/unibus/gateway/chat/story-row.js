@@ -38,9 +38,9 @@ export function eventRow(room, job, event) {
   const line = [
     el('span', 'what', ...titleOf(room, event), ' ', remark && el('span', `pill ${outcome}`, remark)),
     el('bdi', 'preview', previewOf(event)),
-    el('span', at ? 'track' : ''),
-    Object.assign(el('span', 'gap hint'), { title: 'The time since the event before' }),
     el('span', 'when', at && moment(at)),
+    Object.assign(el('span', 'gap hint'), { title: 'The time since the event before' }),
+    el('span', at ? 'track' : ''),
   ];
   const opens = value && ['step', 'signal', 'child'].includes(kind); // the content and the result have their own sections
   const head = opens ? disclosure(line, () => valueView(room, job, event, value)) : el('div', 'line', ...line);
