@@ -67,6 +67,7 @@
         <include>protocol/src/test/resources/**/*-vectors.json</include>
         <include>sdk/*/README.md</include>
         <include>sdk/*/examples/*</include>
+        <include>sdk/*/examples/agents/*</include>
       </includes>
       <excludes>
         <exclude>README.md</exclude>

@@ -8,7 +8,7 @@ import re
 import shutil
 from pathlib import Path
 
-_ALWAYS_COPIED = ["docs/**/*", "client/examples/*", "sdk/*/examples/*"]
+_ALWAYS_COPIED = ["docs/**/*", "client/examples/*", "sdk/*/examples/**/*"]
 _OTHER_FILES = "docs/source/"
 _CODE_OR_LINK = re.compile(r"^ *```.*?^ *```$|(?<=]\()(?P<path>[^\s#:)]+)(?=[#)])", re.DOTALL | re.MULTILINE)
 

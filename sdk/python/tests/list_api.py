@@ -90,6 +90,15 @@ def package_facts() -> Facts:
                 yield name, f"is {definition(module.__name__, key)}"
 
 
+def integration_facts() -> Facts:
+    """Yields the names of the modules that cannot be imported without their frameworks."""
+    for path in sorted(ROOT.glob("src/unibus/agents/[a-z]*.py")):
+        for node in ast.parse(path.read_bytes()).body:
+            if isinstance(node, ast.FunctionDef | ast.ClassDef) and not node.name.startswith("_"):
+                fact = "is a class" if isinstance(node, ast.ClassDef) else f"takes {ast.unparse(node.args)}"
+                yield f"unibus.agents.{path.stem}.{node.name}", fact
+
+
 if __name__ == "__main__":
-    for fact in package_facts():
+    for fact in (*package_facts(), *integration_facts()):
         print(*fact, sep="\t")

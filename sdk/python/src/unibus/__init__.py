@@ -4,6 +4,7 @@ from . import sync
 from ._attempts import IncomingJob, JobHandler
 from ._bus import Bus, Connecting, connect
 from ._chunks import Chunks
+from ._conversations import Conversation, ConversationInfo, ToolCallInfo, TurnInfo
 from ._errors import CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError, ValueChangedError
 from ._files import Files
 from ._hooks import Hook, Operation
@@ -66,6 +67,8 @@ __all__ = [
     "Chunks",
     "Connecting",
     "Content",
+    "Conversation",
+    "ConversationInfo",
     "Event",
     "FailedAttempt",
     "FileNotice",
@@ -115,6 +118,8 @@ __all__ = [
     "SignalInfo",
     "StoredFile",
     "Stream",
+    "ToolCallInfo",
+    "TurnInfo",
     "UnibusError",
     "ValueChange",
     "ValueChangedError",

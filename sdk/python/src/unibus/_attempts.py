@@ -29,6 +29,7 @@ from ._run_host import RunHost
 from ._side_tasks import expect
 from ._step_values import StepOptions, Steps, StepWork
 from ._steps import StepRun
+from ._turn_host import TurnHost
 from ._uses import Ended, StepUse
 from ._values import ABSENT, ChildJob, JobAnswer, JobPayload, JobRequest, JobResult, JobSignal, Payload, _JobData
 from ._wire import Json
@@ -44,6 +45,9 @@ class Attempt(Protocol):
 
     @property
     def flows(self) -> Flows: ...
+
+    @property
+    def turns(self) -> TurnHost: ...
 
     def cancellation(self) -> str | None: ...
 
@@ -426,6 +430,7 @@ def incoming_job(gateway: Gateway, exchange: Exchange, host: RunHost, flows: Gat
 class _GatewayAttempt:
     def __init__(self, gateway: Gateway, exchange: Exchange, flows: GatewayFlows, run: StepRun) -> None:
         self.flows = flows
+        self.turns = TurnHost(flows.downloads.request)
         self.run = run
         self._gateway = gateway
         self._exchange = exchange

@@ -58,7 +58,7 @@ class RetryAfterError(CallError):
         if delay is None and isinstance(message, int | float | timedelta):
             message, delay = None, message
         elif delay is None and isinstance(code, int | float | timedelta):
-            code, delay = "", code
+            delay, code = code, ""
         if delay is None:
             raise TypeError('RetryAfterError needs a number of seconds, as in RetryAfterError("the bank is busy", 30)')
         super().__init__(*_code_and_message(code, message))

@@ -35,7 +35,7 @@ _LISTENERS = frozenset({"subscribe", "presence", "events", "serve", "work", "val
 _STREAMS = (_LISTENERS - {"values.watch"}) | {"history", "call", "files.read"}  # the gateway counts watches and output apart
 _PARTS = frozenset({"send", "finish", "progress", "steps.find", "steps.store", "sleep", "reply", "files.get"})
 _PARTS |= {"files.read", "emit", "children.spawn", "children.join", "signals.wait", "questions.ask"}
-_PARTS |= {"runs.past", "runs.read", "runs.save", "runs.park"}
+_PARTS |= {"runs.past", "runs.read", "runs.save", "runs.park", "turns.begin", "turns.note", "turns.finish"}
 # Results and acknowledgements go out at once, since the next handler may hold the loop for long.
 _BATCHED = frozenset({"request", "publish", "jobs.submit", "jobs.wait"})
 

@@ -12,6 +12,7 @@ from . import _wire
 from ._attempts import ValueJobHandler, incoming_job, open_host, run_handler
 from ._connection import Connection, Link, require
 from ._contents import Downloads, job_body
+from ._conversations import Conversation, ConversationInfo, list_conversations
 from ._exchange import Exchange
 from ._files import Copies, Files
 from ._flows import GatewayFlows
@@ -22,6 +23,7 @@ from ._jobs import Job, submit_all
 from ._room_values import RoomValues
 from ._services import Handle, IncomingCall, Service, ValueCallHandler, answer
 from ._streams import Call, ReplyStream, Stream
+from ._turn_host import AGENT_MARK, require_conversations
 from ._values import (
     ABSENT,
     Instance,
@@ -313,13 +315,17 @@ class Room:
         """Finds a job, or fails with ``job-not-found``. In a queue, the first six or more characters of its id are enough."""
         return Job(self._downloads, await self._request("jobs.get", {"id": id}))
 
-    async def jobs(self, *phases: JobPhase, limit: int | None = None) -> list[JobInfo]:
+    async def jobs(self, *phases: JobPhase, limit: int | None = None, group: str | None = None) -> list[JobInfo]:
         """Lists the jobs of a history, or those of a queue in these phases: by default the open and the failed ones.
 
         The oldest come first. Done and cancelled jobs of a queue follow them, the latest first, and take longer to find.
+        With `group`, it lists only the jobs of that group.
         """
         self._check_queue_options(*phases, limit)
-        return [_wire.job(each) for each in (await self._request("jobs.list", {"phases": phases or None, "limit": limit}))["jobs"]]
+        if group is not None:
+            require(self._link, "conversations", "lists of one group", "0.6")
+        listed = await self._request("jobs.list", {"phases": phases or None, "limit": limit, "group": group})
+        return [_wire.job(each) for each in listed["jobs"]]
 
     async def questions(self) -> list[JobQuestion]:
         """Lists the open questions of a queue's jobs, oldest first."""
@@ -327,6 +333,16 @@ class Room:
         while "next" in pages[-1]:
             pages.append(await self._request("questions.list", {"after": pages[-1]["next"]}))
         return [_wire.question(each) for page in pages for each in page["questions"]]
+
+    async def conversations(self) -> list[ConversationInfo]:
+        """Lists the conversations that the agents of a queue have stored, the latest first."""
+        require_conversations(self._link)
+        return await list_conversations(self._request)
+
+    def conversation(self, group: str, service: str | None = None) -> Conversation:
+        """Returns the conversation of a group with one service, or by default with all. It may have no turns."""
+        require_conversations(self._link)
+        return Conversation(self._request, group, service)
 
     async def stats(self) -> QueueStats:
         """Counts the jobs of a queue."""
@@ -424,6 +440,9 @@ class Room:
                 await job.reply_file(body["path"], type=body.get("type"))
                 return {}
 
+        if getattr(handler, AGENT_MARK, False) is True:
+            require_conversations(self._link)
+            description = description or "agent"
         self._check_queue_options(rate_limit)
         starts, period = (None, None) if rate_limit is None else rate_limit
         rate: Json = {"rate_starts": starts, "rate_period_ms": _wire.millis(period)}

@@ -67,6 +67,7 @@ class StepRun:
         self.cut_pairs = CutPairs()
         self.is_blocking = False
         self.asks_in_turn = True
+        self.expects_replay = True
         self._advises = advises
         self._slot = current_slot.get()
         self._start = time.monotonic()
@@ -251,6 +252,8 @@ class StepRun:
         elif self.asks_in_turn and (other := next((each for each in reversed(self.names.holders.values()) if each.is_wait), None)):
             self.asks_in_turn = (other.kind == "question") == (use.kind == "question")
         self.names.take(use)
+        if use.keeps_failure:  # the next try of a step is no reason to advise that option
+            self._settle(use)
         for step in use.outer:
             step.has_uses_inside = True
         if self.names.is_repeated(use.name):
@@ -290,7 +293,7 @@ class StepRun:
                 await asyncio.sleep(0.005)
 
     def warn_of_unused_step(self) -> None:
-        if self._advises and not self.asleep and (name := self.host.past.unused_step()):
+        if self._advises and self.expects_replay and not self.asleep and (name := self.host.past.unused_step()):
             _log_unused(self.service, name)
 
     def _stop_handler(self, handler: asyncio.Task[object]) -> None:

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from types import TracebackType
 from typing import TypeVar, cast
 
-from .. import _bus, _files, _jobs, _room, _room_values, _services, _streams
+from .. import _bus, _conversations, _files, _jobs, _room, _room_values, _services, _streams
 from .._services import GRACE_SECONDS
 from .._values import Event, JobRequest, Message, OutputPart, PresenceEvent, RoomInfo, ValueChange, _JobData
 from ._handlers import ValueCallHandler, ValueJobHandler, in_thread
@@ -111,6 +111,17 @@ class RoomValues(_Twinned[_room_values.RoomValues]):
     watch = converted(forwarded(_room_values.RoomValues.watch), Stream[ValueChange])
 
 
+class Conversation(_Twinned[_conversations.Conversation]):
+    """The turns of one group, from `Room.conversation`."""
+
+    def __init__(self, twin: _conversations.Conversation) -> None:
+        self._twin = twin
+        self.group: str = twin.group
+
+    turns = blocking(_conversations.Conversation.turns)
+    delete = blocking(_conversations.Conversation.delete)
+
+
 class Room(_Twinned[_room.Room]):
     """A joined room, for all threads and forked processes. Durations are seconds."""
 
@@ -131,6 +142,7 @@ class Room(_Twinned[_room.Room]):
     present = blocking(_room.Room.present)
     jobs = blocking(_room.Room.jobs)
     questions = blocking(_room.Room.questions)
+    conversations = blocking(_room.Room.conversations)
     stats = blocking(_room.Room.stats)
     schedule = blocking(_room.Room.schedule)
     schedules = blocking(_room.Room.schedules)
@@ -147,6 +159,7 @@ class Room(_Twinned[_room.Room]):
 
     submit = converted(blocking(_room.Room.submit), Job)
     job = converted(blocking(_room.Room.job), Job)
+    conversation = converted(forwarded(_room.Room.conversation), Conversation)
     subscribe = converted(forwarded(_room.Room.subscribe), Stream[Message])
     history = converted(forwarded(_room.Room.history), Stream[Message])
     presence = converted(forwarded(_room.Room.presence), Stream[PresenceEvent])

@@ -79,6 +79,7 @@ class _BlockingAttempt(_HandlerBound[_attempts.Attempt]):
         assert isinstance(twin.run, StepRun)
         self.run = BlockingSteps(twin.run, cancellation)
         self.flows = twin.flows
+        self.turns = twin.turns
 
     def cancellation(self) -> str | None:
         if code := self._twin.cancellation():

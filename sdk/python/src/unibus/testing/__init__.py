@@ -2,7 +2,8 @@
 
 from .._flows import AskedQuestion
 from ._bus import TestBus
+from ._conversation import FakeConversation
 from ._fakes import FakeCall, FakeJob
 from ._values import FakeValues
 
-__all__ = ["AskedQuestion", "FakeCall", "FakeJob", "FakeValues", "TestBus"]
+__all__ = ["AskedQuestion", "FakeCall", "FakeConversation", "FakeJob", "FakeValues", "TestBus"]

@@ -24,6 +24,7 @@ from .._uses import StepUse
 from .._values import ABSENT, Content, Instance, JobAnswer, JobPayload, JobRequest, JobSignal, Payload
 from ..sync import _handlers
 from ._contents import ENDPOINT, content_of, make_file_if_large, small_content
+from ._conversation import FakeConversation, FakeTurns
 from ._flows import FakeFlows
 from ._host import FakeHost
 from ._steps import FakeSteps
@@ -72,8 +73,10 @@ class FakeCall(IncomingCall):
 
 
 class _FakeAttempt:
-    def __init__(self, steps: Mapping[str, object], submitter: str, children: Mapping[str, object]) -> None:
+    def __init__(self, steps: Mapping[str, object], submitter: str, children: Mapping[str, object], conversation: FakeTurns) -> None:
         self.flows = FakeFlows(submitter, children, FakeSteps(steps))
+        self.conversation = conversation
+        self.turns = conversation.host
         self.events: list[RunEvent] = []
         self.has_failed = False
         self.code: str | None = None
@@ -121,6 +124,8 @@ class FakeJob(IncomingJob):
 
     Several waits end in the order in which you have given their signals and answers. Joins follow, and then sleeps and time-outs by
     their times. `AssertionError` comes only if none can end.
+
+    An agent remembers the earlier jobs of the same `conversation`. Its pauses for a busy model or tool take no time.
     """
 
     _attempt: _FakeAttempt
@@ -136,6 +141,7 @@ class FakeJob(IncomingJob):
         headers: Mapping[str, str] | None = None,
         steps: Mapping[str, object] | None = None,
         children: Mapping[str, object] | None = None,
+        conversation: FakeConversation | None = None,
     ) -> None:
         body = content_of(content)
         super().__init__(
@@ -148,7 +154,7 @@ class FakeJob(IncomingJob):
             submitter_name=name,
             headers={key.lower(): value for key, value in (headers or {}).items()},
         )
-        attach(self, _FakeAttempt(steps or {}, self.submitter, children or {}))
+        attach(self, _FakeAttempt(steps or {}, self.submitter, children or {}, conversation._turns if conversation else FakeTurns(None)))
         make_file_if_large(self)
 
     @property
@@ -183,7 +189,10 @@ class FakeJob(IncomingJob):
         return list(self._attempt.flows.questions.asked)
 
     def answer(self, name: str, text: str, comment: str | None = None) -> None:
-        """Answers the open or the next question of a name, once. The sender is the first member whom it allows, or else the submitter."""
+        """Answers the open or the next question of a name, once. The sender is the first member whom it allows, or else the submitter.
+
+        For `unibus.agents.approve`, give the name of the tool, and ``Approve`` or ``Decline``.
+        """
         given = JobAnswer(
             text=text.strip(), comment=(comment or "").strip() or None, sender=self.submitter, sender_name=self.submitter_name
         )
@@ -233,6 +242,7 @@ class FakeJob(IncomingJob):
                 attempt.has_failed = isinstance(chosen_error(error), PermanentError)
                 raise
             finally:
+                attempt.conversation.on_run_ended(self.id)
                 attempt.begin_run([])  # serves the calls of the test itself
         code, attempt.code = attempt.code, None
         raise CallError(code, "the attempt was cancelled")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import unicodedata
 from collections import Counter, defaultdict, deque
 from collections.abc import Callable, Iterable
@@ -15,6 +16,7 @@ from ._clock import FakeClock
 from ._contents import ENDPOINT
 
 _MAX_CHANGES = 3
+_TOOL_CALL = re.compile(r" [0-9a-f]{12} \d+( question \d+)?\Z")  # follows the name of a tool in that of its approval
 
 
 class FakeQuestions:
@@ -39,8 +41,8 @@ class FakeQuestions:
         if last is None or not (has_timed_out or _terms(last) == _terms(question)):
             self._store(use, question)
             self._clock.waits.pop(use, None)
-        advice = f"the answer to {question.name!r}: call FakeJob.answer"
-        ended = self._clock.look(use, _wire.millis(question.timeout), lambda: next(iter(self.prepared[question.name]), None), advice)
+        advice = f"the answer to {_TOOL_CALL.sub('', question.name)!r}: call FakeJob.answer"
+        ended = self._clock.look(use, _wire.millis(question.timeout), lambda: next(iter(self._answers_to(question.name)), None), advice)
         if not ended:
             return None
         if use not in self._outcomes:
@@ -62,8 +64,11 @@ class FakeQuestions:
             reason = f"the question {question.name!r} has changed, and the job has already acted on the answer {earlier!r}"
             raise PermanentError("question-changed", f"{reason}: make its text in a step")
 
+    def _answers_to(self, name: str) -> deque[JobAnswer]:
+        return self.prepared[name] or self.prepared[_TOOL_CALL.sub("", name)]
+
     def _take(self, name: str) -> JobAnswer | None:
-        return self.prepared[name].popleft() if self.prepared[name] else None
+        return answers.popleft() if (answers := self._answers_to(name)) else None
 
     def _store(self, use: str, question: AskedQuestion) -> None:
         if (answer := self._outcomes.get(use)) and self._count_actions() > self._actions_at_outcome[use]:

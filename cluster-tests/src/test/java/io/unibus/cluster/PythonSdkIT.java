@@ -18,6 +18,7 @@ final class PythonSdkIT {
     /** The rules that live only in the library, and the successes and errors of each feature. */
     private static final List<String> CORE = List.of(
             "test_front_page",
+            "test_agents",
             "test_branches",
             "test_calls",
             "test_files",

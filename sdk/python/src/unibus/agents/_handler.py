@@ -1,0 +1,93 @@
+"""Makes a job's handler of a function that replies to one message."""
+
+from __future__ import annotations
+
+import json
+import logging
+from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import dataclass
+from typing import Literal
+
+from .. import _wire
+from .._attempts import IncomingJob, JobHandler
+from .._conversations import turn_info
+from .._turn_host import AGENT_MARK
+from ._notes import MAX_BYTES, TurnNotes
+from ._prompts import retell
+from ._run import TurnRun
+from ._turn import Turn, running_turn
+
+_log = logging.getLogger("unibus")
+
+_LEAST_UNTOLD_BYTES = 8000  # which the gateway allows at any recall
+
+
+@dataclass(frozen=True)
+class FrameworkReply:
+    """A reply whose messages only its own framework can read."""
+
+    format: str
+    reply: Callable[[Turn], Awaitable[Sequence[object]]]
+
+    async def __call__(self, turn: Turn) -> Sequence[object]:
+        return await self.reply(turn)
+
+
+def agent(
+    reply: Callable[[Turn], Awaitable[Sequence[object] | None]],
+    *,
+    keep: float = 30 * 86_400,
+    recall: int = 200_000,
+    when_full: Literal["fail", "drop-oldest"] = "fail",
+) -> JobHandler:
+    """Makes a handler for `Room.work`. Each job is one turn, and the jobs of one group are a conversation.
+
+    The job's result is the last text that the model has said.
+
+    Args:
+        reply: Takes a `Turn`, and returns the turn's new messages as a list of JSON values. Later turns get them as their history.
+        keep: The seconds for which a conversation stays after its last turn; 30 days by default.
+        recall: The most bytes of `Turn.history`, up to 8 MiB.
+        when_full: What a new turn does once conversations take half of the queue. It fails as ``conversations-full``, or drops the
+            conversations that have been idle longest.
+    """
+    if not callable(reply):
+        raise TypeError(f"an agent needs a function that takes a Turn, not a {type(reply).__name__}: for LangChain, give replies(...)")
+    if not (isinstance(recall, int) and 0 <= recall <= MAX_BYTES):
+        raise ValueError(f"recall is a whole number of bytes from 0 to {MAX_BYTES}, not {recall!r}")
+    if when_full not in ("fail", "drop-oldest"):
+        raise ValueError(f"when_full is 'fail' or 'drop-oldest', not {when_full!r}")
+    terms = {
+        "format": reply.format if isinstance(reply, FrameworkReply) else "plain",
+        "keep_ms": _wire.millis(keep),
+        "recall_bytes": recall,
+        "drop_oldest": when_full == "drop-oldest",
+    }
+
+    async def handle(job: IncomingJob) -> str:
+        run = TurnRun(job)
+        begun = await run.request("turns.begin", {"input": job.text, **terms})
+        stored = turn_info(begun["turn"])
+        untold = retell(map(turn_info, begun["untold"]))
+        async with TurnNotes(run, stored, lower_recall=_lower_recall(begun["history"], untold)) as notes:
+            if stored.state == "finished":
+                run.skip_replay()
+            else:
+                turn = Turn(run, notes, begun.get("group"), json.loads(begun["history"]), untold + job.text)
+                running_turn.set(turn)
+                messages = await reply(turn)
+                turn._require_intact()
+                await job.step("finish turn", lambda: notes.finish(messages))
+                if turn._model_calls and not notes.last_text:
+                    _log.warning("job %s has an empty result, since its model said nothing: pass the model's text to say()", job.id)
+        return notes.last_text
+
+    vars(handle)[AGENT_MARK] = True
+    return handle
+
+
+def _lower_recall(history: str, untold: str) -> int | None:
+    """Returns the recall to try if this memory is too long for the model, or `None` if it cannot shrink."""
+    if history != "[]":
+        return len(history.encode()) // 2
+    return 0 if len(untold.encode()) > _LEAST_UNTOLD_BYTES else None

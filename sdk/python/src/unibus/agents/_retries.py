@@ -1,0 +1,56 @@
+"""Tries a step again while its model or tool is busy."""
+
+from __future__ import annotations
+
+import logging
+import random
+import time
+from collections.abc import Awaitable, Callable
+from typing import TypeVar
+
+from .._errors import RetryAfterError
+from ._run import TurnRun
+
+_log = logging.getLogger("unibus")
+
+_PATIENCE_SECONDS = 600.0
+_LONGEST_BACKOFF_SECONDS = 20.0
+
+_T = TypeVar("_T")
+
+
+class _NextTry(RetryAfterError):
+    """Ends one try. No step keeps an error of this kind if the same name begins next."""
+
+
+class PatientStep:
+    """One step with its tries. Each try restarts the step's output, and finds the answers and inner steps of the last."""
+
+    def __init__(self, run: TurnRun, name: str) -> None:
+        self._run = run
+        self._name = name
+        self._backoff = 1.0
+        self._paused = 0.0
+        self._busy_since: float | None = None
+
+    async def run(self, work: Callable[[], Awaitable[_T]], *, keep_failure: bool = False) -> _T:
+        while True:
+            try:
+                return await self._run.job.step(self._name, work, keep_failure=keep_failure)
+            except _NextTry:
+                continue
+
+    async def retry_if_patient(self, least_delay: float, reason: str) -> None:
+        """Pauses and ends this try, or returns if the time is used up. The work calls it, so the job does not park meanwhile."""
+        job, now = self._run.job, time.monotonic()
+        if self._busy_since is None:
+            self._busy_since = now
+            _log.warning("the step %r of job %s is tried again for up to ten minutes, after %s", self._name, job.id, reason)
+        delay = max(least_delay, self._backoff * random.uniform(0.75, 1.25))
+        if max(now - self._busy_since, self._paused) + delay > _PATIENCE_SECONDS:
+            return
+        self._paused += delay
+        self._backoff = min(2 * self._backoff, _LONGEST_BACKOFF_SECONDS)
+        await job.progress(f"{self._name} was delayed by {reason[:36]}")
+        await self._run.pause(delay)
+        raise _NextTry("busy", reason, 0)

@@ -1,0 +1,294 @@
+"""Tests turns and conversations. The trials with real clients of models are in cluster-tests."""
+
+import asyncio
+import contextlib
+import functools
+from collections.abc import Awaitable, Callable
+from datetime import date
+from unittest import mock
+
+import unibus
+from tests import ROOT
+from tests.harness import BusTest, Test, asynchronous, program, run
+from unibus.agents import Say, Turn, agent, approve, current_turn, idempotency_key
+from unibus.testing import FakeConversation, FakeJob
+
+
+class StatusError(Exception):
+    def __init__(self, status_code: int, text: str = "a secret") -> None:
+        super().__init__(text)
+        self.status_code = status_code
+
+
+async def echo(turn: Turn) -> list[str]:
+    """Says all that it knows."""
+    await turn.model(lambda say: say(" | ".join([*turn.history, turn.prompt])))
+    return [turn.prompt]
+
+
+def using(*tools: Callable[[], object]) -> unibus.JobHandler:
+    """Returns an agent that runs tools side by side, and says their results."""
+
+    async def reply(turn: Turn) -> None:
+        results = await asyncio.gather(*(turn.tool(tool.__name__, "{}", tool) for tool in tools))
+        await turn.model(lambda say: say(" | ".join(map(str, results))))
+
+    return agent(reply)
+
+
+def asking(model: Callable[[Say], Awaitable[None]]) -> unibus.JobHandler:
+    return agent(lambda turn: turn.model(model))
+
+
+async def pay() -> str:
+    await approve("Pay?")
+    return "Paid."
+
+
+class FakeTest(Test):
+    def setUp(self) -> None:
+        self.anna = FakeConversation("anna")
+        self.job = FakeJob("Go", conversation=self.anna)
+
+    async def tell(self, text: str, recall: int = 1000) -> str:
+        return (await FakeJob(text, conversation=self.anna).run(agent(echo, recall=recall))).text
+
+    async def states(self) -> list[str]:
+        return [call.state for turn in await self.anna.turns() for call in turn.calls]
+
+
+class ModelTest(FakeTest):
+    @asynchronous
+    async def test_transient_errors_are_waited_out_and_their_text_is_dropped(self) -> None:
+        errors = [StatusError(429), StatusError(529), ConnectionResetError(), unibus.RetryAfterError("busy", "later", 60)]
+
+        async def model(say: Say) -> None:
+            await say("Half")
+            if errors:
+                raise errors.pop()
+            await say(" and whole")
+
+        with self.assertLogs("unibus"):
+            self.assertEqual((await self.job.run(asking(model))).text, "Half and whole")
+
+    @asynchronous
+    async def test_patience_ends_and_other_errors_get_none(self) -> None:
+        with self.assertLogs("unibus") as logs, self.fails("model-unavailable", "(StatusError 503)"):
+            await self.job.run(asking(mock.AsyncMock(side_effect=StatusError(503))))
+        self.assertNotIn("secret", str([logs.output, self.job.reports]))
+        with self.assertRaises(StatusError):
+            await self.job.run(asking(model := mock.AsyncMock(side_effect=StatusError(401))))
+        model.assert_awaited_once()
+
+    @asynchronous
+    async def test_long_context_halves_the_history_until_none_is_left(self) -> None:
+        lengths = []
+
+        async def model(say: Say) -> None:
+            lengths.append(len(current_turn().history))
+            raise StatusError(400, "prompt is too long")
+
+        for _ in range(3):
+            await self.tell("x" * 100)
+        for kind in unibus.RetryAfterError, unibus.RetryAfterError, unibus.PermanentError:
+            with self.assertRaisesRegex(kind, "context-too-long"):
+                await self.job.run(asking(model))
+        self.assertEqual(lengths, [3, 1, 0])
+
+    @asynchronous
+    async def test_swallowed_error_is_no_answer(self) -> None:
+        async def reply(turn: Turn) -> None:
+            await echo(turn)
+            with contextlib.suppress(StatusError):
+                await turn.model(mock.AsyncMock(side_effect=StatusError(401)))
+
+        with self.assertRaises(StatusError):
+            await self.job.run(agent(reply))
+        self.assertEqual([turn.state for turn in await self.anna.turns()], ["interrupted"])
+
+    @asynchronous
+    async def test_text_may_be_long_or_cut_inside_an_emoji(self) -> None:
+        async def model(say: Say) -> None:
+            for text in "\ud83d", None, "\udca1", "💡" * 19_999:
+                await say(text)
+
+        self.assertEqual((await self.job.run(asking(model))).text, "💡" * 20_000)
+        self.assertEqual("".join(part.text for part in self.job.emitted), "💡" * 20_000)
+
+    @asynchronous
+    async def test_calls_that_a_replay_could_number_otherwise_are_refused(self) -> None:
+        with self.fails("agent-unsupported", "at once"):
+            await FakeJob("Go").run(agent(lambda turn: asyncio.gather(echo(turn), echo(turn), return_exceptions=True)))
+        with self.fails("agent-unsupported", "inside a tool"):
+            await FakeJob("Go").run(using(lambda: echo(current_turn())))
+
+
+class ToolTest(FakeTest):
+    @asynchronous
+    async def test_tools_ask_sleep_and_join_side_by_side(self) -> None:
+        async def nap() -> date:
+            await current_turn().job.sleep("nap", 3600)
+            return date(2030, 1, 2)
+
+        async def delegate() -> str:
+            return (await job.join([await job.spawn("child", "research")]))[0].text
+
+        job = FakeJob("Go", children={"research": "Found."})
+        job.answer("pay", "Approve")
+        with self.assertNoLogs():
+            self.assertEqual((await job.run(using(pay, nap, delegate))).text, "Paid. | 2030-01-02 | Found.")
+
+    @asynchronous
+    async def test_names_of_steps_and_keys_never_change(self) -> None:
+        job = FakeJob("Go", id="job")
+        keys = (await job.run(using(idempotency_key, idempotency_key))).text
+        self.assertEqual(list(job.steps), ["idempotency_key 44136fa355b3 1", "idempotency_key 44136fa355b3 2", "model 1", "finish turn"])
+        self.assertEqual(keys, "9d0023986edc3fd15cebc458bae93c5f | f4cf4db2afde4d994ca2f0ba101039e2")
+
+    @asynchronous
+    async def test_busy_tool_keeps_its_approval_and_key_beside_another_question(self) -> None:
+        keys = []
+
+        async def refund() -> str:
+            await approve("Refund?")
+            keys.append(idempotency_key())
+            if len(keys) < 3:
+                raise unibus.RetryAfterError("busy", "The bank is busy.", 30)
+            return "Refunded."
+
+        self.job.answer("refund", "Approve")
+        self.job.answer("pay", "Approve")
+        with self.assertLogs("unibus") as logs:
+            self.assertEqual((await self.job.run(using(refund, pay))).text, "Refunded. | Paid.")
+        self.assertEqual((keys, len(self.job.asked), len(logs.output)), (keys[:1] * 3, 2, 1))
+
+    @asynchronous
+    async def test_model_learns_why_a_tool_has_ended(self) -> None:
+        def closed() -> None:
+            raise unibus.RetryAfterError("busy", "Closed today.", 86_400)
+
+        self.job.answer("pay", "Decline", "Too much.")
+        with self.assertLogs("unibus"):
+            result = await self.job.run(using(pay, lambda: approve("Soon?", timeout=60), closed))
+        self.assertEqual(result.text, "Error: Declined. Too much. | Error: Nobody has approved it in time. | Error: Closed today.")
+        self.assertEqual(await self.states(), ["failed"] * 3)
+
+    @asynchronous
+    async def test_result_that_cannot_be_stored_does_not_look_like_a_failure(self) -> None:
+        self.job.answer("pay", "Approve")
+        with self.assertLogs("unibus"):
+            result = await self.job.run(using(object, lambda: "x" * (1 << 20), pay))
+        self.assertEqual(result.text.count("The tool was completed, but its result is lost"), 2)
+
+    @asynchronous
+    async def test_tool_that_swallows_the_error_of_its_approval_is_not_completed(self) -> None:
+        async def polite() -> None:
+            with contextlib.suppress(Exception):
+                await pay()
+
+        with self.assertRaises(AssertionError):  # the question fails, since it has no answer
+            await self.job.run(using(polite))
+        self.assertEqual(self.job.steps, {})
+        self.job.answer("polite", "Decline")
+        await self.job.run(using(polite))
+        self.assertEqual(await self.states(), ["failed"])
+
+    @asynchronous
+    async def test_missing_answer_fails_the_test_and_names_the_tool(self) -> None:
+        with self.assertRaisesRegex(AssertionError, "the answer to 'pay'"):
+            await self.job.run(using(pay))
+
+    @asynchronous
+    async def test_tool_does_not_run_unless_it_is_noted(self) -> None:
+        async def reply(turn: Turn) -> None:
+            await self.anna.delete()
+            with contextlib.suppress(Exception):
+                await turn.tool("pay", "{}", work)
+
+        work = mock.Mock()
+        with self.fails("conversation-deleted"):
+            await self.job.run(agent(reply))
+        work.assert_not_called()
+
+
+class MemoryTest(FakeTest):
+    @asynchronous
+    async def test_history_has_the_latest_whole_turns_and_notes_on_a_larger_one(self) -> None:
+        for text in "one", "two", "six":
+            await self.tell(text)
+        self.assertEqual(await self.tell("a much longer one", recall=14), "two | six | a much longer one")
+        self.assertIn("two | six | a much longer one\n[You have replied to this. You said: ", await self.tell("ten", recall=14))
+
+    @asynchronous
+    async def test_tool_that_returns_during_a_cancel_is_remembered(self) -> None:
+        with self.fails("cancelled"):
+            await self.job.run(using(self.job.cancel))
+        self.assertEqual(await self.tell("Well?"), "Go\n[Your reply to this was interrupted. cancel({}) was completed.]\n\nWell?")
+        with self.fails("turn-superseded"):
+            await self.job.run(agent(echo))
+
+    @asynchronous
+    async def test_swallowed_wait_does_not_finish_the_turn(self) -> None:
+        async def reply(turn: Turn) -> list[str]:
+            with contextlib.suppress(unibus.JobSleep):
+                return [await turn.tool("pay", "{}", pay)]
+            return ["Swallowed."]
+
+        self.job.answer("pay", "Approve")
+        with self.assertNoLogs():
+            await self.job.run(agent(reply))
+        self.assertEqual(await self.tell("Well?"), "Paid. | Well?")
+
+    @asynchronous
+    async def test_finished_turn_only_repeats_its_text(self) -> None:
+        await self.job.run(agent(echo))
+        self.assertEqual((await self.job.run(using(pay))).text, "Go")
+
+    @asynchronous
+    async def test_mistakes_are_named(self) -> None:
+        with self.fails("invalid-value", "list of JSON values, not a str"):
+            await self.job.run(agent(mock.AsyncMock(return_value="Hello")))
+        with self.assertLogs("unibus") as logs:
+            await FakeJob("Go").run(asking(mock.AsyncMock(return_value=None)))
+        self.assertIn("say()", logs.output[0])
+        self.assertRaisesRegex(RuntimeError, "only inside a tool", idempotency_key)
+        self.assertRaisesRegex(ValueError, "recall", functools.partial(agent, echo, recall=1 << 30))
+
+    @asynchronous
+    async def test_example_passes_its_test(self) -> None:
+        async with program("-m", "unittest", "discover", "--buffer", "--start-directory", ROOT / "examples/agents") as tests:
+            self.assertEqual(await tests.wait(), 0)
+
+
+class QueueTest(BusTest):
+    def test_conversations_are_listed_read_and_deleted(self) -> None:
+        async def talk() -> None:
+            async with bobs.work("support", agent(echo)):
+                for group, text, known in ("anna", "a", "a"), ("annabel", "b", "b"), ("anna", "c", "a | c"), (None, "d", "d"):
+                    self.assertEqual((await (await room.submit("support", text, group=group)).result()).text, known)
+                self.assertEqual([service.description for each in await room.present() for service in each.services], ["agent"])
+
+        room, bobs = run(self.shared_room(queue=True, flows=True))
+        self.addCleanup(lambda: run(room.delete()))
+        run(talk())
+        self.assertEqual([job.group for job in run(room.jobs("done", group="anna"))], ["anna"] * 2)
+        self.assertEqual([(each.group, each.turns) for each in run(room.conversations())], [("anna", 2), ("annabel", 1)])
+        with unibus.sync.connect() as bus:
+            anna = bus.room(room.id).conversation("anna")
+            self.assertEqual([(turn.state, turn.messages) for turn in anna.turns()], [("finished", ["a"]), ("finished", ["c"])])
+            self.assertEqual([anna.delete(), anna.delete(), anna.turns()], [True, False, []])
+            self.assertEqual([each.group for each in bus.room(room.id).conversations()], ["annabel"])
+
+    @asynchronous
+    async def test_queue_without_flows_fails_the_first_attempt(self) -> None:
+        room, _ = await self.shared_room(queue=True)
+        async with room.work("support", agent(echo)):
+            with self.fails("queue-not-upgraded"):
+                await (await room.submit("support", "Hello", backoff=3600)).result()
+        await room.delete()
+
+    @asynchronous
+    async def test_old_gateway_is_refused_before_any_job(self) -> None:
+        room, _ = await self.shared_room()
+        with mock.patch.dict(room._link.hello, conversations=False), self.fails("gateway-version", "0.6"):
+            room.work("support", agent(echo))
