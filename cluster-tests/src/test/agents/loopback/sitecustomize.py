@@ -12,7 +12,7 @@ def check(event: str, arguments: tuple) -> None:
     else:
         return
     if host not in ("127.0.0.1", b"127.0.0.1"):
-        print(f"The recipe tries to reach {host}, but its test allows only loopback.", file=sys.stderr, flush=True)
+        print(f"The agent tries to reach {host}, but its test allows only loopback.", file=sys.stderr, flush=True)
         os._exit(1)
 
 
