@@ -65,6 +65,8 @@ final class DevNode implements AutoCloseable {
                 OP_TIMEOUT.toSeconds() + "s");
         Node node = new Node(NodeConfigLoader.load(OptionValues.resolve(options, Map.of())));
         Thread.setDefaultUncaughtExceptionHandler(node::threadFailed);
+        // The node only passes an Error on to this thread, so nobody would report one of this thread.
+        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> failure.printStackTrace());
         try {
             node.start();
             DataDirectory.RunningNode running =
@@ -72,7 +74,7 @@ final class DevNode implements AutoCloseable {
             URI url = URI.create(running.http());
             new Ports(url.getPort(), URI.create(running.nats()).getPort()).write(folder);
             return new DevNode(node, url);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             node.stop();
             throw e;
         }
