@@ -24,7 +24,7 @@ final class DevCommandIT {
             import asyncio, unibus
             async def slow(job):
                 child = await asyncio.create_subprocess_shell("echo job runs; read line")
-                return f"{job.submitter.name is not None} {await child.wait()}"
+                return f"{job.submitter_name is not None} {await child.wait()}"
             async def main():
                 async with unibus.connect() as bus:
                     await (await bus.room("team.jobs")).work("slow", slow)
@@ -59,7 +59,8 @@ final class DevCommandIT {
 
         DevRun second = start();
         second.awaitLink();
-        assertThat(asDeveloper("job result team.jobs --timeout 30s " + running)).isEqualTo("True 0");
+        Unibus.Result result = scenario.unibus().run("job", "result", "team.jobs", running, "--profile=" + profile());
+        assertThat(result.output()).as("%s", result.errors()).startsWith("True 0");
         assertThat(asDeveloper("job list team.jobs")).contains("unserved");
         assertStrangerIsRefused();
         second.stop();
@@ -106,6 +107,7 @@ final class DevCommandIT {
                 HangLimit.DURATION,
                 () -> Proc.touching(project()).isEmpty());
 
+        scenario.expectError("address already in use");
         for (String ports : List.of("TAKEN 0\n", "0 TAKEN\n")) {
             try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
                 Files.writeString(profile().resolveSibling("ports"), ports.replace("TAKEN", "" + taken.getLocalPort()));
