@@ -77,7 +77,7 @@ final class DescribedProgram {
                 assertRead(
                         operation,
                         description.fieldsOf(type),
-                        inner -> toParams.apply(Json.object().with(field.name(), inner)));
+                        inner -> toParams.apply(withInner(toParams.apply(Json.object()), field.name(), inner)));
                 if (type.startsWith("[")) {
                     assertRead(
                             operation,
@@ -87,6 +87,12 @@ final class DescribedProgram {
                 }
             }
         }
+    }
+
+    /** Returns an object param in which some fields are replaced. The others stay, since they may be required. */
+    private static JsonMap withInner(JsonMap params, String name, JsonMap replaced) {
+        JsonMap given = params.get(name).orElse(Json.NULL) instanceof JsonMap fields ? fields : Json.object();
+        return Json.object().with(name, given.withAll(replaced));
     }
 
     /** Returns an array param with only its first element, in which some fields are replaced. */
