@@ -18,7 +18,7 @@ if command -v sphinx-build >/dev/null; then
 else
     echo "dist: there is no sphinx-build on the PATH, so pydoc writes the Python reference as plain text" >&2
     mkdir -p "$output/python"
-    for module in unibus unibus.sync unibus.testing; do
+    for module in unibus unibus.agents unibus.sync unibus.testing; do
         python3 -m pydoc "$module" | sed '/^FILE$/,$d' >"$output/python/$module.txt"
     done
 fi
@@ -29,4 +29,4 @@ mkdir unibus
 cp -R "$sdk"/typescript/{package.json,tsconfig.json,src} unibus
 cd unibus
 ../node_modules/.bin/typedoc --logLevel Warn --readme none --disableSources --excludeInternal --validation.notExported false \
-    --out "$output/typescript" src/index.ts src/testing/index.ts
+    --out "$output/typescript" src/index.ts src/agents/index.ts src/agents/ai-sdk/index.ts src/testing/index.ts

@@ -17,6 +17,7 @@ export const DRAIN_MS = 10_000;
 /** Other lines are written at once: a program may exit or compute right after a `publish`, `confirm`, `progress` or `finish`. */
 const BATCHED_METHODS = new Set(['request', 'call', 'steps.store']);
 const OFFERS = new Set(['serve', 'work']);
+const CONVERSATION_METHODS = /^(turns|conversations)\./;
 const FLOW_METHODS = /^(children\.|signals\.|values\.|emit$|jobs\.(signal|output)$|rooms\.upgrade$)/;
 /** The gateway's default for `request`. Other calls have no limit by default. */
 const REQUEST_TIMEOUT_MS = 30_000;
@@ -52,6 +53,7 @@ export interface Hello extends Greeting {
   waits?: boolean;
   ports?: boolean;
   rights?: boolean;
+  conversations?: boolean;
   flows?: boolean;
   files?: boolean;
   flushes?: boolean;
@@ -107,6 +109,7 @@ export class Gateway {
   #results: ResultWaits | undefined;
   #lineBytes = Number.POSITIVE_INFINITY;
   #hasQueues = false;
+  #hasConversations = false;
   #hasPorts = false;
   #hasRights = false;
   #hasFlows = false;
@@ -147,6 +150,7 @@ export class Gateway {
       throw new GatewayError('gateway-incompatible', message);
     }
     transport.admit?.(hello);
+    this.#hasConversations = hello.conversations ?? false;
     if (!this.onLost) this.#adoptLimits(hello);
     if (transport !== this.#transport) return hello;
     this.flushes = hello.flushes ?? false;
@@ -259,6 +263,11 @@ export class Gateway {
     );
   }
 
+  checkConversations(): void {
+    if (this.#hasConversations) return;
+    throw new GatewayError('gateway-incompatible', 'This command unibus has no conversations: install version 0.6 or newer');
+  }
+
   /** Refuses waiting calls if the gateway would let them fail as `busy`. */
   checkWaiting(): void {
     if (this.#shares) return;
@@ -295,6 +304,7 @@ export class Gateway {
     params.signal?.throwIfAborted();
     if (this.#refusal) throw this.#refusal;
     if (lane === 'waiting') this.checkWaiting();
+    if (CONVERSATION_METHODS.test(method)) this.checkConversations();
     this.#checkPortOptions(params);
     this.#checkFlows(method, params);
     const id = ++this.#lastId;

@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { setImmediate } from 'node:timers';
 import { inspect } from 'node:util';
+import { GatewayTurnHost, turnHosts } from './agents/host.js';
 import { withChunks } from './contents.js';
 import { CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
 import { isWrongArgument } from './failures.js';
@@ -206,6 +207,7 @@ export class IncomingStream implements RunningJob {
     const steps = new StepRun(this.#abort, host, past, queue, warnings);
     const job = this.#asJob(steps, queue, pages, room);
     const loaded = job.file ? await contents.load(job, { signal: job.signal }) : withChunks(job);
+    turnHosts.set(loaded, new GatewayTurnHost(this.#gateway, { room: room.id, id: job.id }, steps));
     await ownTurn();
     job.signal.throwIfAborted(); // a handler that begins later would miss the event
     this.#request('started', {}, 'answer').catch(ignore); // not awaited, since another handler could come in between

@@ -1,6 +1,7 @@
 /// <reference lib="es2022" preserve="true" />
 /// <reference lib="esnext.disposable" preserve="true" />
 export { type Bus, type ConnectOptions, connect } from './bus.js';
+export type { Conversation, ConversationInfo, ToolCallInfo, TurnInfo } from './conversations.js';
 export { CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
 export type { Files } from './files.js';
 export type { AskOptions, ChildOutcome, ChildResult, JobFlows, JobQuestions, SignalOptions, WaitOptions } from './flows.js';

@@ -1,8 +1,10 @@
+import { agentHandlers } from './agents/host.js';
 import { Contents } from './contents.js';
+import { type Conversation, type ConversationInfo, conversationOf, listConversations } from './conversations.js';
 import { type Files, filesOf, withCopies } from './files.js';
 import type { Gateway } from './gateway.js';
 import { type Around, around, type Hook, type Operation } from './hook.js';
-import type { WorkerJob, JsonCall } from './incoming.js';
+import type { JsonCall, WorkerJob } from './incoming.js';
 import {
   type Change,
   type JobFields,
@@ -244,6 +246,7 @@ export class Room {
   /** Lists jobs, oldest first. Done and cancelled jobs of a queue follow the others, the latest first, and take longer to find. */
   async jobs(options?: JobListOptions): Promise<SubmittedJob[]> {
     this.#gateway.checkQueueOptions(options?.phases, options?.limit);
+    if (options?.group !== undefined) this.#gateway.checkConversations();
     return (await this.#request<{ jobs: JobFields[] }>('jobs.list', { ...options })).jobs.map((job) => jobOf(this.#jobs, job));
   }
 
@@ -257,6 +260,16 @@ export class Room {
       after = page.next;
     } while (after);
     return all;
+  }
+
+  /** Lists the conversations of a queue's agents, the latest first. */
+  conversations(options?: Abortable): Promise<ConversationInfo[]> {
+    return listConversations(this.#request, options);
+  }
+
+  /** Returns the conversation of a group with one service, or by default with all. It need not exist. */
+  conversation(group: string, service?: string): Conversation {
+    return conversationOf(this.#request, group, service);
   }
 
   /** Counts the jobs of a queue. */
@@ -289,6 +302,10 @@ export class Room {
     const { rateLimit, input, errorDetails = false, ...offer } = options ?? {};
     const typed = withInput(handler, input);
     this.#gateway.checkQueueOptions(rateLimit);
+    if (agentHandlers.has(handler)) {
+      this.#gateway.checkConversations();
+      offer.description ??= 'agent';
+    }
     // The gateway refuses a 0, and would take a limit without its fields for none.
     const rate = rateLimit === undefined ? {} : { rateStarts: rateLimit.starts || 0, ratePeriodMs: rateLimit.periodMs };
     const params = { ...offer, ...rate, takesFiles: true, confirmsStart: true, room: this.roomId, service };

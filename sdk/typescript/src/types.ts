@@ -238,6 +238,8 @@ export type JobPhase = 'waiting' | 'delayed' | 'running' | 'done' | 'failed' | '
 export interface JobListOptions extends Abortable {
   /** Needs a queue, which by default lists its open and its failed jobs. */
   phases?: readonly JobPhase[] | undefined;
+  /** Lists only the jobs of this group. Needs a queue. */
+  group?: string | undefined;
   limit?: number | undefined;
 }
 

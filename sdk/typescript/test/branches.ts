@@ -5,7 +5,7 @@ import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { type AskingJob, type WorkerJob, RetryAfterError } from 'unibus';
+import { type AskingJob, RetryAfterError, type WorkerJob } from 'unibus';
 import { FakeJob } from 'unibus/testing';
 import { packageRoot, test } from './fixture.js';
 
@@ -202,8 +202,7 @@ test('branches: a RetryAfterError that is logged and thrown on lets the next att
 
 test('branches: work runs in the context of its caller', async () => {
   const trace = new AsyncLocalStorage<string>();
-  const handler = ({ step }: WorkerJob) =>
-    Promise.all(['a', 'b'].map((name) => trace.run(name, () => step(name, () => trace.getStore()))));
+  const handler = ({ step }: WorkerJob) => Promise.all(['a', 'b'].map((name) => trace.run(name, () => step(name, () => trace.getStore()))));
   assert.deepEqual((await new FakeJob('').run(handler)).json(), ['a', 'b']);
 });
 

@@ -7,6 +7,7 @@ import './step-errors.js';
 import './steps.js';
 import './flows.js';
 import './questions.js';
+import './agents.js';
 import './branches.js';
 import './order.js';
 import './files.js';

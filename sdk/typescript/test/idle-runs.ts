@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type WorkerJob, RetryAfterError, type Room } from 'unibus';
+import { RetryAfterError, type Room, type WorkerJob } from 'unibus';
 import { alice, open, sharedGateway, socketPath, test, testBus, until } from './fixture.js';
 
 const QUEUE = { flows: true, history: { maxBytes: 16 << 20 } };

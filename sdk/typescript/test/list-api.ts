@@ -73,7 +73,8 @@ function printCallable(name: string, callable: Callable): void {
     const argument = `argument ${index + 1}`;
     print(name, `takes ${parameter.dotDotDotToken ? '...' : ''}${argument}: ${outline(`${name} ${argument}`, parameter.type)}`);
     const isOptional = parameter.questionToken || parameter.initializer || parameter.dotDotDotToken;
-    if (!isOptional && overloadsOf(callable).every(({ parameters }) => parameters.length > index && !parameters[index]?.questionToken)) print(name, `must pass ${argument}`);
+    if (!isOptional && overloadsOf(callable).every(({ parameters }) => parameters.length > index && !parameters[index]?.questionToken))
+      print(name, `must pass ${argument}`);
   }
 }
 

@@ -51,9 +51,8 @@ export class RunPast {
   }
 
   #findVoid(): void {
-    for (const [id, { closing, keep }] of this.#noted) {
-      const isRetried = closing?.event.kind === 'fail' && !keep && this.has('begin', nextTry(id));
-      if (isRetried && this.isStored(nameIn(id))) this.#void.add(id);
+    for (const id of this.#noted.keys()) {
+      if (this.wasRetried(id) && this.isStored(nameIn(id))) this.#void.add(id);
     }
     for (const id of this.#inside.keys()) {
       if (!this.isStored(nameIn(id)) && !this.isCancelled(id) && !this.keepOf(id)) continue;
@@ -99,6 +98,19 @@ export class RunPast {
 
   keepOf(id: string): RunEvent | undefined {
     return this.#noted.get(id)?.keep?.event;
+  }
+
+  /** Returns whether a try has failed, and the next has begun. */
+  wasRetried(id: string): boolean {
+    return this.closingOf(id)?.event.kind === 'fail' && !this.keepOf(id) && this.has('begin', nextTry(id));
+  }
+
+  /** Makes the uses inside a try void, since this run leaves out its work. */
+  voidInside(id: string): void {
+    for (const inner of this.#allInside(id)) {
+      this.#void.add(inner);
+      this.#setAwaited(inner, false);
+    }
   }
 
   isCancelled(id: string): boolean {

@@ -63,7 +63,7 @@ function isTimeout(error: unknown): boolean {
   return [name, message].some((text) => typeof text === 'string' && /time.?out|timed out/i.test(text));
 }
 
-function causesOf(error: unknown): Set<unknown> {
+export function causesOf(error: unknown): Set<unknown> {
   const all = new Set([error]);
   for (const each of all) {
     if (each instanceof Error) all.add(each.cause);

@@ -40,6 +40,8 @@ export class StepRun {
   readonly failures: StepFailures;
   readonly counts = new NameCounts();
   readonly output = new OutputJoiner();
+  /** Is false if the handler knows its result without its stored steps. */
+  expectsReplay = true;
   readonly #host: RunHost;
   readonly #values: ValueStore;
   readonly #warnings: RunWarnings;
@@ -161,6 +163,19 @@ export class StepRun {
     return stored;
   }
 
+  /** Returns true if an earlier run has gone on to the next try of the calling step. The caller must then fail without its work. */
+  skipRetriedWork(): boolean {
+    const step = this.#outer().at(-1);
+    if (!step || !this.#past.wasRetried(step.id)) return false;
+    this.#past.voidInside(step.id);
+    return true;
+  }
+
+  /** Logs a clause about the handler. */
+  warn(clause: string): void {
+    this.#warnings.tell(clause);
+  }
+
   emittingStep(): PartSource {
     const step = this.#outer().findLast(({ isOver }) => !isOver);
     return { step: step?.stored, stepTry: step?.number };
@@ -242,7 +257,7 @@ export class StepRun {
     try {
       const result = await handler();
       if (this.#isLate) this.#warnings.lateResult('its result');
-      const unused = !this.abort.signal.aborted && this.#past.unusedStep();
+      const unused = this.expectsReplay && !this.abort.signal.aborted && this.#past.unusedStep();
       if (unused) this.#warnings.unusedStep(unused);
       return result;
     } finally {

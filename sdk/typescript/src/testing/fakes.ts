@@ -2,10 +2,11 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { Buffer } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { turnHosts } from '../agents/host.js';
 import { inPieces, LOADED_BYTES, RECORD_BYTES, withoutData } from '../contents.js';
 import { CallError, JobSleep, PermanentError, UnibusError } from '../errors.js';
 import { type AskedQuestion, flowsOf } from '../flows.js';
-import { type AskingJob, type WorkerJob, type FlowJob, isAsyncIterable, type JsonCall, type QueueJob, readWhole } from '../incoming.js';
+import { type AskingJob, type FlowJob, isAsyncIterable, type JsonCall, type QueueJob, readWhole, type WorkerJob } from '../incoming.js';
 import type { WithJson } from '../json.js';
 import type { Look } from '../run/host.js';
 import { isExcused, unexcuse } from '../run/rejections.js';
@@ -16,6 +17,7 @@ import { decodeStep, encodeStep, type StepStore, stepsOf } from '../steps.js';
 import type { Body, Content, FileReference, Instance, JobBody } from '../types.js';
 import { replyOf, resultOf } from '../values.js';
 import { BYTES, contentOf, ENDPOINT, smallContentOf } from './content.js';
+import { type FakeConversation, FakeTurnHost } from './conversation.js';
 import { FakeFlows, type SpawnedChild } from './flows.js';
 import { FakeHost } from './host.js';
 import { FakeQuestions } from './questions.js';
@@ -123,8 +125,13 @@ class FakeStore implements StepStore {
 /** A job of the service `test` that runs a handler without a node. It keeps its steps from one `run` to the next. */
 export class FakeJob implements WorkerJob {
   readonly #store = new FakeStore();
-  readonly #questions: FakeQuestions = new FakeQuestions(this.#store.host, this.#store, () => this.#store.steps.size + this.#flows.children.size);
+  readonly #questions: FakeQuestions = new FakeQuestions(
+    this.#store.host,
+    this.#store,
+    () => this.#store.steps.size + this.#flows.children.size,
+  );
   readonly #flows: FakeFlows;
+  readonly #turn: FakeTurnHost;
   #reply: Body = '';
   #abort = new AbortController();
   #hasFailed = false;
@@ -163,13 +170,14 @@ export class FakeJob implements WorkerJob {
   /**
    * Takes the job's content. `id` is random by default, and `name` and `endpoint` are those of the submitter.
    * `steps` are the values that earlier attempts have stored. `children` has a handler for each service of its children, which runs once
-   * at their join. A child of any other service stays open.
+   * at their join. A child of any other service stays open. The jobs of one `conversation` share the memory of an agent.
    */
   constructor(
     body: JobBody,
     options: {
       id?: string;
       attempt?: number;
+      conversation?: FakeConversation;
       name?: string;
       endpoint?: string;
       headers?: Record<string, string>;
@@ -206,6 +214,8 @@ export class FakeJob implements WorkerJob {
     this.waitForSignal = flows.waitForSignal;
     this.ask = flows.ask;
     this.withdraw = flows.withdraw;
+    this.#turn = new FakeTurnHost(this.id, options.conversation, () => this.#currentRun());
+    turnHosts.set(this, this.#turn);
   }
 
   get signal(): AbortSignal {
@@ -240,7 +250,7 @@ export class FakeJob implements WorkerJob {
 
   /**
    * Answers the open or the next question of a name, once. The sender is the first member whom it allows, or else the submitter.
-   * A question that finds no answer has its time-out at once.
+   * A question that finds no answer has its time-out at once. The approvals of an agent's tool have the name of that tool.
    */
   answer(name: string, text: string, options: { comment?: string } = {}): void {
     const comment = options.comment?.trim();
@@ -294,6 +304,7 @@ export class FakeJob implements WorkerJob {
       throw failure;
     } finally {
       this.#run = undefined;
+      this.#turn.endRun();
     }
   }
 

@@ -7,6 +7,8 @@ import { ENDPOINT } from './content.js';
 import { EndlessWait, type StepBudget } from './flows.js';
 import type { FakeHost } from './host.js';
 
+/** Follows the name of a tool in the name of its approval. A test could not guess it. */
+const TOOL_CALL = / [0-9a-f]{12} \d+( question \d+)?$/;
 const MAX_CHANGES = 3;
 
 type Stored = { question: AskedQuestion; changes: number; outcome?: JobAnswer | 'timed-out'; actionsAtOutcome: number };
@@ -28,12 +30,14 @@ export class FakeQuestions implements QuestionStore {
     this.#budget = budget;
   }
 
-  prepare(name: string, answer: JobAnswer): void {
+  prepare(fullName: string, answer: JobAnswer): void {
+    const name = fullName.replace(TOOL_CALL, '');
     this.#prepared.set(name, [...(this.#prepared.get(name) ?? []), { answer, tick: this.#host.tick() }]);
   }
 
-  async ask(use: string, question: AskedQuestion, inTurn: boolean): Promise<Look<JobAnswer | undefined>> {
-    check(question);
+  async ask(use: string, asked: AskedQuestion, inTurn: boolean): Promise<Look<JobAnswer | undefined>> {
+    check(asked);
+    const question = { ...asked, name: asked.name.replace(TOOL_CALL, '') };
     const last = this.#current.get(use);
     const isSame = last && (last.outcome === 'timed-out' || termsOf(last.question) === termsOf(question));
     const stored = isSame ? last : this.#store(use, question, last);

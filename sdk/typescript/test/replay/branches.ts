@@ -1,6 +1,6 @@
 // Runs the generated handlers of BranchesIT, also with released libraries. BranchOp.java describes them.
 import { setTimeout as pause } from 'node:timers/promises';
-import { type WorkerJob, CallError, RetryAfterError, type Service } from 'unibus';
+import { CallError, RetryAfterError, type Service, type WorkerJob } from 'unibus';
 import { ask, obey, outcomeOf, say } from './lines.js';
 
 type Reported =

@@ -1,0 +1,75 @@
+import { Buffer } from 'node:buffer';
+import type { ToolCallInfo, TurnNotes } from '../conversations.js';
+import { storable } from '../values.js';
+import { advances, MAX_MESSAGES_BYTES, type TurnHost, type TurnNote } from './host.js';
+
+const ARGUMENTS_LENGTH = 1000;
+
+/** Writes what one run of a turn says and does, unless an earlier run has. It keeps the error that must end the run, whoever catches it. */
+export class TurnJournal {
+  readonly #host: TurnHost;
+  readonly #signal: AbortSignal;
+  readonly #said: ReadonlySet<number>;
+  readonly #states: Map<string, ToolCallInfo['state']>;
+  #fatal: unknown;
+
+  constructor(host: TurnHost, signal: AbortSignal, { said, calls }: TurnNotes) {
+    this.#host = host;
+    this.#signal = signal;
+    this.#said = new Set(said.map(({ number }) => number));
+    this.#states = new Map(calls.map(({ key, state }) => [key, state]));
+  }
+
+  get hasEnded(): boolean {
+    return this.#signal.aborted || this.#fatal !== undefined;
+  }
+
+  /** Throws if the job has stopped or waits, or if the run has failed. */
+  check(): void {
+    this.#signal.throwIfAborted();
+    if (this.#fatal !== undefined) throw this.#fatal;
+  }
+
+  /** Fails the run, and returns its first error. */
+  fail(error: unknown): unknown {
+    this.#fatal ??= error;
+    return this.#fatal;
+  }
+
+  stateOf(key: string): ToolCallInfo['state'] | undefined {
+    return this.#states.get(key);
+  }
+
+  async noteText(number: number, text: string): Promise<void> {
+    if (!this.#said.has(number)) await this.#note({ said: { number, text } });
+  }
+
+  async noteCall(call: Omit<ToolCallInfo, 'after'>): Promise<void> {
+    if (!advances(this.#states.get(call.key), call.state)) return;
+    await this.#note({ call: { ...call, arguments: wellFormed(call.arguments.slice(0, ARGUMENTS_LENGTH)) } });
+    this.#states.set(call.key, call.state);
+  }
+
+  async lowerRecall(recallBytes: number): Promise<void> {
+    await this.#note({ recallBytes });
+  }
+
+  /** Stores the messages. A turn with too many is remembered by its notes. */
+  async finish(messages: readonly unknown[]): Promise<void> {
+    const text = storable('The reply of an agent', messages, true);
+    await this.#host.finish(Buffer.byteLength(text) > MAX_MESSAGES_BYTES ? undefined : text);
+  }
+
+  async #note(note: TurnNote): Promise<void> {
+    try {
+      await this.#host.note(note);
+    } catch (error) {
+      throw this.fail(error);
+    }
+  }
+}
+
+/** Replaces each lone half of a surrogate pair, which UTF-8 cannot hold. */
+export function wellFormed(text: string): string {
+  return Buffer.from(text).toString();
+}

@@ -1,0 +1,200 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { RetryAfterError } from 'unibus';
+import { type AgentOptions, agent, approve, currentTurn, idempotencyKey, type Turn } from 'unibus/agents';
+import { FakeConversation, FakeJob } from 'unibus/testing';
+import { sharedRoom, test, until } from './fixture.js';
+
+/** Says what it remembers. */
+async function recite(turn: Turn<string>): Promise<string[]> {
+  await turn.model((say) => say([...turn.history, turn.prompt].join('|')));
+  return [turn.prompt];
+}
+
+async function recited(conversation: FakeConversation, text: string): Promise<string> {
+  return (await new FakeJob(text, { conversation }).run(agent(recite))).text;
+}
+
+/** Runs tools side by side under one name, and gives what the model would learn. */
+async function resultsOf(job: FakeJob, ...tools: (() => unknown)[]): Promise<unknown[]> {
+  let results: unknown[] = [];
+  await job.run(
+    agent(async (turn) => {
+      results = await Promise.all(tools.map((work) => turn.tool('pay', '{}', work)));
+    }),
+  );
+  return results;
+}
+
+function refusal(status: number, message = 'secret'): Promise<never> {
+  return Promise.reject(Object.assign(new Error(message), { status }));
+}
+
+test('a queue keeps a conversation, and a payment that ends after a Stop', async () => {
+  const [queue] = await sharedRoom('agents.memory', { queue: true, flows: true });
+  let isPaying = false;
+  const pay = async () => {
+    await approve('Pay?');
+    isPaying = true;
+    await once(currentTurn().job.signal, 'abort');
+  };
+  const reply = async (turn: Turn<string>) => {
+    if (turn.prompt === 'Pay') await turn.tool('pay', `${turn.group}`, pay);
+    return await recite(turn);
+  };
+  await using _ = await queue.work('support', agent(reply));
+  const send = (text: string) => queue.submit('support', text, { group: 'anna' });
+
+  await queue.submit('other', '', { group: 'annabel' });
+  await send('Hello');
+  const stopped = await send('Pay');
+  await until(async () => Boolean(await stopped.question()));
+  assert.equal((await queue.jobs({ group: 'anna', limit: 1 }))[0]?.id, stopped.id);
+  await stopped.answer('Approve');
+  await until(() => isPaying);
+  await stopped.cancel();
+
+  const { text } = await (await send('And?')).result();
+  assert.equal(text, 'Hello|Pay\n[Your reply to this was interrupted. pay(anna) was completed.]\n\nAnd?');
+  const [first, second] = await queue.conversation('anna').turns();
+  assert.deepEqual([first?.messages, second?.state], [['Hello'], 'interrupted']);
+  assert.equal((await queue.conversations())[0]?.turns, 3);
+  assert.equal((await queue.present()).flatMap(({ services }) => services)[0]?.description, 'agent');
+  assert.equal(await queue.conversation('anna', 'support').delete(), true);
+  assert.deepEqual(await queue.conversations(), []);
+});
+
+test('an agent fails at once in a queue without flows', async () => {
+  const [queue] = await sharedRoom('agents.plain', { queue: true });
+  await using _ = await queue.work('support', agent(recite));
+  const job = await queue.submit('support', 'Hello', { group: 'anna' });
+
+  await assert.rejects(job.result(), { code: 'queue-not-upgraded' });
+  assert.equal((await job.info()).attempts, 1);
+});
+
+test('a turn waits out a busy model, and keeps only the text of the last try', async () => {
+  const lost = new TypeError('terminated', { cause: { code: 'UND_ERR_SOCKET' } });
+  const faults = [() => refusal(429), () => refusal(503), () => Promise.reject(lost)];
+  const reply = (turn: Turn) => turn.model((say) => say(`${faults.length} left`).then(faults.shift()));
+
+  assert.equal((await new FakeJob('').run(agent(reply))).text, '0 left');
+  await assert.rejects(new FakeJob('').run(agent((turn) => turn.model(() => refusal(429)))), {
+    code: 'model-unavailable',
+    message: /^(?!.*secret).*429/,
+  });
+});
+
+test('a swallowed error of the model fails the turn, unless a fallback answers', async () => {
+  const failing = (turn: Turn) => turn.model(() => refusal(401));
+  const job = new FakeJob('');
+
+  await assert.rejects(job.run(agent((turn) => failing(turn).catch(() => []))), { status: 401 });
+  assert.equal((await job.run(agent((turn) => failing(turn).catch(() => turn.model((say) => say('Hi')))))).text, 'Hi');
+  assert.deepEqual(Object.keys(job.steps), ['model 1', 'finish turn']);
+  assert.equal((await job.run(agent(failing))).text, 'Hi');
+});
+
+test('a history that is too long for the model is halved', async () => {
+  const conversation = new FakeConversation();
+  for (const text of ['a'.repeat(20), 'b']) await recited(conversation, text);
+  const overflows = agent((turn) => turn.model(() => refusal(400, 'The context is too long.')));
+  const job = new FakeJob('c', { conversation });
+
+  await assert.rejects(job.run(overflows), { name: 'RetryAfterError', delayMs: 0 });
+  assert.equal((await job.run(agent(recite))).text, 'b|c');
+  await assert.rejects(new FakeJob('').run(overflows), { name: 'PermanentError', code: 'context-too-long' });
+});
+
+test('equal calls of a tool have their own approvals and keys, which last through retries and sleeps', async (t) => {
+  const warn = t.mock.method(console, 'warn', () => {});
+  const keys = new Set<string>();
+  const pay = async () => {
+    await approve('Pay?');
+    const isFirstTry = !keys.has(idempotencyKey());
+    keys.add(idempotencyKey());
+    if (isFirstTry) throw new RetryAfterError('busy', 'The bank is busy', 30_000);
+    await currentTurn().job.sleep(idempotencyKey(), 60_000);
+    return 'Paid';
+  };
+  const job = new FakeJob('');
+  job.answer('pay', 'Approve');
+  job.answer('pay', 'Approve');
+  job.answer('pay', 'Decline', { comment: 'Enough.' });
+
+  assert.deepEqual(await resultsOf(job, pay, pay, pay), ['Paid', 'Paid', 'Error: Declined. Enough.']);
+  assert.deepEqual([keys.size, job.asked.length], [2, 3]);
+  for (const call of warn.mock.calls) assert.doesNotMatch(call.arguments[0], /has not repeated/);
+});
+
+test('the model learns the outcome of a tool, whatever that returns or throws', async () => {
+  const results = await resultsOf(
+    new FakeJob(''),
+    () => ({ at: new Date(0), id: 7n }),
+    () => 'x'.repeat(1 << 20),
+    () => Promise.reject(new RetryAfterError('closed', 'Closed today', 86_400_000)),
+    () => approve('Pay?', { timeoutMs: 1000 }),
+  );
+
+  assert.deepEqual(results, [
+    { at: '1970-01-01T00:00:00.000Z', id: '7' },
+    'The tool was completed, but its result is lost: it is too large',
+    'Error: Closed today',
+    'Error: Nobody has approved it in time.',
+  ]);
+});
+
+test('a tool that swallows its wait or its decline is not completed', async () => {
+  const conversation = new FakeConversation();
+  const job = new FakeJob('', { conversation });
+  const careless = () => approve('Pay?').catch(() => 'No');
+  const state = async () => (await conversation.turns())[0]?.calls[0]?.state;
+
+  await assert.rejects(resultsOf(job, careless), /call answer\('pay'/);
+  assert.equal(await state(), 'asking');
+  job.answer('pay', 'Decline');
+  assert.deepEqual([await resultsOf(job, careless), await state()], [['No'], 'failed']);
+});
+
+test('a tool that asks for less after a decline is completed', async () => {
+  const conversation = new FakeConversation();
+  const job = new FakeJob('', { conversation });
+  job.answer('pay', 'Decline');
+  job.answer('pay', 'Approve');
+
+  await resultsOf(job, () => approve('Pay all?').catch(() => approve('Pay half?')));
+
+  assert.equal((await conversation.turns())[0]?.calls[0]?.state, 'done');
+});
+
+test('a turn without messages hides no earlier one', async () => {
+  const conversation = new FakeConversation();
+  await recited(conversation, 'a');
+  await resultsOf(new FakeJob('spam', { conversation }));
+
+  assert.equal(await recited(conversation, 'b'), 'a|b');
+});
+
+test('a tool has no effect unless its note is stored', async () => {
+  const conversation = new FakeConversation();
+  const job = new FakeJob('', { conversation });
+  let payments = 0;
+  const reply = async (turn: Turn) => {
+    await conversation.delete();
+    await turn.tool('pay', '{}', () => payments++).catch(() => {});
+  };
+
+  await assert.rejects(job.run(agent(reply)), { code: 'conversation-deleted' });
+  assert.deepEqual([payments, job.steps], [0, {}]);
+});
+
+test('an agent refuses what a replay would mix up, and wrong options', async () => {
+  const think = () => currentTurn().model(() => 1);
+
+  await assert.rejects(new FakeJob('').run(agent(() => Promise.allSettled([think(), think()]))), /two calls of turn.model/);
+  await assert.rejects(resultsOf(new FakeJob(''), think), /turn.model inside a tool/);
+  assert.throws(idempotencyKey, /only inside a tool/);
+  for (const options of [{ keep: 1 }, { keepMs: Number.NaN }, { recallBytes: 9 << 20 }, { whenFull: 'drop' }]) {
+    assert.throws(() => agent(recite, options as AgentOptions), /option/);
+  }
+});
