@@ -239,7 +239,7 @@ async function failedJobIsInspectedAndRetried(page) {
   await step('finish the job');
   assert.equal((await download(page, '#job-result', 'content.bin')).length, 1 << 20);
 
-  await page.getByRole('link', { name: 'Conversation' }).click();
+  await page.getByRole('link', { name: 'Messages' }).click();
   await press(page, 'Submit scan of Alice');
   await type(page, 'plain');
   await page.locator('.call.done').waitFor();

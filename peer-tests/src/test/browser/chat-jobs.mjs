@@ -36,7 +36,9 @@ async function doneJobShowsItsStory(page) {
   assert.equal(await page.locator('#story [data-kind=step] time').count(), 51);
   for (const width of [400, 1280]) {
     await page.setViewportSize({ width, height: 800 });
-    const cut = await page.locator('#job, #story .line').evaluateAll((all) => all.filter((box) => box.scrollWidth > box.clientWidth).length);
+    const cut = await page
+      .locator('#job, #story .line')
+      .evaluateAll((all) => all.filter((box) => box.scrollWidth > box.clientWidth).length);
     assert.equal(cut, 0, `nothing is cut off at ${width} pixels`);
   }
 }

@@ -82,7 +82,8 @@ async function drawCards(texts) {
   const read = (/** @type {HTMLElement} */ box) => {
     const unmarked = box.cloneNode(true);
     for (const sign of unmarked.querySelectorAll('.spaces, .tab, .newline')) sign.replaceWith('·');
-    const links = [...box.querySelectorAll('a')].map((link) => [link.innerText, link.href]);
+    const links = [...box.querySelectorAll('a')].map((link) => [link.textContent, link.href]);
+    // biome-ignore lint/performance/useDomNodeTextContent: only what the browser draws counts
     return { shown: box.innerText, unmarked: unmarked.textContent, links, isCut: box.scrollWidth > box.clientWidth + 1 };
   };
   return texts.map((text) => {

@@ -6,6 +6,7 @@ import io.unibus.gateway.operation.Operations;
 import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.session.Operation;
 import io.unibus.gateway.view.GatewayException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -52,23 +53,21 @@ final class PageOperations {
     /** Bounds the memory of the methods that may copy all open or failed jobs of a queue. */
     private final Semaphore turn = new Semaphore(1, true);
 
-    private final Map<String, Operation> own;
+    private final Map<String, Operation> own = new HashMap<>();
 
     PageOperations(PageDownloads downloads) {
         BulkChanges changes = new BulkChanges();
-        this.own = Map.of(
-                "queue.story", inRoom((room, params) -> QueueReports.story(room.jobs(), params.requiredText("id"))),
-                "queue.obstacle",
-                        inRoom((room, params) -> QueueReports.obstacle(room.jobs(), params.requiredText("id"))),
-                "queue.health", inTurn((room, params) -> QueueReports.health(room.jobs())),
-                "queue.select", inTurn((room, params) -> changes.select(room.jobs(), params)),
-                "queue.apply", inRoom((room, params) -> changes.apply(params.requiredInteger("selection"))),
-                "queue.search", inTurn((room, params) -> JobSearch.read(params).run(room.jobs())),
-                "queue.endings", inTurn((room, params) -> JobEndings.of(room.jobs())),
-                "queue.questions",
-                        inRoom((room, params) ->
-                                QuestionSelection.of(room.jobs().questions(), params.texts("jobs"))),
-                "files.link", inRoom((room, params) -> downloads.link(room.files(), params.requiredText("id"))));
+        own.put("queue.search", inTurn((room, params) -> JobSearch.read(params).run(room.jobs())));
+        own.put("queue.endings", inTurn((room, params) -> JobEndings.of(room.jobs())));
+        own.put("queue.questions", inRoom((room, params) -> QuestionSelection.of(room.jobs().questions(), params.texts("jobs"))));
+        own.put("queue.story", inRoom((room, params) -> QueueReports.story(room.jobs(), params.requiredText("id"))));
+        own.put("queue.obstacle", inRoom((room, params) -> QueueReports.obstacle(room.jobs(), params.requiredText("id"))));
+        own.put("queue.health", inTurn((room, params) -> QueueReports.health(room.jobs())));
+        own.put("queue.select", inTurn((room, params) -> changes.select(room.jobs(), params)));
+        own.put("queue.apply", inRoom((room, params) -> changes.apply(params.requiredInteger("selection"))));
+        own.put("queue.conversations", inRoom((room, params) -> ConversationReports.latest(room.jobs())));
+        own.put("queue.conversation", inTurn((room, params) -> ConversationReports.end(room.jobs(), params)));
+        own.put("files.link", inRoom((room, params) -> downloads.link(room.files(), params.requiredText("id"))));
     }
 
     private static Operation inRoom(BiFunction<BusRoom, JsonMap, JsonMap> code) {

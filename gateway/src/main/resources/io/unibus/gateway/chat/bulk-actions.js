@@ -21,7 +21,9 @@ const jobsIn = (count, { phase, service }) => counted(count, `${phase} job`) + (
 /** @param {Room} room */
 export function showBulkActions({ queue, info }) {
   const { service, text } = queue.filter;
-  const phase = /** @type {const} */ (['failed', 'waiting', 'delayed', 'running']).find((each) => each === (queue.filter.phase || 'failed'));
+  const phase = /** @type {const} */ (['failed', 'waiting', 'delayed', 'running']).find(
+    (each) => each === (queue.filter.phase || 'failed'),
+  );
   const count = (phase && queue.count(phase)) ?? 0;
   const scope = { phase: phase ?? '', service };
   const state = [info.room_id, scope, Boolean(text)];
@@ -31,7 +33,7 @@ export function showBulkActions({ queue, info }) {
   fill(byId('bulk-actions'), state, () => {
     if (text) return [el('span', 'hint', 'Clear the search to change them all.')];
     const [status, problem] = /** @type {[HTMLElement, HTMLElement]} */ ([...byId('bulk-outcome').children]);
-    /** @type {(keyof CHANGES)[]} */
+    /** @type {(keyof typeof CHANGES)[]} */
     const changes = phase === 'failed' ? ['retry', 'forget'] : ['cancel'];
     return changes.map((change) => {
       const { verb, effect } = CHANGES[change];
@@ -42,7 +44,7 @@ export function showBulkActions({ queue, info }) {
 
 /**
  * @param {Queue} queue
- * @param {keyof CHANGES} change
+ * @param {keyof typeof CHANGES} change
  * @param {Scope} scope
  * @param {HTMLElement} status
  */

@@ -17,6 +17,12 @@ let audience = '';
 let current;
 let isConnected = false;
 
+/** @param {KeyboardEvent} event */
+const isComposing = (event) => event.isComposing || event.keyCode === INPUT_METHOD;
+
+/** @param {KeyboardEvent} event */
+export const sendsDraft = (event) => event.key === 'Enter' && !event.shiftKey && !isComposing(event);
+
 /** @param {Room} room */
 function readersOf(room) {
   const { target, members, info } = room;
@@ -69,9 +75,9 @@ byId('composer').addEventListener('submit', (event) => {
   scrollToEnd();
 });
 draft.addEventListener('keydown', (event) => {
-  if (event.isComposing || event.keyCode === INPUT_METHOD) return;
+  if (isComposing(event)) return;
   if (event.key === 'Escape' && !draft.value) leaveService(); // or the rest of a private sentence would go to the room
-  if (event.key !== 'Enter' || event.shiftKey) return;
+  if (!sendsDraft(event)) return;
   event.preventDefault();
   if (draft.value.trim()) draft.form?.requestSubmit(); // only the button calls without input
 });

@@ -1,5 +1,6 @@
 // Shows who and what is in a room: members, services, jobs, files and the fingerprint.
 
+import { isAgent } from './agents.js';
 import { download, safeName } from './attachment.js';
 import { confirmAction, confirmRemoval } from './dialogs.js';
 import { actionButton, avatar, button, byId, counted, el, fill, problemLine, sizeOf, time } from './dom.js';
@@ -88,7 +89,7 @@ function memberRow(room, member, isMe, mayRemove) {
 function serviceRow(room, target, choose) {
   const { name, description, takes_jobs } = target.service;
   const worker = room.nameOf(target.endpoint);
-  const verb = takes_jobs ? 'Submit' : 'Call';
+  const verb = room.info.queue && isAgent(target.service) ? 'Chat' : takes_jobs ? 'Submit' : 'Call';
   const title = el('span', '', el('code', 'name', name), ' ', el('bdi', 'hint', worker));
   return el(
     'li',

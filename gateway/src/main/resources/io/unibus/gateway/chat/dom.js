@@ -86,7 +86,7 @@ export function scrollable(element, label) {
   return Object.assign(element, { tabIndex: 0, role: 'group', ariaLabel: label });
 }
 
-/** @typedef {{ room: string, job?: string, view?: 'talk' }} Route */
+/** @typedef {{ room: string, job?: string, view?: 'talk' | 'agents', service?: string, group?: string }} Route */
 
 /** @param {Route} target */
 export function route(target) {

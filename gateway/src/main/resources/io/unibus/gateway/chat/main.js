@@ -1,5 +1,7 @@
 // Connects the gateway, the rooms and the parts of the page.
 
+import { newConversation } from './agent-view.js';
+import { isAgent } from './agents.js';
 import { showComposer } from './composer.js';
 import { showDetails } from './details.js';
 import { invite, newJob } from './dialogs.js';
@@ -55,7 +57,8 @@ function draw() {
   for (const room of sorted) {
     const jobId = room === current && room.showsJobs ? fragment().get('job') : null;
     room.queue.keepOutputOf(jobId);
-    room.questions.job = jobId;
+    room.agents.follow(room === current && room.showsJobs ? fragment() : undefined);
+    room.questions.job = room.agents.conversation?.active?.id ?? jobId;
   }
   if (sorted.some((room) => room.isUsable && room.info.queue && !room.questions.poll.isAnswered)) countQuestions();
   refresh(current);
@@ -78,7 +81,8 @@ function refresh(room) {
   room.questions.refresh();
   if (!room.showsJobs) return;
   const jobId = fragment().get('job');
-  if (jobId) room.queue.refreshJob(jobId);
+  if (room.agents.isShown) room.agents.refresh();
+  else if (jobId) room.queue.refreshJob(jobId);
   else room.queue.refreshOverview();
 }
 
@@ -93,6 +97,7 @@ async function countQuestions() {
 /** @param {Target} target */
 function aim(target) {
   showPane('talk');
+  if (current?.info.queue && isAgent(target.service)) return newConversation(current, target.service.name);
   if (current?.showsJobs && target.service.takes_jobs) return newJob(current, target.service.name);
   current?.aim(target);
   if (current?.showsJobs) location.hash = route({ room: current.info.room_id, view: 'talk' });

@@ -22,6 +22,16 @@ export function guardingAnswers(draw) {
 }
 
 /**
+ * Returns the cards for some replies, and drops all others.
+ * @param {Room | undefined} room
+ * @param {Reply[]} replies
+ */
+export function keepCards(room, replies) {
+  cards = new Map(room && replies.map((reply) => [reply, cards.get(reply) ?? new QuestionCard(room, reply)]));
+  return cards;
+}
+
+/**
  * @param {Room | undefined} room the queue whose jobs are shown
  * @param {string | null} jobId
  */
@@ -31,7 +41,7 @@ export function showQuestions(room, jobId) {
   const replies = (shown?.replies ?? [])
     .filter(({ question }) => !jobId || question.job === jobId)
     .sort((a, b) => Number(b.question.may_answer) - Number(a.question.may_answer));
-  cards = new Map(room && replies.map((reply) => [reply, cards.get(reply) ?? new QuestionCard(room, reply)]));
+  keepCards(room, replies);
   const list = byId(jobId ? 'job-questions' : 'question-list');
   const elements = [...cards.values()].map((card) => card.element);
   place(list, elements);

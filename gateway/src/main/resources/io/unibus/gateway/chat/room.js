@@ -1,5 +1,6 @@
 // What the page knows of one room, and what it does there. Nothing here touches the document.
 
+import { Agents } from './agents.js';
 import { Answer, pieceOf } from './content.js';
 import { counted } from './dom.js';
 import { RoomFiles } from './files.js';
@@ -76,6 +77,7 @@ export class Room {
     this.files = new RoomFiles(this, gateway, changed);
     this.queue = new Queue(this, changed);
     this.questions = new Questions(this, changed);
+    this.agents = new Agents(this, changed);
   }
 
   get isUsable() {

@@ -1,5 +1,6 @@
-// Chooses what the middle of the page shows: a conversation, the jobs of a queue, or one job.
+// Chooses what the middle of the page shows: messages, the jobs or agents of a queue, or one job.
 
+import { showAgents } from './agent-view.js';
 import { newJob } from './dialogs.js';
 import { button, byId, fill, routeLink } from './dom.js';
 import { showJob } from './job-view.js';
@@ -12,19 +13,24 @@ import { showTimeline } from './timeline.js';
 /** @type {string | null} */
 let shownJob = null;
 
+/** @param {Room | undefined} room */
+const viewOf = (room) => (!room?.showsJobs ? 'talk' : room.agents.isShown ? 'agents' : 'jobs');
+
 /**
  * @param {Room | undefined} room
  * @param {string | null} jobId
  * @param {string} me
  */
 export function showStage(room, jobId, me) {
-  const showsJobs = Boolean(room?.showsJobs);
-  byId('scroller').hidden = showsJobs;
+  const view = viewOf(room);
+  const showsJobs = view === 'jobs';
+  byId('scroller').hidden = view !== 'talk';
   byId('queue').hidden = !showsJobs || Boolean(jobId);
   byId('job').hidden = !showsJobs || !jobId;
   showTabs(room?.isUsable && room.info.queue ? room : undefined);
-  showTimeline(showsJobs ? undefined : room, me);
-  showQuestions(showsJobs ? room : undefined, jobId);
+  showTimeline(view === 'talk' ? room : undefined, me);
+  showAgents(view === 'agents' ? room : undefined, me);
+  if (!room?.agents.conversation) showQuestions(showsJobs ? room : undefined, jobId);
   if (!room || !showsJobs) return;
   if (jobId) showJob(room, jobId, me);
   else showQueue(room, me);
@@ -40,12 +46,15 @@ function showTabs(queue) {
   byId('tabs').hidden = !queue;
   if (!queue) return;
   const room = queue.info.room_id;
-  fill(byId('tabs'), [room, queue.showsJobs], () => {
-    const jobs = routeLink({ room }, 'Jobs');
-    const talk = routeLink({ room, view: 'talk' }, 'Conversation');
-    (queue.showsJobs ? jobs : talk).ariaCurrent = 'page';
+  fill(byId('tabs'), [room, viewOf(queue)], () => {
+    const tabs = {
+      jobs: routeLink({ room }, 'Jobs'),
+      agents: routeLink({ room, view: 'agents' }, 'Agents'),
+      talk: routeLink({ room, view: 'talk' }, 'Messages'),
+    };
+    tabs[viewOf(queue)].ariaCurrent = 'page';
     const submit = button('primary', 'New job', () => newJob(queue));
     submit.id = 'job-new';
-    return [jobs, talk, submit];
+    return [...Object.values(tabs), submit];
   });
 }

@@ -102,6 +102,9 @@ function showGaps(entries) {
 
 /** @param {number} millis */
 function durationOf(millis) {
-  const [unit, size] = Object.entries({ d: 86_400_000, h: 3_600_000, min: 60_000, s: 1_000 }).find(([, each]) => millis >= each) ?? ['ms', 1];
+  const [unit, size] = Object.entries({ d: 86_400_000, h: 3_600_000, min: 60_000, s: 1_000 }).find(([, each]) => millis >= each) ?? [
+    'ms',
+    1,
+  ];
   return `${(millis / size).toLocaleString(undefined, { maximumFractionDigits: millis < 10 * size ? 1 : 0 })} ${unit}`;
 }

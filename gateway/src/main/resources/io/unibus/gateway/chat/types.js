@@ -34,8 +34,12 @@
  * @typedef {Content & { size: number, truncated?: boolean }} StoryValue
  * @typedef {{ kind: string, name?: string, at?: string, by?: string, by_name?: string, outcome?: string, missing?: true,
  *   value?: StoryValue, step?: string, until?: string, text?: string, choices?: string[], comment?: string, child?: string,
- *   code?: string, attempt?: number }} StoryEvent
+ *   code?: string, attempt?: number, question?: string }} StoryEvent
  * @typedef {{ story: StoryEvent[], story_missing: number }} Story
+ * @typedef {{ service: string, group: string, turns: number, updated_at: string }} ConversationInfo
+ * @typedef {{ key: string, tool: string, arguments: string, state: string, after: number }} ToolCall
+ * @typedef {{ job: string, state: string, begun_at: string, input: string, said: { number: number, text: string }[], text: string,
+ *   calls: ToolCall[] }} TurnRecord
  * @typedef {{ at: number, phase: string }} Ending
  * @typedef {{ room_id: string, subject: string, author?: string, members: Member[] }} Invitation
  * @typedef {{ message: string, data: { code: string } }} WireError
