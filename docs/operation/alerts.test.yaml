@@ -210,6 +210,19 @@ tests:
             exp_annotations:
               summary: "q is 90% full"
               description: "A full queue refuses new jobs. `unibus job stats` shows what holds the space."
+  - name: conversations are told before they are full
+    interval: 1m
+    input_series:
+      - { series: 'unibus_queue_conversation_fullness_ratio{room="q"}', values: "0.85x2" }
+      - { series: 'unibus_queue_conversation_fullness_ratio{room="roomy"}', values: "0.7x2" }
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: UnibusConversationsNearlyFull
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q }
+            exp_annotations:
+              summary: "The conversations of q take 85% of their space"
+              description: "At 100 %, new turns fail, unless their agent drops the oldest. Delete conversations, or move to a larger queue."
   - name: a file that is no longer written is told
     interval: 1m
     input_series:

@@ -126,6 +126,12 @@ groups:
         annotations:
           summary: "{{ $labels.room }} is {{ $value | humanizePercentage }} full"
           description: "A full queue refuses new jobs. `unibus job stats` shows what holds the space."
+      - alert: UnibusConversationsNearlyFull
+        expr: unibus_queue_conversation_fullness_ratio > 0.8
+        labels: { severity: warning }
+        annotations:
+          summary: "The conversations of {{ $labels.room }} take {{ $value | humanizePercentage }} of their space"
+          description: "At 100 %, new turns fail, unless their agent drops the oldest. Delete conversations, or move to a larger queue."
       - alert: UnibusQueueMetricsStale
         expr: time() - unibus_queue_stats_time_seconds > 600
         labels: { severity: warning }

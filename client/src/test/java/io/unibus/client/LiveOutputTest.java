@@ -139,8 +139,10 @@ final class LiveOutputTest {
         JobHandle job = scene.submit(JOB);
         LiveOutput output = job.output();
         world.time.pass(Duration.ofMinutes(2));
+        LiveOutput late = job.output();
         assertThat(job.signal("approve", "yes")).isTrue();
         assertThat(read(output)).containsExactly("draft", "yes");
+        assertThat(read(late)).containsExactly("gap yes");
     }
 
     @Test

@@ -136,7 +136,7 @@ final class JobMoveCommand extends JobRoomCommand {
                 peer().identity(),
                 bus.controlPlane(),
                 rooms -> rooms.rollback(room.id()).lostRemovals());
-        if (lost.stream().anyMatch(chain.state().members()::containsKey)) {
+        if (lost.stream().anyMatch(member -> chain.state().members().containsKey(member))) {
             throw new FatalException(
                     ExitCode.UNEXPECTED,
                     "nothing was moved, since a restore has brought removed members back: run `unibus room rekey "

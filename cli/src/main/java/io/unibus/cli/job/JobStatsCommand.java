@@ -35,8 +35,10 @@ final class JobStatsCommand extends JobRoomCommand {
             JobQueue jobs = room.jobs();
             Clock clock = Clock.systemUTC();
             if (prometheus) {
-                new QueueMetrics(out(), room.subject(), jobs.stats())
-                        .print(QueueAdmin.of(jobs).loads(), jobs.questions(), clock.instant());
+                QueueMetrics metrics = new QueueMetrics(out(), room.subject(), jobs.stats());
+                metrics.print(QueueAdmin.of(jobs).loads(), jobs.questions(), clock.instant());
+                metrics.printConversations(
+                        jobs.hasFlows() ? jobs.conversations().fullness() : 0);
             } else if (json.isSet()) {
                 printJson(StatsReport.read(jobs).toJson());
             } else {

@@ -141,4 +141,9 @@ public interface JobQueue {
     default RoomValues values() {
         throw QueueLimits.needsQueue("values");
     }
+
+    /** Returns the conversations of the queue's agents. Needs a queue with flows. */
+    default Conversations conversations() {
+        throw QueueLimits.needsQueue("conversations");
+    }
 }

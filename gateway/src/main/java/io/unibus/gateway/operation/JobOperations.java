@@ -132,15 +132,26 @@ final class JobOperations {
 
     static JsonMap list(OpenRequest request, JsonMap params) {
         Optional<Set<JobPhase>> phases = JobParams.phases(params);
+        Optional<String> group = params.text("group");
         int limit = Params.count(params, "limit", Integer.MAX_VALUE).orElse(Integer.MAX_VALUE);
         JobQueue jobs = request.room(params).jobs();
         return Json.object()
                 .with(
                         "jobs",
-                        jobs.isQueue() || phases.isPresent()
-                                ? withinLine(jobs.list(phases.orElse(KEPT), limit))
+                        jobs.isQueue() || phases.isPresent() || group.isPresent()
+                                ? withinLine(select(jobs, phases.orElse(KEPT), group, limit))
                                 : JsonViews.list(
                                         jobs.list().stream().limit(limit).toList(), JsonViews::job));
+    }
+
+    private static List<JobDetails> select(JobQueue jobs, Set<JobPhase> phases, Optional<String> group, int limit) {
+        if (group.isEmpty()) {
+            return jobs.list(phases, limit);
+        }
+        return jobs.list(phases, Integer.MAX_VALUE).stream()
+                .filter(job -> job.group().equals(group))
+                .limit(limit)
+                .toList();
     }
 
     private static Json withinLine(List<JobDetails> jobs) {

@@ -97,6 +97,12 @@ public final class Operations {
             ordered("values.delete", ValueOperations::nameOf, ValueOperations::delete),
             plain("values.list", ValueOperations::list),
             entry("values.watch", Kind.STREAM, Place.FOLLOWS, ValueOperations::watch),
+            step("turns.begin", ConversationOperations::begin),
+            step("turns.note", ConversationOperations::note),
+            step("turns.finish", ConversationOperations::finish),
+            plain("conversations.list", ConversationOperations::list),
+            plain("conversations.turns", ConversationOperations::turns),
+            plain("conversations.delete", ConversationOperations::delete),
             entry("reply", Kind.WAITING, Place.OWN_THREAD, WorkOperations::reply),
             entry("files.put", Kind.WAITING, Place.OWN_THREAD, FileOperations::put),
             entry("files.get", Kind.WAITING, Place.OWN_THREAD, FileOperations::get),
@@ -154,6 +160,7 @@ public final class Operations {
                 .with("queues", true)
                 .with("rights", true)
                 .with("flows", true)
+                .with("conversations", true)
                 .with("waits", true)
                 .with("ports", true)
                 .with("files", true)

@@ -512,6 +512,7 @@ paths:
       - $ref: "#/components/parameters/backoff_ms"
       - $ref: "#/components/parameters/inline_limit"
       - $ref: "#/components/parameters/header"
+      - $ref: "#/components/parameters/rerun_expired"
       requestBody:
         $ref: "#/components/requestBodies/Content"
       responses:
@@ -530,6 +531,7 @@ paths:
       - $ref: "#/components/parameters/room"
       - $ref: "#/components/parameters/phases"
       - $ref: "#/components/parameters/limit"
+      - $ref: "#/components/parameters/listed_group"
       responses:
         "200":
           description: Done.
@@ -1145,6 +1147,26 @@ paths:
                 $ref: "#/components/schemas/Change"
         default:
           $ref: "#/components/responses/Problem"
+  /rooms/{room}/questions/again:
+    post:
+      operationId: questions.ask_again
+      summary: Have a worker ask an open question anew; only an owner may
+      parameters:
+      - $ref: "#/components/parameters/room"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/AskAgainRequest"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/jobs/{id}/output:
     get:
       operationId: jobs.output
@@ -1242,6 +1264,119 @@ paths:
             text/event-stream:
               x-item:
                 $ref: "#/components/schemas/ValueChange"
+        default:
+          $ref: "#/components/responses/Problem"
+  /rooms/{room}/jobs/{id}/turn:
+    post:
+      operationId: turns.begin
+      summary: "Store the turn of an agent's job, and get what the agent remembers"
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/id"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/TurnRequest"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/BegunTurn"
+        default:
+          $ref: "#/components/responses/Problem"
+  /rooms/{room}/jobs/{id}/turn-notes:
+    post:
+      operationId: turns.note
+      summary: Keep a text of the model or the state of a tool's call in a turn
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/id"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/TurnNote"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
+  /rooms/{room}/jobs/{id}/turn-messages:
+    post:
+      operationId: turns.finish
+      summary: Store the new messages of a turn
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/id"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/TurnMessages"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
+  /rooms/{room}/conversations:
+    get:
+      operationId: conversations.list
+      summary: "List the conversations of a queue, in no order"
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/after_conversation"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Conversations"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: conversations.delete
+      summary: Delete the conversations of a group
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/conversation_group"
+      - $ref: "#/components/parameters/conversation_service"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Change"
+        default:
+          $ref: "#/components/responses/Problem"
+  /rooms/{room}/turns:
+    get:
+      operationId: conversations.turns
+      summary: "List the turns of a group, oldest first in each service"
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/conversation_group"
+      - $ref: "#/components/parameters/conversation_service"
+      - $ref: "#/components/parameters/after_conversation"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Turns"
         default:
           $ref: "#/components/responses/Problem"
   /events:
@@ -1654,6 +1789,12 @@ components:
         type: integer
         format: int64
       description: The size in bytes above which a queue stores the content or the result as a file; 896 KiB by default.
+    rerun_expired:
+      name: rerun_expired
+      in: query
+      schema:
+        type: boolean
+      description: "Make a new job if the job of this key is done, and the queue no longer has its result."
     phases:
       name: phases
       in: query
@@ -1669,6 +1810,12 @@ components:
           - failed
           - cancelled
       description: "Needs a queue, which by default lists its open and its failed jobs."
+    listed_group:
+      name: group
+      in: query
+      schema:
+        type: string
+      description: Only the jobs of this group. Needs a queue.
     takes_files:
       name: takes_files
       in: query
@@ -1827,6 +1974,25 @@ components:
       schema:
         type: string
       description: The last name of a list that had `more`.
+    after_conversation:
+      name: after
+      in: query
+      schema:
+        type: string
+      description: The `next` of the previous response.
+    conversation_group:
+      name: group
+      in: query
+      required: true
+      schema:
+        type: string
+      description: The group of the conversation's jobs. It is required.
+    conversation_service:
+      name: service
+      in: query
+      schema:
+        type: string
+      description: Only the conversation with this service.
     seq:
       name: seq
       in: query
@@ -1989,6 +2155,33 @@ components:
           type: string
         comment:
           type: string
+    AskAgainRequest:
+      type: object
+      required:
+      - job
+      properties:
+        job:
+          type: string
+        question:
+          type: string
+    BegunTurn:
+      type: object
+      required:
+      - turn
+      - history
+      - untold
+      properties:
+        turn:
+          $ref: "#/components/schemas/Turn"
+        group:
+          type: string
+        history:
+          type: string
+          description: "The messages of earlier turns, as the text of a JSON array."
+        untold:
+          type: array
+          items:
+            $ref: "#/components/schemas/Turn"
     Change:
       type: object
       required:
@@ -2060,6 +2253,8 @@ components:
           type: string
         key:
           type: string
+        rerun_expired:
+          type: boolean
         lease_ms:
           type: integer
           format: int64
@@ -2118,6 +2313,43 @@ components:
           type: array
           items:
             type: string
+    Conversation:
+      type: object
+      required:
+      - group
+      - service
+      - turns
+      - bytes
+      - updated_at
+      - expires_at
+      properties:
+        group:
+          type: string
+        service:
+          type: string
+        turns:
+          type: integer
+          format: int64
+        bytes:
+          type: integer
+          format: int64
+        updated_at:
+          type: string
+          format: date-time
+        expires_at:
+          type: string
+          format: date-time
+    Conversations:
+      type: object
+      required:
+      - conversations
+      properties:
+        conversations:
+          type: array
+          items:
+            $ref: "#/components/schemas/Conversation"
+        next:
+          type: string
     DefaultRights:
       type: object
       required:
@@ -2303,9 +2535,13 @@ components:
           type: boolean
         rights:
           type: boolean
+        conversations:
+          type: boolean
         flows:
           type: boolean
         flushes:
+          type: boolean
+        reruns:
           type: boolean
     History:
       type: object
@@ -2633,6 +2869,8 @@ components:
           type: string
         key:
           type: string
+        rerun_expired:
+          type: boolean
         lease_ms:
           type: integer
           format: int64
@@ -2924,6 +3162,28 @@ components:
           type: string
         guests:
           type: boolean
+    NotedCall:
+      type: object
+      required:
+      - key
+      - tool
+      - arguments
+      - state
+      properties:
+        key:
+          type: string
+        tool:
+          type: string
+        arguments:
+          type: string
+        state:
+          type: string
+          enum:
+          - begun
+          - asking
+          - approved
+          - failed
+          - done
     OutputPart:
       type: object
       required:
@@ -3314,6 +3574,17 @@ components:
           - busy
           - idle
           - resuming
+    SaidText:
+      type: object
+      required:
+      - number
+      - text
+      properties:
+        number:
+          type: integer
+          format: int64
+        text:
+          type: string
     Schedule:
       type: object
       required:
@@ -3499,6 +3770,125 @@ components:
         ended_ms:
           type: integer
           format: int64
+    ToolCall:
+      type: object
+      required:
+      - key
+      - tool
+      - arguments
+      - state
+      - after
+      properties:
+        key:
+          type: string
+        tool:
+          type: string
+        arguments:
+          type: string
+        state:
+          type: string
+          enum:
+          - begun
+          - asking
+          - approved
+          - failed
+          - done
+        after:
+          type: integer
+          format: int64
+          description: "The number of the last text before the call, or 0."
+    Turn:
+      type: object
+      required:
+      - job
+      - service
+      - format
+      - state
+      - begun_at
+      - input
+      - said
+      - text
+      - calls
+      properties:
+        job:
+          type: string
+        service:
+          type: string
+        format:
+          type: string
+        state:
+          type: string
+          enum:
+          - open
+          - finished
+          - interrupted
+        begun_at:
+          type: string
+          format: date-time
+        input:
+          type: string
+        said:
+          type: array
+          items:
+            $ref: "#/components/schemas/SaidText"
+        text:
+          type: string
+        calls:
+          type: array
+          items:
+            $ref: "#/components/schemas/ToolCall"
+        messages:
+          type: string
+          description: The text of a JSON array.
+    TurnMessages:
+      type: object
+      properties:
+        messages:
+          type: string
+          description: The text of a JSON array.
+    TurnNote:
+      type: object
+      properties:
+        said:
+          $ref: "#/components/schemas/SaidText"
+        call:
+          $ref: "#/components/schemas/NotedCall"
+        recall_bytes:
+          type: integer
+          format: int64
+          description: Lowers the recall of the job's later runs.
+    TurnRequest:
+      type: object
+      required:
+      - input
+      - format
+      - keep_ms
+      - recall_bytes
+      properties:
+        input:
+          type: string
+        format:
+          type: string
+          description: Names the format of the messages. The history has only turns of that format.
+        keep_ms:
+          type: integer
+          format: int64
+        recall_bytes:
+          type: integer
+          format: int64
+        drop_oldest:
+          type: boolean
+    Turns:
+      type: object
+      required:
+      - turns
+      properties:
+        turns:
+          type: array
+          items:
+            $ref: "#/components/schemas/Turn"
+        next:
+          type: string
     UnstoredJob:
       type: object
       required:

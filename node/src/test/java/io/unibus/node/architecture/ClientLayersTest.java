@@ -51,6 +51,7 @@ final class ClientLayersTest {
             "queue.question",
             "queue.story",
             "queue.output",
+            "queue.conversation",
             "queue.worker",
             "queue",
             "job.history",

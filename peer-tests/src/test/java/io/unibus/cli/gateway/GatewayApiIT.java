@@ -38,6 +38,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,6 +126,7 @@ final class GatewayApiIT {
         useFlows(alice);
         listManyQuestions(alice);
         useValues(alice);
+        converse(alice);
         flush(alice, gateway);
         useInvitationStrings(alice);
         manageRooms(alice, bob.endpoint());
@@ -223,6 +226,7 @@ final class GatewayApiIT {
         alice.ask("finish", stream + ",'error':{'permanent':true}");
         alice.error(alice.begin("jobs.wait", job));
         alice.ask("jobs.list", QUEUE + ",'phases':['failed']");
+        alice.ask("jobs.list", QUEUE + ",'group':'anna'");
         alice.ask("jobs.cancel", job);
         alice.ask("jobs.forget", job);
     }
@@ -327,15 +331,10 @@ final class GatewayApiIT {
         JsonMap question =
                 (JsonMap) alice.ask("questions.list", asking).array("questions").get(0);
         assertThat(question.text("name")).contains("pay");
-        alice.ask("questions.ask_again", asking + ",'question':'" + question.requiredText("id") + "'");
-        stream = nextJob(alice, parents);
-        assertThat(alice.ask("questions.ask", stream + ask).bool("asleep")).contains(true);
-        alice.ask("finish", stream);
         alice.ask("questions.answer", asking + ",'text':'yes','comment':'now'");
         stream = nextJob(alice, parents);
         assertThat(alice.ask("questions.ask", stream + ask).object("answer")).isPresent();
-        assertThat(alice.ask("jobs.step", job + ",'name':'ask pay ↻2 ↻answer 2'")
-                        .object("value"))
+        assertThat(alice.ask("jobs.step", job + ",'name':'ask pay ↻2'").object("value"))
                 .isPresent();
         alice.ask("finish", waitSideBySide(alice, stream, parents, job));
         waitForSpace(alice);
@@ -438,6 +437,12 @@ final class GatewayApiIT {
         alice.ask("finish", nextJob(alice, work));
         JsonMap rest = alice.ask("questions.list", QUEUE + ",'after':'" + first.requiredText("next") + "'");
         assertThat(page.size() + rest.array("questions").size()).isEqualTo(24);
+
+        JsonMap oldest = (JsonMap) page.get(0);
+        String again = ",'job':'" + oldest.requiredText("job") + "','question':'" + oldest.requiredText("id") + "'";
+        alice.ask("questions.ask_again", QUEUE + again);
+        alice.ask("finish", nextJob(alice, work));
+        alice.error(alice.begin("questions.ask_again", QUEUE + ",'job':'" + last + "'"));
     }
 
     /** Returns the param that names the stream of a worker's next job. */
@@ -455,6 +460,42 @@ final class GatewayApiIT {
                 .isEmpty();
         alice.item(alice.open("values.watch", QUEUE));
         alice.ask("values.delete", value);
+    }
+
+    private static void converse(DescribedProgram alice) throws Exception {
+        String anna = QUEUE + ",'service':'support','group':'anna'";
+        String terms = ",'input':'Hi','format':'plain','keep_ms':3600000,'recall_bytes':1000";
+        String first = QUEUE + "," + idOf(alice.ask("jobs.submit", anna));
+        alice.ask("turns.begin", first + terms + ",'drop_oldest':true");
+        String call = ",'call':{'key':'a','tool':'pay','arguments':'{}','state':'done'}";
+        alice.ask("turns.note", first + call + ",'said':{'number':1,'text':'Hello'},'recall_bytes':500");
+        alice.ask("turns.note", first);
+        alice.ask(
+                "turns.finish",
+                first + ",'messages':'["
+                        + IntStream.range(0, 200_000)
+                                .mapToObj(Integer::toString)
+                                .collect(Collectors.joining(",")) + "]'");
+        String second = QUEUE + "," + idOf(alice.ask("jobs.submit", anna));
+        assertThat(alice.ask("turns.begin", second + terms).array("untold")).hasSize(1);
+        alice.ask("turns.finish", second);
+
+        String next = alice.ask("conversations.turns", anna).requiredText("next");
+        assertThat(alice.ask("conversations.turns", anna + ",'after':'" + next + "'")
+                        .array("turns"))
+                .hasSize(1);
+        for (int i = 0; i < 128; i++) {
+            String group = QUEUE + ",'service':'support','group':'guest " + i + "'";
+            alice.ask("turns.begin", QUEUE + "," + idOf(alice.ask("jobs.submit", group)) + terms);
+        }
+        next = alice.ask("conversations.list", QUEUE).requiredText("next");
+        assertThat(alice.ask("conversations.list", QUEUE + ",'after':'" + next + "'")
+                        .array("conversations"))
+                .hasSize(1);
+        assertThat(alice.ask("conversations.delete", anna).bool("changed")).contains(true);
+        String guest = QUEUE + ",'group':'guest 0'";
+        assertThat(alice.ask("conversations.turns", guest).array("turns")).hasSize(1);
+        assertThat(alice.ask("conversations.delete", guest).bool("changed")).contains(true);
     }
 
     private static void useInvitationStrings(DescribedProgram alice) throws Exception {

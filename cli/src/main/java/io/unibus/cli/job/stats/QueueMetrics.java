@@ -19,6 +19,7 @@ public final class QueueMetrics {
     private static final String ENDED = "unibus_queue_jobs_ended_total";
     private static final String OLDEST = "unibus_queue_oldest_waiting_seconds";
     private static final String FULLNESS = "unibus_queue_fullness_ratio";
+    private static final String CONVERSATIONS = "unibus_queue_conversation_fullness_ratio";
     private static final String SLOTS = "unibus_queue_slots";
     private static final String OVERDUE = "unibus_queue_overdue_tick_seconds";
     private static final String QUESTION = "unibus_queue_oldest_question_seconds";
@@ -52,6 +53,14 @@ public final class QueueMetrics {
                         now));
         family(TIME, "gauge", "When these metrics were read, in seconds since 1970.");
         out.println(TIME + "{" + roomLabel + "} " + now.getEpochSecond());
+    }
+
+    public void printConversations(double fullness) {
+        family(
+                CONVERSATIONS,
+                "gauge",
+                "Used share of the space for conversations. At 1, new turns fail or drop old ones.");
+        out.println(CONVERSATIONS + "{" + roomLabel + "} " + fullness);
     }
 
     private static long ageOf(Optional<Instant> time, Instant now) {

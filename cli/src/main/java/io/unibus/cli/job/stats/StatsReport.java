@@ -101,6 +101,7 @@ public record StatsReport(
         String filter = " --state " + JsonViews.word(use.holder()) + " --service "
                 + use.service().orElse("");
         return switch (use.holder()) {
+            case TURNS -> "their expiry, or a program that deletes conversations";
             case VALUES -> "unibus value delete " + room + " NAME";
             case SCHEDULES -> "unibus job unschedule " + room + " NAME";
             case RUNNING, WAITING -> "their workers";

@@ -11,6 +11,8 @@ import java.util.Optional;
 public record SpaceUse(Holder holder, Optional<String> service, long count, double share) {
     /** The holders. Failed jobs come last, so that forgetting them all frees their whole share. */
     public enum Holder {
+        /** The values in which conversations are stored. */
+        TURNS,
         VALUES,
         SCHEDULES,
         RUNNING,

@@ -15,7 +15,6 @@ import io.unibus.client.internal.queue.log.EndedJobs;
 import io.unibus.client.internal.queue.log.JobRequests;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
-import io.unibus.client.internal.queue.output.QueueOutput;
 import io.unibus.client.internal.queue.question.OpenQuestions;
 import io.unibus.client.internal.queue.question.StepValues;
 import io.unibus.client.internal.queue.record.QueueContent;
@@ -36,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** A program's handle of a job in a queue. Thread-safe. */
 final class QueueHandle implements JobHandle {
@@ -48,7 +48,7 @@ final class QueueHandle implements JobHandle {
     private final QueueResults results;
     private final QueueViews views;
     private final QueueIdling idling;
-    private final QueueOutput output;
+    private final Function<LedgerJob, LiveOutput> output;
     private final SpaceReserve reserve;
     private final BinaryId id;
     private final boolean isDuplicate;
@@ -63,7 +63,7 @@ final class QueueHandle implements JobHandle {
             QueueResults results,
             QueueViews views,
             QueueIdling idling,
-            QueueOutput output,
+            Function<LedgerJob, LiveOutput> output,
             SpaceReserve reserve,
             LedgerJob job,
             boolean isDuplicate) {
@@ -176,7 +176,7 @@ final class QueueHandle implements JobHandle {
     @Override
     public LiveOutput output() {
         boolean unused = endsPause();
-        return output.follow(latest());
+        return output.apply(latest());
     }
 
     @Override

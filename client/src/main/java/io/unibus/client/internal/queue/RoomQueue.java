@@ -7,6 +7,7 @@ import io.unibus.client.internal.chain.OwnRights;
 import io.unibus.client.internal.inspect.QueueAdmin;
 import io.unibus.client.internal.job.JobEngine;
 import io.unibus.client.internal.job.SlotWatch;
+import io.unibus.client.internal.queue.conversation.QueueConversations;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.CheckpointKeeper;
 import io.unibus.client.internal.queue.log.EndedJobs;
@@ -27,6 +28,7 @@ import io.unibus.client.internal.queue.worker.LeaseWatch;
 import io.unibus.client.internal.queue.worker.QueueWorkers;
 import io.unibus.client.internal.queue.worker.ScheduleTicker;
 import io.unibus.client.internal.receive.LaneFollower;
+import io.unibus.client.job.Conversations;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobHandler;
@@ -34,6 +36,7 @@ import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSchedule;
+import io.unibus.client.job.LiveOutput;
 import io.unibus.client.job.OpenQuestion;
 import io.unibus.client.job.QueueStats;
 import io.unibus.client.job.RoomValues;
@@ -41,6 +44,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Connects the parts of a queue, and passes each operation to one of them. It begins with the first use of jobs. Thread-safe; closed by its room. */
 public final class RoomQueue implements JobEngine, QueueAdmin.Provider {
@@ -56,6 +60,7 @@ public final class RoomQueue implements JobEngine, QueueAdmin.Provider {
     private final SpaceReserve reserve;
     private final QueueOutput output;
     private final OpenQuestions questions;
+    private final QueueConversations conversations;
     private final QueueSubmitter submitter;
     private final QueueSearch search;
     private final StoryReader past;
@@ -86,8 +91,10 @@ public final class RoomQueue implements JobEngine, QueueAdmin.Provider {
         this.reserve = new SpaceReserve(log);
         this.questions = new OpenQuestions(log);
         this.idling = new QueueIdling(log, () -> isInUse() || !workers.isIdle() || output.isFollowing());
+        this.conversations = new QueueConversations(log, values(), idling::noteUse, workers::hasServices);
+        Function<LedgerJob, LiveOutput> follow = job -> conversations.complete(job, output.follow(job));
         QueueHandle.Factory handles =
-                (job, isDuplicate) -> new QueueHandle(log, results, views, idling, output, reserve, job, isDuplicate);
+                (job, isDuplicate) -> new QueueHandle(log, results, views, idling, follow, reserve, job, isDuplicate);
         this.submitter = new QueueSubmitter(log, idling, handles);
         this.search = new QueueSearch(log, idling, views, handles);
         this.past = new StoryReader(log, frames, checkpoints);
@@ -107,6 +114,7 @@ public final class RoomQueue implements JobEngine, QueueAdmin.Provider {
                 new LeaseWatch(log, job -> workers.worksOn(job.source()) || (isWaitedFor(job) && mayEvict(job))),
                 new ScheduleTicker(log, workers),
                 new QueueUpkeep(log, keeper, this::isInUse),
+                conversations.expiry(),
                 keeper,
                 idling,
                 writer));
@@ -161,6 +169,11 @@ public final class RoomQueue implements JobEngine, QueueAdmin.Provider {
     @Override
     public boolean hasFlows() {
         return log.host().hasFlows();
+    }
+
+    @Override
+    public Conversations conversations() {
+        return conversations;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.unibus.client.internal.queue;
 
 import io.unibus.client.internal.inspect.SpaceUse;
 import io.unibus.client.internal.inspect.SpaceUse.Holder;
+import io.unibus.client.internal.queue.conversation.QueueConversations;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSchedule;
 import io.unibus.client.internal.queue.ledger.LedgerState;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Divides the used space of a queue among its holders. Use it with the ledger's monitor. */
@@ -35,12 +37,14 @@ final class SpaceCensus {
 
     static List<SpaceUse> of(LedgerState state, QueueViews views) {
         SpaceCensus census = new SpaceCensus(state.space());
-        census.add(
-                Holder.VALUES,
-                Optional.empty(),
-                state.valuesWith(""),
-                LedgerValue::weight,
-                value -> Stream.of(value.record()));
+        state.valuesWith("").stream()
+                .collect(Collectors.partitioningBy(QueueConversations::isOfATurn))
+                .forEach((isTurn, values) -> census.add(
+                        isTurn ? Holder.TURNS : Holder.VALUES,
+                        Optional.empty(),
+                        values,
+                        LedgerValue::weight,
+                        value -> Stream.of(value.record())));
         census.add(
                 Holder.SCHEDULES,
                 Optional.empty(),

@@ -5,6 +5,7 @@ import io.unibus.client.call.OperationHook;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.inspect.QueueAdmin;
+import io.unibus.client.job.Conversations;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobHandler;
@@ -135,6 +136,11 @@ final class HookedJobs implements JobQueue, QueueAdmin.Provider {
     @Override
     public boolean hasFlows() {
         return jobs.hasFlows();
+    }
+
+    @Override
+    public Conversations conversations() {
+        return jobs.conversations();
     }
 
     @Override

@@ -280,6 +280,11 @@ public final class LedgerState {
                 .toList();
     }
 
+    public boolean hasValueWith(String prefix) {
+        String first = values.ceilingKey(prefix);
+        return first != null && first.startsWith(prefix);
+    }
+
     public Collection<DoneJob> doneJobs() {
         return Collections.unmodifiableCollection(done.values());
     }

@@ -21,6 +21,9 @@ final class FollowedRuns {
         /** True if runs before it were missed. */
         boolean followsGap;
 
+        /** True if it had parked before the follower came. Its worker may have forgotten its parts, and then seems silent. */
+        boolean hadParked;
+
         long endedAt = LeaseClock.NEVER;
         long offset;
         int pagesAfterEnd;
@@ -67,6 +70,10 @@ final class FollowedRuns {
         unread.add(next);
         last = Optional.of(run);
         hasBrokenOff = false;
+    }
+
+    void noteParked() {
+        Optional.ofNullable(unread.peekLast()).ifPresent(run -> run.hadParked = true);
     }
 
     void handedBack(long token) {

@@ -263,7 +263,7 @@ final class OutputFollower implements LiveOutput {
     private void skip(UnreadRun unread, boolean hasEmitted) {
         if (hasEmitted) {
             parts.markLoss(unread.run);
-        } else if (alarm.now() - unread.endedAt >= OutputStore.KEEP_TIME.toNanos()) {
+        } else if (unread.hadParked || alarm.now() - unread.endedAt >= OutputStore.KEEP_TIME.toNanos()) {
             parts.markGap();
         }
         runs.removeFirst();

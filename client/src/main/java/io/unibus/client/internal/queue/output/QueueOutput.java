@@ -56,6 +56,9 @@ public final class QueueOutput implements LedgerObserver {
                 }
             }
             JobRun.lastOf(job).ifPresent(follower.runs::taken);
+            if (job.status() == LedgerJob.Status.WAITING && job.stepCount() > 0) {
+                follower.runs.noteParked();
+            }
             followers.computeIfAbsent(job.id(), first -> new LinkedHashSet<>()).add(follower);
             update(follower);
         }

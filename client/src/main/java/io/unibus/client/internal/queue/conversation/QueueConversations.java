@@ -1,0 +1,264 @@
+package io.unibus.client.internal.queue.conversation;
+
+import io.unibus.client.CallException;
+import io.unibus.client.ProblemException;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.ledger.LedgerValue;
+import io.unibus.client.internal.queue.log.LedgerObserver;
+import io.unibus.client.internal.queue.log.PendingWrite;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.relay.TurnStore;
+import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.job.ConversationTurn;
+import io.unibus.client.job.Conversations;
+import io.unibus.client.job.LiveOutput;
+import io.unibus.client.job.RoomValues;
+import io.unibus.protocol.MalformedException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The conversations of a queue. It reads and deletes them, and connects the parts that write and sweep them. Thread-safe. */
+public final class QueueConversations implements TurnStore {
+    private static final int PAGE_BYTES = 1 << 20;
+
+    /** Only the last notes of a stopped turn compete with its deletion. */
+    private static final int MAX_DELETIONS = 32;
+
+    private record InfoView(String group, String service, int turns, long bytes, Instant updated, Instant expires)
+            implements Conversations.ConversationInfo {}
+
+    private final QueueLog log;
+    private final Runnable onUse;
+    private final TurnValues values;
+    private final ConversationExpiry expiry;
+    private final ConversationSpace space;
+    private final TurnWriter writer;
+
+    /** @param onUse makes the client follow the queue, and must not block */
+    public QueueConversations(QueueLog log, RoomValues shared, Runnable onUse, BooleanSupplier isWorker) {
+        this.log = log;
+        this.onUse = onUse;
+        this.values = new TurnValues(log, shared);
+        this.expiry = new ConversationExpiry(log, values, isWorker);
+        this.space = new ConversationSpace(log, values, expiry);
+        this.writer = new TurnWriter(log, values, expiry, space);
+    }
+
+    /** Returns whether a value counts towards the space of conversations. */
+    public static boolean isOfATurn(LedgerValue value) {
+        return value.name().startsWith(TurnName.ROOT);
+    }
+
+    /** Returns the part that deletes expired conversations. */
+    public LedgerObserver expiry() {
+        return expiry;
+    }
+
+    /** Completes the output of a job by the text of its turn, if it has one. */
+    public LiveOutput complete(LedgerJob job, LiveOutput output) {
+        Supplier<Optional<TurnRecord>> turn = () -> {
+            Optional<StoredTurn> stored;
+            synchronized (log.live()) {
+                stored = StoredTurn.of(log.live().state(), job);
+            }
+            try {
+                return stored.flatMap(found -> values.load(found)).map(LoadedTurn::record);
+            } catch (ProblemException | CallException e) {
+                ClientLog.warn("the output of job {0} may lack earlier text: {1}", job.id(), e.getMessage());
+                return Optional.empty();
+            }
+        };
+        return new TurnOutput(
+                output, Math.max(1, job.attempts()), turn, log.host().runtime()::nanoTime);
+    }
+
+    private <T> T atEnd(Function<LedgerState, T> query) {
+        log.host().requireFlows("conversations");
+        onUse.run();
+        return log.atEnd(query);
+    }
+
+    private List<StoredTurn> storedIn(String prefix) {
+        return atEnd(state -> StoredTurn.allIn(state, prefix));
+    }
+
+    private static <T> List<T> allOf(Function<String, ListPart<T>> parts) {
+        List<T> all = new ArrayList<>();
+        for (Optional<String> place = Optional.of(""); place.isPresent(); ) {
+            ListPart<T> part = parts.apply(place.get());
+            all.addAll(part.items());
+            place = part.next();
+        }
+        return List.copyOf(all);
+    }
+
+    @Override
+    public List<ConversationInfo> list() {
+        return allOf(this::listAfter).stream()
+                .sorted(Comparator.comparing(ConversationInfo::updated).reversed())
+                .toList();
+    }
+
+    @Override
+    public ListPart<ConversationInfo> listAfter(String place) {
+        List<StoredConversation> page =
+                StoredConversation.allOf(atEnd(state -> StoredTurn.allAfter(state, place, TurnValues.BATCH)));
+        return new ListPart<>(
+                infosOf(page.stream().filter(StoredConversation::isKept).toList()),
+                page.stream()
+                        .skip(TurnValues.BATCH - 1L)
+                        .map(StoredConversation::prefix)
+                        .findFirst());
+    }
+
+    @Override
+    public List<ConversationInfo> latest(int count) {
+        return infosOf(StoredConversation.allOf(storedIn(TurnName.ROOT)).stream()
+                .filter(StoredConversation::isKept)
+                .sorted(Comparator.comparingLong(StoredConversation::updated).reversed())
+                .limit(count)
+                .toList());
+    }
+
+    private List<ConversationInfo> infosOf(List<StoredConversation> stored) {
+        Map<String, QueueContent> heads = values.fetch(
+                stored.stream().flatMap(one -> one.lastHead().stream()).toList());
+        return stored.stream()
+                .flatMap(one ->
+                        one.lastHead().map(head -> heads.get(head.name())).flatMap(head -> infoOf(one, head)).stream())
+                .toList();
+    }
+
+    private static Optional<ConversationInfo> infoOf(StoredConversation stored, QueueContent lastHead) {
+        try {
+            return Optional.of(lastHead)
+                    .filter(content -> content.type().equals(TurnValues.TYPE))
+                    .map(content -> TurnHead.namesIn(content.bytes()))
+                    .filter(head -> !head.isTombstone())
+                    .map(head -> new InfoView(
+                            head.group(),
+                            head.service(),
+                            stored.heads().size(),
+                            stored.bytes(),
+                            Instant.ofEpochMilli(stored.updated()),
+                            Instant.ofEpochMilli(stored.expires())));
+        } catch (MalformedException e) {
+            return Optional.empty(); // it has no name to list, and must not hide the others
+        }
+    }
+
+    @Override
+    public List<ConversationTurn> turns(String group) {
+        return allOf(place -> turnsAfter(place, group, Optional.empty()));
+    }
+
+    @Override
+    public List<ConversationTurn> turns(String group, String service) {
+        return allOf(place -> turnsAfter(place, group, Optional.of(service)));
+    }
+
+    @Override
+    public ListPart<ConversationTurn> turnsAfter(String place, String group, Optional<String> service) {
+        List<StoredTurn> rest = storedIn(TurnName.prefixOf(group, service)).stream()
+                .filter(turn -> turn.name().text().compareTo(place) > 0)
+                .toList();
+        List<StoredTurn> page = StoredTurn.firstOf(rest, PAGE_BYTES);
+        return new ListPart<>(
+                values.load(page).stream().map(LoadedTurn::view).toList(),
+                page.size() < rest.size()
+                        ? Optional.of(page.get(page.size() - 1).name().text())
+                        : Optional.empty());
+    }
+
+    @Override
+    public List<ConversationTurn> lastTurns(String group, String service, int count) {
+        List<StoredTurn> rest = storedIn(TurnName.prefixOf(group, Optional.of(service)));
+        rest = rest.subList(Math.max(0, rest.size() - count), rest.size());
+        List<ConversationTurn> turns = new ArrayList<>();
+        while (!rest.isEmpty()) {
+            List<StoredTurn> page = StoredTurn.firstOf(rest, PAGE_BYTES);
+            values.load(page)
+                    .forEach(turn ->
+                            turns.add(turn.with(turn.record().withoutMessages()).view()));
+            rest = rest.subList(page.size(), rest.size());
+        }
+        return turns;
+    }
+
+    @Override
+    public boolean delete(String group) {
+        return deleteIn(TurnName.prefixOf(group, Optional.empty()));
+    }
+
+    @Override
+    public boolean delete(String group, String service) {
+        return deleteIn(TurnName.prefixOf(group, Optional.of(service)));
+    }
+
+    /** Deletes the turns that are stored now, and cancels the open ones. A tombstone ends one that this member may not cancel. */
+    private boolean deleteIn(String prefix) {
+        log.host().epochs().ownRights().requireSend();
+        Map<TurnName, Boolean> wasOpen =
+                storedIn(prefix).stream().collect(Collectors.toMap(StoredTurn::name, StoredTurn::isOpen));
+        wasOpen.forEach((name, isOpen) -> {
+            if (isOpen) {
+                values.putTombstone(name);
+                var unused = log.writer().writeAndAwait(PendingWrite.of(new QueueRecord.Cancel(name.job())));
+            }
+        });
+        for (int round = 0; round < MAX_DELETIONS; round++) {
+            List<LedgerValue> left = storedIn(prefix).stream()
+                    .filter(turn -> wasOpen.containsKey(turn.name()))
+                    .flatMap(
+                            turn -> (wasOpen.getOrDefault(turn.name(), false) ? turn.pieces() : turn.values()).stream())
+                    .toList();
+            if (!values.delete(left, /* evenIfLost= */ true)) {
+                return round > 0 || wasOpen.containsValue(true);
+            }
+        }
+        throw new ProblemException(
+                409, "value-changed", "Another member keeps writing to this conversation. Delete it again.");
+    }
+
+    @Override
+    public double fullness() {
+        return atEnd(space::fullness);
+    }
+
+    @Override
+    public BegunTurn begin(String job, String input, TurnTerms terms) {
+        onUse.run();
+        return writer.begin(job, input, terms);
+    }
+
+    @Override
+    public void noteText(String job, ConversationTurn.SaidText text) {
+        writer.change(job, turn -> turn.withText(text));
+    }
+
+    @Override
+    public void noteCall(String job, String key, String tool, String arguments, ConversationTurn.CallState state) {
+        writer.change(job, turn -> turn.withCall(key, tool, arguments, state));
+    }
+
+    @Override
+    public void noteRecall(String job, int bytes) {
+        writer.change(job, turn -> turn.withRecall(bytes));
+    }
+
+    @Override
+    public void finish(String job, Optional<String> messages) {
+        writer.finish(job, messages);
+    }
+}

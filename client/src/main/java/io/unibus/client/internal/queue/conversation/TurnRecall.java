@@ -1,0 +1,105 @@
+package io.unibus.client.internal.queue.conversation;
+
+import io.unibus.client.internal.relay.TurnStore;
+import io.unibus.client.job.ConversationTurn;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Chooses what an agent remembers, from the latest turn backwards. The prompt of a finished turn has told of the interrupted ones before it,
+ * so only those after the last remembered turn are untold. Not thread-safe.
+ */
+final class TurnRecall {
+    /** The characters of an input or a text that an untold turn keeps, at most and at least. */
+    private static final int LONG_NOTE = 4_000;
+
+    private static final int SHORT_NOTE = 200;
+
+    /** The bytes that untold turns may always take, so that a small recall forgets no call of a tool. */
+    private static final int LEAST_NOTE_BYTES = 8_000;
+
+    /** Ends the search among turns that are all too large or interrupted. */
+    private static final long MAX_READ_BYTES = 2L * TurnStore.MAX_BYTES;
+
+    private static final int WINDOW_BYTES = 256 << 10;
+
+    private final String format;
+    private final int recall;
+    private final Deque<String> history = new ArrayDeque<>();
+    private final Deque<ConversationTurn> untold = new ArrayDeque<>();
+    private long historyBytes;
+    private long emptyBytes;
+    private long noteBytes;
+    private boolean isComplete;
+
+    private TurnRecall(String format, int recall) {
+        this.format = format;
+        this.recall = recall;
+    }
+
+    /** Reads as many of the earlier turns as it needs. They are given oldest first. */
+    static TurnRecall of(TurnValues values, List<StoredTurn> earlier, String format, int recall) {
+        TurnRecall chosen = new TurnRecall(format, recall);
+        List<StoredTurn> latestFirst = new ArrayList<>(earlier);
+        Collections.reverse(latestFirst);
+        List<StoredTurn> rest = StoredTurn.firstOf(latestFirst, MAX_READ_BYTES);
+        while (!rest.isEmpty() && !chosen.isComplete) {
+            List<StoredTurn> window = StoredTurn.firstOf(rest, recall - chosen.historyBytes + WINDOW_BYTES);
+            values.load(window).forEach(chosen::add);
+            rest = rest.subList(window.size(), rest.size());
+        }
+        return chosen;
+    }
+
+    private void add(LoadedTurn turn) {
+        if (isComplete) {
+            return;
+        }
+        Optional<String> messages = turn.record()
+                .messages()
+                .filter(any -> turn.record().opening().format().equals(format));
+        long size = messages.map(all -> (long) all.getBytes(StandardCharsets.UTF_8).length)
+                .orElse(Long.MAX_VALUE);
+        if (size > recall) {
+            if (historyBytes == 0) {
+                addNote(turn);
+            }
+            return;
+        }
+        String array = messages.orElseThrow();
+        String elements = array.substring(1, array.length() - 1).strip();
+        historyBytes += size;
+        // An agent that never returns messages keeps its history elsewhere, so the search for some is short.
+        emptyBytes += elements.isEmpty() ? turn.stored().bytes() : 0;
+        isComplete = historyBytes > recall || emptyBytes > WINDOW_BYTES;
+        if (!isComplete && !elements.isEmpty()) {
+            history.addFirst(elements);
+        }
+    }
+
+    /** Adds an untold turn. Once half of the space for notes is used, only turns that have called tools get the rest. */
+    private void addNote(LoadedTurn turn) {
+        int space = Math.max(recall / 4, LEAST_NOTE_BYTES);
+        boolean isShort = noteBytes > space / 2;
+        if (noteBytes > space || (isShort && turn.record().calls().isEmpty())) {
+            return;
+        }
+        TurnRecord note = turn.record().shortened(isShort ? SHORT_NOTE : Math.min(LONG_NOTE, space / 16), space / 2);
+        noteBytes += note.toBytes().length + SHORT_NOTE;
+        untold.addFirst(turn.with(note).view());
+    }
+
+    /** Returns the remembered messages as one JSON array. */
+    String history() {
+        return "[" + String.join(",", history) + "]";
+    }
+
+    List<ConversationTurn> untold() {
+        return List.copyOf(untold);
+    }
+}

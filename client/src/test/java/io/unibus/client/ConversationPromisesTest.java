@@ -1,0 +1,300 @@
+package io.unibus.client;
+
+import static io.unibus.client.QueueScene.JOB;
+import static io.unibus.client.QueueScene.LONG;
+import static io.unibus.client.QueueScene.MOMENT;
+import static io.unibus.client.QueueScene.PARKED;
+import static io.unibus.client.QueueScene.assertFails;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.unibus.client.internal.relay.TurnStore;
+import io.unibus.client.job.ConversationTurn;
+import io.unibus.client.job.ConversationTurn.CallState;
+import io.unibus.client.job.Conversations;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.LiveOutput;
+import io.unibus.client.job.OutputPart;
+import io.unibus.client.job.RoomValues;
+import io.unibus.protocol.frame.MessageType;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests stored conversations in simulated time. Bob runs an agent whose only new message is its input, and whose result is its history. */
+final class ConversationPromisesTest {
+    private static final Duration KEEP = Duration.ofMinutes(30);
+
+    private final QueueScene scene = new QueueScene(2 << 20);
+    private final SimulatedWorld world = scene.world;
+    private final Conversations conversations = scene.jobs(world.alice).conversations();
+    private final RoomValues values = scene.jobs(world.alice).values();
+    private final TurnStore store = TurnStore.of(scene.jobs(world.bob));
+    private final List<TurnStore.BegunTurn> begun = new ArrayList<>();
+    private TurnStore.TurnTerms terms = new TurnStore.TurnTerms("plain", KEEP, 200_000, false);
+
+    @BeforeEach
+    void start() {
+        world.alice.in(scene.room).upgrade();
+        scene.work(world.bob, job -> {
+            try {
+                reply(job);
+            } catch (ProblemException e) {
+                throw JobFailureException.permanent(e.code(), e.detail());
+            }
+        });
+    }
+
+    @AfterEach
+    void close() {
+        scene.close();
+    }
+
+    private void reply(IncomingJob job) throws Exception {
+        TurnStore.BegunTurn turn = store.begin(job.id(), job.text(), terms);
+        begun.add(turn);
+        if (job.text().equals("pay")) {
+            say(job, 1, "I pay.");
+            store.noteCall(job.id(), "a", "refund", "{}", CallState.DONE);
+            store.noteCall(job.id(), "a", "refund", "{}", CallState.BEGUN);
+            say(job, 2, job.waitForSignal("go").text());
+        } else if (job.text().equals("fail")) {
+            throw JobFailureException.permanent("broken", "the model is gone");
+        }
+        store.finish(job.id(), Optional.of("[" + job.text() + "]"));
+        job.reply(turn.history());
+    }
+
+    private void say(IncomingJob job, int number, String text) throws Exception {
+        job.step("model " + number, () -> {
+            job.emit(new MessageType("text/plain;said=" + number), text.getBytes(StandardCharsets.UTF_8));
+            return "";
+        });
+        store.noteText(job.id(), new ConversationTurn.SaidText(number, text));
+    }
+
+    private JobHandle send(String group, String text) {
+        return scene.submit(JOB.group(group).text(text));
+    }
+
+    private String historyFor(String group, String text) {
+        return send(group, text).await(LONG).text();
+    }
+
+    private JobHandle parked(String group) {
+        JobHandle job = send(group, "pay");
+        world.time.pass(PARKED);
+        return job;
+    }
+
+    private List<ConversationTurn> lastUntold() {
+        return begun.get(begun.size() - 1).untold();
+    }
+
+    private List<String> groups() {
+        return conversations.list().stream()
+                .map(Conversations.ConversationInfo::group)
+                .toList();
+    }
+
+    private static String digits(int count) {
+        return new Random(count).ints(count, 1, 10).mapToObj(Integer::toString).collect(Collectors.joining());
+    }
+
+    private static String textOf(LiveOutput output) {
+        StringBuilder text = new StringBuilder();
+        for (Optional<OutputPart> part = output.next(LONG); part.isPresent(); part = output.next(LONG)) {
+            assertThat(part.get().gap()).isFalse();
+            text.setLength(part.get().restarted() ? 0 : text.length());
+            text.append(part.get().text());
+        }
+        return text.toString();
+    }
+
+    @Test
+    void largeTurnOutlastsARekeyAndATrimForALaterMember() {
+        String large = digits(150_000);
+        assertThat(historyFor("anna", large)).isEqualTo("[]");
+        assertThat(historyFor("annabel", "7")).isEqualTo("[]");
+        world.alice.rekey(scene.room);
+        scene.trim();
+
+        assertThat(historyFor("anna", "2")).isEqualTo("[" + large + "]");
+        Conversations later =
+                scene.jobs(scene.started(world.invite(scene.room, "dave"))).conversations();
+        assertThat(later.turns("anna")).extracting(ConversationTurn::input).containsExactly(large, "2");
+        assertThat(later.turns("anna", "other")).isEmpty();
+        assertThat(groups()).containsExactly("anna", "annabel");
+
+        assertThat(later.delete("anna")).isTrue();
+        assertThat(later.delete("anna")).isFalse();
+        assertThat(groups()).containsExactly("annabel");
+        assertThat(values.list("")).hasSize(1);
+    }
+
+    @Test
+    void historyHasTheLatestWholeTurnsAndATooLargeOneHidesNone() {
+        terms = new TurnStore.TurnTerms("plain", KEEP, 7, false);
+        Stream.of("1", "2", "3", "44444444").forEach(text -> send("anna", text));
+
+        assertThat(historyFor("anna", "5")).isEqualTo("[2,3]");
+        assertThat(lastUntold()).extracting(ConversationTurn::input).containsExactly("44444444");
+        assertThat(historyFor("anna", "6")).isEqualTo("[3,5]");
+        assertThat(lastUntold()).isEmpty();
+
+        terms = new TurnStore.TurnTerms("another", KEEP, 100, false);
+        assertThat(historyFor("anna", "7")).isEqualTo("[]");
+        assertThat(lastUntold()).hasSize(6);
+    }
+
+    @Test
+    void turnsWithoutMessagesOrWithoutSpaceForThemHideNoHistory() {
+        Stream.of("1", "").forEach(text -> send("anna", text));
+        assertThat(historyFor("anna", digits(600_000))).isEqualTo("[1]");
+
+        assertThat(historyFor("anna", "2")).isEqualTo("[1]");
+        assertThat(lastUntold()).extracting(ConversationTurn::state).containsExactly(ConversationTurn.State.FINISHED);
+        assertThat(conversations.turns("anna").get(2).messages()).isEmpty();
+    }
+
+    @Test
+    void stoppedTurnIsToldWithItsPaymentEvenAfterManyFailures() {
+        terms = new TurnStore.TurnTerms("plain", KEEP, 100, false);
+        assertThat(parked("anna").cancel()).isTrue();
+        List<JobHandle> failed =
+                Stream.generate(() -> send("anna", "fail")).limit(50).toList();
+
+        assertThat(historyFor("anna", "1")).isEqualTo("[]");
+        assertThat(lastUntold()).hasSizeLessThan(30);
+        assertThat(lastUntold().get(0).state()).isEqualTo(ConversationTurn.State.INTERRUPTED);
+        assertThat(lastUntold().get(0).calls())
+                .containsExactly(new ConversationTurn.ToolCall("a", "refund", "{}", CallState.DONE, 1));
+        assertThat(failed.get(0).retry()).isTrue();
+        assertFails("turn-superseded", failed.get(0));
+    }
+
+    @Test
+    void openTurnDoesNotBringADeletedConversationBack() {
+        JobHandle own = parked("anna");
+        assertThat(conversations.delete("anna")).isTrue();
+        assertFails("cancelled", own);
+
+        JobHandle job = parked("anna");
+        assertThat(scene.jobs(world.carol).conversations().delete("anna")).isTrue();
+        assertThat(job.signal("go", "Paid.")).isTrue();
+
+        assertFails("conversation-deleted", job);
+        assertThat(groups()).isEmpty();
+        assertThat(historyFor("anna", "1")).isEqualTo("[]");
+        assertThat(conversations.turns("anna")).hasSize(1);
+    }
+
+    @Test
+    void expirySparesOpenConversationsAndValuesOfOtherTypes() {
+        send("idle", "1").await(LONG);
+        String lookAlike = values.list("").get(0).name().replace("/000000001.", "/000000002.");
+        values.put(lookAlike, "mine");
+        scene.submit(JOB.text("2")).await(LONG);
+        JobHandle open = parked("open");
+        world.time.pass(KEEP.minusMinutes(1));
+        assertThat(conversations.turns("idle")).hasSize(1);
+        assertThat(values.list("")).as("without the turn that has no group").hasSize(3);
+
+        world.time.pass(Duration.ofMinutes(3));
+
+        assertThat(conversations.turns("idle")).isEmpty();
+        assertThat(conversations.turns("open"))
+                .extracting(ConversationTurn::job)
+                .containsExactly(open.id());
+        assertThat(conversations.delete("idle")).isFalse();
+        assertThat(values.get(lookAlike).orElseThrow().text()).isEqualTo("mine");
+    }
+
+    @Test
+    void fullConversationsRefuseNewTurnsAndLeaveTheOtherHalf() {
+        String text = digits(20_000);
+        int stored = 0;
+        while (conversations.fullness() < 0.97) {
+            send("guest " + stored++, text).await(LONG);
+            world.time.pass(MOMENT);
+        }
+
+        assertFails("conversations-full", send("late", text + text));
+        assertThat(begun).hasSize(stored);
+        assertThat(groups()).hasSize(stored);
+        assertThat(scene.jobs(world.alice).stats().fullness()).isBetween(0.55, 0.67);
+
+        terms = new TurnStore.TurnTerms("plain", KEEP, 0, true);
+        send("late", text + text).await(LONG);
+        assertThat(groups()).contains("late", "guest 12").doesNotContain("guest 0");
+        assertThat(conversations.fullness()).isLessThan(0.8);
+    }
+
+    @Test
+    void endlessConversationDropsItsOwnOldestTurnsButNoneOfAnotherService() {
+        String other = scene.submit(JobRequest.to("other").group("bert")).id();
+        world.time.pass(MOMENT);
+        assertThat(store.begin(other, "1", terms).history()).isEqualTo("[]");
+        assertThat(scene.jobs(world.alice).find(other).orElseThrow().cancel()).isTrue();
+        terms = new TurnStore.TurnTerms("plain", KEEP, 0, true);
+
+        IntStream.range(0, 40).forEach(i -> send("anna", digits(20_000 + i)).await(LONG));
+
+        assertThat(conversations.turns("anna"))
+                .hasSizeBetween(18, 25)
+                .last()
+                .extracting(ConversationTurn::input)
+                .isEqualTo(digits(20_039));
+        assertThat(conversations.turns("bert")).hasSize(1);
+    }
+
+    @Test
+    void everyFollowerGetsEachTextOnce() {
+        JobHandle job = send("anna", "pay");
+        LiveOutput early = job.output();
+        assertThat(early.next(MOMENT).orElseThrow().text()).isEqualTo("I pay.");
+        world.time.pass(Duration.ofMinutes(2));
+        LiveOutput late = job.output();
+        assertThat(late.next(MOMENT).orElseThrow().text()).isEqualTo("I pay.");
+        assertThat(job.signal("go", "Paid.")).isTrue();
+
+        assertThat(textOf(early)).isEqualTo("\n\nPaid.");
+        assertThat(textOf(late)).isEqualTo("\n\nPaid.");
+        world.bob.stop();
+        assertThat(textOf(job.output())).isEqualTo("I pay.\n\nPaid.");
+    }
+
+    @Test
+    void firstVersionOfTheFormatIsReadAndALaterOneIsRefused() {
+        String name = "unibus/turn/55579b557896d0ce1764c47fed644f9b/00e13ed7af55b27622f1d6eab5bec014/000000001.1800000."
+                + "0".repeat(32);
+        MessageType type = new MessageType("unibus/turn");
+        String record = "\5plain\7\0\2Hi" + "\1\1\2Ho" + "\1\1a\3pay\2{}\4\1" + "\11\1\1\3[1]";
+        String rest = "\0" + (char) record.length() + record;
+        values.put(name, type, ("\4anna\4work\1" + rest).getBytes(StandardCharsets.UTF_8), OptionalLong.empty());
+
+        assertThat(historyFor("anna", "2")).isEqualTo("[1]");
+        ConversationTurn turn = conversations.turns("anna").get(0);
+        assertThat(List.of(turn.input(), turn.text())).containsExactly("Hi", "Ho");
+        assertThat(turn.calls()).containsExactly(new ConversationTurn.ToolCall("a", "pay", "{}", CallState.DONE, 1));
+
+        values.put(name, type, ("\4anna\4work\2" + rest).getBytes(StandardCharsets.UTF_8), OptionalLong.empty());
+        assertThat(assertThrows(ProblemException.class, () -> conversations.turns("anna"))
+                        .code())
+                .isEqualTo("conversation-version");
+        assertThat(conversations.delete("anna")).isTrue();
+    }
+}
