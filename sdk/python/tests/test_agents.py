@@ -163,6 +163,29 @@ class ToolTest(FakeTest):
         self.assertEqual((keys, len(self.job.asked), len(logs.output)), (keys[:1] * 3, 2, 1))
 
     @asynchronous
+    async def test_replay_does_not_wait_for_the_failed_tries_of_a_tool(self) -> None:
+        async def refund() -> str:
+            await approve("Refund?")
+            if errors:
+                raise errors.pop()
+            await job.sleep("cool-off", 60)
+            return "Refunded."
+
+        async def check() -> str:
+            if errors:
+                raise errors.pop()
+            return await pay()
+
+        for tool, result in (refund, "Refunded."), (check, "Paid."):
+            for names in (tool.__name__, "pay"), ("pay", tool.__name__):
+                errors, job = [unibus.RetryAfterError("busy", "The bank is busy.", 1)] * 2, FakeJob("Go")
+                for name in names:
+                    job.answer(name, "Approve")
+                with self.subTest(names), self.assertLogs("unibus") as logs:
+                    self.assertEqual((await job.run(using(tool, pay))).text, f"{result} | Paid.")
+                    self.assertEqual((logs.output[1:], len(job.asked)), ([], 2))
+
+    @asynchronous
     async def test_model_learns_why_a_tool_has_ended(self) -> None:
         def closed() -> None:
             raise unibus.RetryAfterError("busy", "Closed today.", 86_400)

@@ -112,6 +112,14 @@ class RunPast:
             self._stop_awaiting(self._begins.get(each))
             self._stop_awaiting(self._closings.get(each))
 
+    def was_retried(self, id: str) -> bool:
+        return self.closed_as(id, "fail") is not None and id not in self._keeps and _next_try(id) in self._begins
+
+    def void_inside(self, id: str) -> None:
+        for inner in self._inside([id]):
+            self._taken.add(inner)
+            self.forget(inner)
+
     def forget(self, id: str) -> None:
         for places in (self._begins, self._closings, self._keeps):
             self._stop_awaiting(places.pop(id, None))
@@ -133,8 +141,7 @@ class RunPast:
         self._awaited = sorted(place for id, place in (*self._begins.items(), *self._closings.items()) if id not in loose)
 
     def _void_ids(self) -> set[str]:
-        failed = (id for id in self._closings if self.closed_as(id, "fail") and id not in self._keeps)
-        retried = {id for id in failed if self._is_stored(id) and _next_try(id) in self._begins}
+        retried = {id for id in self._closings if self.was_retried(id) and self._is_stored(id)}
         return retried | self._inside(id for id in self._inner if self._is_stored(id) or self.closed_as(id, "cancel") or id in self._keeps)
 
     def _is_stored(self, id: str) -> bool:

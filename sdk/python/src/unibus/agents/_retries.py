@@ -34,9 +34,14 @@ class PatientStep:
         self._busy_since: float | None = None
 
     async def run(self, work: Callable[[], Awaitable[_T]], *, keep_failure: bool = False) -> _T:
+        async def try_once() -> _T:
+            if self._run.skip_retried_work():  # if it succeeded now, other tools would wait in vain for its later tries
+                raise _NextTry("busy", "this try has failed in an earlier run", 0)
+            return await work()
+
         while True:
             try:
-                return await self._run.job.step(self._name, work, keep_failure=keep_failure)
+                return await self._run.job.step(self._name, try_once, keep_failure=keep_failure)
             except _NextTry:
                 continue
 

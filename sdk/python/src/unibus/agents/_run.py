@@ -61,6 +61,14 @@ class TurnRun:
         if self._steps.emitting_step():
             self.refuse(f"{what} inside a tool or step", "call it directly there, or spawn another agent as a child job")
 
+    def skip_retried_work(self) -> bool:
+        """Returns true if an earlier run has gone on to the next try of the calling step, which must then fail without its work."""
+        step, past = self._steps.emitting_step(), self._steps.host.past
+        if step is None or not past.was_retried(step.id):
+            return False
+        past.void_inside(step.id)
+        return True
+
     def skip_replay(self) -> None:
         self._steps.expects_replay = False
 
