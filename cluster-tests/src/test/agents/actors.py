@@ -41,6 +41,9 @@ class Worker:
     _process: subprocess.Popen[bytes] = field(init=False)
 
     def start(self) -> None:
+        self._launch(self.command)
+
+    def _launch(self, command: list[str], pipe: int | None = None) -> None:
         environment = os.environ | {
             "OPENAI_API_KEY": "none",
             "OPENAI_BASE_URL": self.model.url,
@@ -49,7 +52,7 @@ class Worker:
             "NODE_OPTIONS": f"--import={(_LOOPBACK / 'preload.mjs').as_uri()}",
         }
         with WORKER_LOG.open("a") as log:
-            self._process = subprocess.Popen(self.command, env=environment, stdout=log, stderr=log)
+            self._process = subprocess.Popen(command, env=environment, stdin=pipe, stdout=pipe or log, stderr=log)
 
     def kill(self) -> None:
         self._process.kill()
@@ -70,6 +73,22 @@ class Worker:
             assert self._process.poll() is None, "the worker has ended"
             assert time.monotonic() < end, "the job does not go on"
             await asyncio.sleep(0.2 if is_request else 0.01)
+
+
+class ForkedWorker(Worker):
+    """A Python worker that restarts quickly, as a child of fork_server.py."""
+
+    def start(self) -> None:
+        interpreter, program = self.command
+        self._launch([interpreter, str(_LOOPBACK.with_name("fork_server.py")), program], subprocess.PIPE)
+
+    def kill(self) -> None:
+        self._process.communicate(timeout=HANG_LIMIT)
+
+    def restart(self) -> None:
+        self._process.stdin.write(b"\n")
+        self._process.stdin.flush()
+        expect(self._process.stdout.readline(), b"killed\n")
 
 
 class Customer:

@@ -19,7 +19,7 @@ from typing import TypeVar
 import kill_trials
 import trials
 import unibus
-from actors import WORKER_LOG, Customer, Worker
+from actors import WORKER_LOG, Customer, ForkedWorker, Worker
 from scripted_model import ScriptedModel
 from unibus.testing import TestBus
 
@@ -35,7 +35,7 @@ def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("interpreter")
     parser.add_argument("program", help=f"an example of either library, or {RELEASED_RECIPE}")
-    parser.add_argument("--tier", choices=["ci", "full"], default="ci", help="full has two minutes of 429, and no shared gateway")
+    parser.add_argument("--tier", choices=["ci", "full"], default="ci", help="full has two minutes of 429, and cold restarts")
     parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
     parser.add_argument("--only", default="", help="a pattern for the names of trials")
     return parser.parse_args()
@@ -85,10 +85,11 @@ async def all_pass(options: argparse.Namespace) -> bool:
         service, talks, kills = "agent", trials.OF_THE_RELEASED_RECIPE, kill_trials.OF_THE_RELEASED_RECIPE
     else:
         service, talks, kills = "support", trials.ALL, kill_trials.ALL
+    kind = ForkedWorker if options.tier == "ci" and Path(options.program).match("with_*.py") else Worker
     is_chosen = re.compile(options.only).search
     async with ScriptedModel() as model, unibus.connect() as bus:
         queue = await bus.create_room("team.jobs", queue=True, flows=True)
-        worker = Worker([options.interpreter, options.program], service, queue, model, busy_seconds=120 if options.tier == "full" else 4)
+        worker = kind([options.interpreter, options.program], service, queue, model, busy_seconds=120 if options.tier == "full" else 4)
         worker.start()
         try:
             verdicts = await asyncio.gather(*(passes(each, Customer(worker)) for each in talks if is_chosen(each.__name__)))
