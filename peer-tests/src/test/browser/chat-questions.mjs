@@ -123,7 +123,7 @@ async function otherRoomsAreCounted(page) {
   await see(page, '#rooms .asking', /^4$/);
   assert.equal(await page.title(), '(4 questions) team · unibus chat');
   await page.getByRole('link', { name: 'work' }).click();
-  await see(page, '#question-list', /First.*Second.*Pay 48 EUR.*Which title.*A day off.*For Bob/);
+  await see(page, '#question-list', /First.*Second.*Pay \*\*48 EUR\*\*.*Which title.*A day off.*For Bob/);
   assert.equal(await cardOf(page, 'A day off').getByRole('textbox').count(), 0);
 }
 
