@@ -25,6 +25,7 @@ enum BenchmarkPart {
     COST,
     WAITS,
     STEPS,
+    TURNS,
     FILES,
     FILE_MEMORY,
     FLOW_MEMORY,
@@ -84,6 +85,7 @@ enum BenchmarkPart {
             case GATEWAY -> new GatewayBenchmark(run).run();
             case COST -> CostBenchmark.run(run);
             case WAITS -> WaitBenchmark.run(run);
+            case TURNS -> TurnBenchmark.run(run);
             case STEPS -> StepBenchmark.run(run);
             case JOB_RATES -> new JobSpeedBenchmark(run).measureRates();
             case JOB_BACKLOG -> new JobSpeedBenchmark(run).measureBacklogs();
