@@ -109,7 +109,7 @@ final class DevCommandIT {
 
         scenario.expectError("address already in use");
         for (String ports : List.of("TAKEN 0\n", "0 TAKEN\n")) {
-            try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 Files.writeString(profile().resolveSibling("ports"), ports.replace("TAKEN", "" + taken.getLocalPort()));
                 assertThat(start("--", "unibus", "job", "list", "team.jobs")
                                 .awaitExit(0)

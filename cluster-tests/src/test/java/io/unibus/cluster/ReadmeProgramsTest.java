@@ -17,6 +17,12 @@ final class ReadmeProgramsTest {
     @ParameterizedTest
     @CsvSource({
         "README.md, sdk/python/examples/publish.py",
+        "docs/guides/agents.md, sdk/python/examples/agents/shop.py",
+        "docs/guides/agents.md, sdk/python/examples/agents/with_langchain.py",
+        "docs/guides/agents.md, sdk/python/examples/agents/with_openai.py",
+        "docs/guides/agents.md, sdk/python/examples/agents/test_scripted.py",
+        "docs/guides/agents.md, sdk/typescript/examples/agents/tools.ts",
+        "docs/guides/agents.md, sdk/typescript/examples/agents/with-ai-sdk.ts",
         "docs/guides/client.md, client/examples/AnswerBot.java",
         "sdk/python/README.md, sdk/python/examples/ask.py"
     })

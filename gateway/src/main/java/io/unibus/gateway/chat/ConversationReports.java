@@ -31,7 +31,9 @@ final class ConversationReports {
     static JsonMap latest(JobQueue queue) {
         List<Conversations.ConversationInfo> latest = TurnStore.of(queue).latest(MAX_LISTED + 1);
         return Json.object()
-                .with("conversations", JsonViews.list(latest.stream().limit(MAX_LISTED).toList(), ConversationViews::info))
+                .with(
+                        "conversations",
+                        JsonViews.list(latest.stream().limit(MAX_LISTED).toList(), ConversationViews::info))
                 .with("more", latest.size() > MAX_LISTED);
     }
 
@@ -43,18 +45,28 @@ final class ConversationReports {
         List<JobDetails> jobs = jobsOf(queue, group, service, count); // first, so that an ended job has its whole turn
         return Json.object()
                 .with("jobs", JsonViews.list(jobs, JobViews::job))
-                .with("turns", JsonViews.list(TurnStore.of(queue).lastTurns(group, service, count), ConversationViews::turn));
+                .with(
+                        "turns",
+                        JsonViews.list(TurnStore.of(queue).lastTurns(group, service, count), ConversationViews::turn));
     }
 
     /** Returns the last ended jobs and the first open ones. */
     private static List<JobDetails> jobsOf(JobQueue queue, String group, String service, int count) {
         Map<String, JobDetails> jobs = new LinkedHashMap<>();
-        Stream.concat(QueueAdmin.of(queue).stories().list(KEPT, Optional.of(service), Integer.MAX_VALUE).stream(), queue.list(JobEndings.FINAL, SEARCHED_ENDINGS).stream())
-                .filter(job -> job.group().equals(Optional.of(group)) && job.info().service().equals(service))
+        Stream.concat(
+                        QueueAdmin.of(queue).stories().list(KEPT, Optional.of(service), Integer.MAX_VALUE).stream(),
+                        queue.list(JobEndings.FINAL, SEARCHED_ENDINGS).stream())
+                .filter(job -> job.group().equals(Optional.of(group))
+                        && job.info().service().equals(service))
                 .forEach(job -> jobs.put(job.info().id(), job));
         return Stream.concat(
-                        jobs.values().stream().filter(job -> job.ended().isPresent()).sorted(JobEndings.LATEST_FIRST).limit(count),
-                        jobs.values().stream().filter(job -> job.ended().isEmpty()).limit(count))
+                        jobs.values().stream()
+                                .filter(job -> job.ended().isPresent())
+                                .sorted(JobEndings.LATEST_FIRST)
+                                .limit(count),
+                        jobs.values().stream()
+                                .filter(job -> job.ended().isEmpty())
+                                .limit(count))
                 .toList();
     }
 }

@@ -59,9 +59,13 @@ final class PageOperations {
         BulkChanges changes = new BulkChanges();
         own.put("queue.search", inTurn((room, params) -> JobSearch.read(params).run(room.jobs())));
         own.put("queue.endings", inTurn((room, params) -> JobEndings.of(room.jobs())));
-        own.put("queue.questions", inRoom((room, params) -> QuestionSelection.of(room.jobs().questions(), params.texts("jobs"))));
+        own.put(
+                "queue.questions",
+                inRoom((room, params) -> QuestionSelection.of(room.jobs().questions(), params.texts("jobs"))));
         own.put("queue.story", inRoom((room, params) -> QueueReports.story(room.jobs(), params.requiredText("id"))));
-        own.put("queue.obstacle", inRoom((room, params) -> QueueReports.obstacle(room.jobs(), params.requiredText("id"))));
+        own.put(
+                "queue.obstacle",
+                inRoom((room, params) -> QueueReports.obstacle(room.jobs(), params.requiredText("id"))));
         own.put("queue.health", inTurn((room, params) -> QueueReports.health(room.jobs())));
         own.put("queue.select", inTurn((room, params) -> changes.select(room.jobs(), params)));
         own.put("queue.apply", inRoom((room, params) -> changes.apply(params.requiredInteger("selection"))));

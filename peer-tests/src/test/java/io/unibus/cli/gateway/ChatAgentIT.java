@@ -20,8 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Alice talks in Chromium to the scripted agent of the examples, which Bob runs. The script has most of the assertions. */
 class ChatAgentIT {
     /** Takes the file for the output, and then a command whose last word is a profile. */
-    private static final String WORKER = "for profile; do :; done; export UNIBUS_PROFILE=\"$profile\" PYTHONPATH=../sdk/python/src;"
-            + " exec python3 -B ../sdk/python/examples/agents/scripted.py >>\"$0\" 2>&1";
+    private static final String WORKER =
+            "for profile; do :; done; export UNIBUS_PROFILE=\"$profile\" PYTHONPATH=../sdk/python/src;"
+                    + " exec python3 -B ../sdk/python/examples/agents/scripted.py >>\"$0\" 2>&1";
 
     @Test
     void conversationOutlivesAReloadAndAKilledWorker(@TempDir Path directory) throws Exception {
