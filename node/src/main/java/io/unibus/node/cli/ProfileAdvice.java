@@ -16,7 +16,9 @@ final class ProfileAdvice {
 
     static Optional<String> after(Exception failure, CommandSpec command) {
         if (failure instanceof UnreachableException) {
-            return profileOf(command).map(ProfileAdvice::name);
+            return profileOf(command)
+                    .map(profile -> name(profile)
+                            + (profile.source().contains(".unibus-dev") ? ", whose node `unibus dev` starts" : ""));
         }
         Throwable refusal = failure instanceof RevokedException ? failure.getCause() : failure;
         boolean isOtherBus = refusal instanceof UntrustedNodeException

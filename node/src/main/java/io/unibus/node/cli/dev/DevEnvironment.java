@@ -27,7 +27,7 @@ record DevEnvironment(Path profile, Optional<Path> home, Map<String, String> inh
     void applyTo(Map<String, String> variables) {
         RIVALS.forEach(variables::remove);
         variables.put("UNIBUS_PROFILE", profile.toString());
-        missingPaths()
+        searchPaths()
                 .forEach((name, path) -> variables.put(name, path + (isSet(name) ? ":" + inherited.get(name) : "")));
     }
 
@@ -36,7 +36,7 @@ record DevEnvironment(Path profile, Optional<Path> home, Map<String, String> inh
         List<String> rivals = RIVALS.stream().filter(inherited::containsKey).toList();
         StringBuilder line = new StringBuilder(rivals.isEmpty() ? "" : "unset " + String.join(" ", rivals) + "; ");
         line.append("export UNIBUS_PROFILE=").append(quote(profile));
-        missingPaths()
+        searchPaths()
                 .forEach((name, path) ->
                         line.append(" " + name + "=" + quote(path) + (isSet(name) ? ":\"$" + name + "\"" : "")));
         return line.toString();
@@ -50,8 +50,8 @@ record DevEnvironment(Path profile, Optional<Path> home, Map<String, String> inh
         return words;
     }
 
-    /** Returns what the search paths lack for a worker: the command, and in a source tree the Python library. */
-    private Map<String, Path> missingPaths() {
+    /** Returns what a worker needs on its search paths: the command, and in a source tree the Python library. */
+    private Map<String, Path> searchPaths() {
         Map<String, Path> paths = new TreeMap<>();
         home.ifPresent(root -> {
             Path library = root.resolve("sdk/python/src");
@@ -60,14 +60,7 @@ record DevEnvironment(Path profile, Optional<Path> home, Map<String, String> inh
             }
             paths.put("PATH", root.resolve("bin")); // another terminal lacks what npx or a venv has added
         });
-        paths.entrySet()
-                .removeIf(
-                        path -> entries(path.getKey()).contains(path.getValue().toString()));
         return paths;
-    }
-
-    private List<String> entries(String variable) {
-        return List.of(inherited.getOrDefault(variable, "").split(":", -1));
     }
 
     private boolean isSet(String variable) {
