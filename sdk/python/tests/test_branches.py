@@ -197,6 +197,23 @@ class WaitsTest(QuietTest):
 
 class RacesTest(QuietTest):
     @asynchronous
+    async def test_wait_that_ends_with_the_handler_wins_no_race_against_a_working_step(self) -> None:
+        working, races = asyncio.Event(), []
+
+        async def pay() -> None:
+            working.set()
+            await asyncio.wait(races)
+            await lasting_tasks()
+
+        async def handler(job: IncomingJob) -> None:
+            races.append(asyncio.create_task(first(job.wait_for_signal("stop"), job.step("pay", pay))))
+            await working.wait()
+
+        job = FakeJob("")
+        await job.run(handler)
+        self.assertIn("pay", job.steps)
+
+    @asynchronous
     async def test_replay_has_the_same_fastest_step(self) -> None:
         async def handler(job: IncomingJob) -> None:
             winner = await first(job.step("slow", booked.wait), job.step("fast", int), cancels=False)

@@ -57,6 +57,7 @@ class RunOrder:
         self._drained: asyncio.Future[None] | None = None
         self._follows_failure = False
         self._has_changed = False  # since the run last rested
+        self._has_dropped_wait = False  # which a race that has outlived the handler takes for its winner
         self._may_park = False
         self._idle_from = 0.0
 
@@ -74,7 +75,8 @@ class RunOrder:
             return False
         use.is_abandoned = True
         is_part_of_failure = self._events.last_kind == "fail" and not withdraws
-        runs_on = is_part_of_failure or use.is_storing or (self._follows_failure and not self._uses.has_wait_inside(use))
+        is_side_effect = self._follows_failure or self._has_dropped_wait
+        runs_on = is_part_of_failure or use.is_storing or (is_side_effect and not self._uses.has_wait_inside(use))
         interrupts = use.kind == "step" and (use.is_cut_off or not runs_on) and use.task is not None and use.task.cancel()
         if is_part_of_failure or self.asleep or not self._events.is_noting():
             self._past.close(use.id)
@@ -359,6 +361,7 @@ class RunOrder:
         elif fatal and not self.has_ended:
             self.hand_over(use, fatal)
         elif fatal or use.is_wait or use.stored in self._uses.pending or self._past.closed_as(use.id, "cancel"):
+            self._has_dropped_wait |= not (fatal or use.handed.done())
             _drop(use)
         else:
             self._start(use)
