@@ -11,13 +11,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.unibus.client.internal.relay.TurnStore;
 import io.unibus.client.job.ConversationTurn;
 import io.unibus.client.job.ConversationTurn.CallState;
-import io.unibus.client.job.Conversations;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.LiveOutput;
 import io.unibus.client.job.OutputPart;
+import io.unibus.client.job.RoomConversations;
 import io.unibus.client.job.RoomValues;
 import io.unibus.protocol.frame.MessageType;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +40,7 @@ final class ConversationPromisesTest {
 
     private final QueueScene scene = new QueueScene(2 << 20);
     private final SimulatedWorld world = scene.world;
-    private final Conversations conversations = scene.jobs(world.alice).conversations();
+    private final RoomConversations conversations = scene.jobs(world.alice).conversations();
     private final RoomValues values = scene.jobs(world.alice).values();
     private final TurnStore store = TurnStore.of(scene.jobs(world.bob));
     private final List<TurnStore.BegunTurn> begun = new ArrayList<>();
@@ -106,7 +106,7 @@ final class ConversationPromisesTest {
 
     private List<String> groups() {
         return conversations.list().stream()
-                .map(Conversations.ConversationInfo::group)
+                .map(RoomConversations.ConversationInfo::group)
                 .toList();
     }
 
@@ -133,7 +133,7 @@ final class ConversationPromisesTest {
         scene.trim();
 
         assertThat(historyFor("anna", "2")).isEqualTo("[" + large + "]");
-        Conversations later =
+        RoomConversations later =
                 scene.jobs(scene.started(world.invite(scene.room, "dave"))).conversations();
         assertThat(later.turns("anna")).extracting(ConversationTurn::input).containsExactly(large, "2");
         assertThat(later.turns("anna", "other")).isEmpty();

@@ -143,7 +143,7 @@ public interface JobQueue {
     }
 
     /** Returns the conversations of the queue's agents. Needs a queue with flows. */
-    default Conversations conversations() {
+    default RoomConversations conversations() {
         throw QueueLimits.needsQueue("conversations");
     }
 }

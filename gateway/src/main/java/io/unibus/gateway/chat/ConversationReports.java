@@ -2,10 +2,10 @@ package io.unibus.gateway.chat;
 
 import io.unibus.client.internal.inspect.QueueAdmin;
 import io.unibus.client.internal.relay.TurnStore;
-import io.unibus.client.job.Conversations;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.RoomConversations;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.view.ConversationViews;
@@ -29,7 +29,7 @@ final class ConversationReports {
     private ConversationReports() {}
 
     static JsonMap latest(JobQueue queue) {
-        List<Conversations.ConversationInfo> latest = TurnStore.of(queue).latest(MAX_LISTED + 1);
+        List<RoomConversations.ConversationInfo> latest = TurnStore.of(queue).latest(MAX_LISTED + 1);
         return Json.object()
                 .with(
                         "conversations",

@@ -2,7 +2,7 @@ package io.unibus.gateway.view;
 
 import io.unibus.client.internal.relay.TurnStore;
 import io.unibus.client.job.ConversationTurn;
-import io.unibus.client.job.Conversations;
+import io.unibus.client.job.RoomConversations;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 
@@ -10,13 +10,13 @@ import io.unibus.gateway.json.JsonMap;
 public final class ConversationViews {
     private ConversationViews() {}
 
-    public static JsonMap conversations(TurnStore.ListPart<Conversations.ConversationInfo> part) {
+    public static JsonMap conversations(TurnStore.ListPart<RoomConversations.ConversationInfo> part) {
         return Json.object()
                 .with("conversations", JsonViews.list(part.items(), ConversationViews::info))
                 .withOptional("next", part.next());
     }
 
-    public static JsonMap info(Conversations.ConversationInfo info) {
+    public static JsonMap info(RoomConversations.ConversationInfo info) {
         return Json.object()
                 .with("group", info.group())
                 .with("service", info.service())

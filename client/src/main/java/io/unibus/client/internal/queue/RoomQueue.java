@@ -28,7 +28,6 @@ import io.unibus.client.internal.queue.worker.LeaseWatch;
 import io.unibus.client.internal.queue.worker.QueueWorkers;
 import io.unibus.client.internal.queue.worker.ScheduleTicker;
 import io.unibus.client.internal.receive.LaneFollower;
-import io.unibus.client.job.Conversations;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobHandler;
@@ -39,6 +38,7 @@ import io.unibus.client.job.JobSchedule;
 import io.unibus.client.job.LiveOutput;
 import io.unibus.client.job.OpenQuestion;
 import io.unibus.client.job.QueueStats;
+import io.unibus.client.job.RoomConversations;
 import io.unibus.client.job.RoomValues;
 import java.time.ZoneId;
 import java.util.List;
@@ -172,7 +172,7 @@ public final class RoomQueue implements JobEngine, QueueAdmin.Provider {
     }
 
     @Override
-    public Conversations conversations() {
+    public RoomConversations conversations() {
         return conversations;
     }
 

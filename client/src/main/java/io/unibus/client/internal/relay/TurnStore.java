@@ -1,14 +1,14 @@
 package io.unibus.client.internal.relay;
 
 import io.unibus.client.job.ConversationTurn;
-import io.unibus.client.job.Conversations;
 import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.RoomConversations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /** The conversations of a queue as a gateway uses them: it writes the turns of its programs, and reads in pages. Thread-safe. */
-public interface TurnStore extends Conversations {
+public interface TurnStore extends RoomConversations {
     /** The limit of a turn's messages, and of its history. */
     int MAX_BYTES = 8 << 20;
 
@@ -51,10 +51,10 @@ public interface TurnStore extends Conversations {
     void finish(String job, Optional<String> messages);
 
     /** Returns some conversations. The first part begins after the empty text. */
-    ListPart<Conversations.ConversationInfo> listAfter(String place);
+    ListPart<RoomConversations.ConversationInfo> listAfter(String place);
 
     /** Returns at most so many conversations, the latest first. */
-    List<Conversations.ConversationInfo> latest(int count);
+    List<RoomConversations.ConversationInfo> latest(int count);
 
     /** Returns some turns. The first part begins after the empty text. */
     ListPart<ConversationTurn> turnsAfter(String place, String group, Optional<String> service);

@@ -5,7 +5,6 @@ import io.unibus.client.call.OperationHook;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.inspect.QueueAdmin;
-import io.unibus.client.job.Conversations;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobHandler;
@@ -16,6 +15,7 @@ import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSchedule;
 import io.unibus.client.job.OpenQuestion;
 import io.unibus.client.job.QueueStats;
+import io.unibus.client.job.RoomConversations;
 import io.unibus.client.job.RoomValues;
 import io.unibus.protocol.Subject;
 import java.time.ZoneId;
@@ -139,7 +139,7 @@ final class HookedJobs implements JobQueue, QueueAdmin.Provider {
     }
 
     @Override
-    public Conversations conversations() {
+    public RoomConversations conversations() {
         return jobs.conversations();
     }
 

@@ -13,8 +13,8 @@ import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.relay.TurnStore;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.job.ConversationTurn;
-import io.unibus.client.job.Conversations;
 import io.unibus.client.job.LiveOutput;
+import io.unibus.client.job.RoomConversations;
 import io.unibus.client.job.RoomValues;
 import io.unibus.protocol.MalformedException;
 import java.time.Instant;
@@ -36,7 +36,7 @@ public final class QueueConversations implements TurnStore {
     private static final int MAX_DELETIONS = 32;
 
     private record InfoView(String group, String service, int turns, long bytes, Instant updated, Instant expires)
-            implements Conversations.ConversationInfo {}
+            implements RoomConversations.ConversationInfo {}
 
     private final QueueLog log;
     private final Runnable onUse;
