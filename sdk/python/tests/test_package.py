@@ -1,11 +1,12 @@
 import asyncio
+import pickle
 import re
 import textwrap
 from datetime import datetime, timezone
 
 from tests import ROOT
 from tests.harness import BusTest, Test, asynchronous, next_line, program
-from unibus import _wire
+from unibus import Content, _wire
 
 
 class ExamplesTest(BusTest):
@@ -44,6 +45,10 @@ class PackageTest(Test):
     def test_version_is_that_of_the_build(self) -> None:
         (version,) = re.findall(r'(?m)^version = "(.*)"', (ROOT / "pyproject.toml").read_text())
         self.assertIn(f"<version>{version}</version>", (ROOT / "../../pom.xml").read_text().split("<packaging>")[0])
+
+    def test_pickle_of_a_release_is_loaded(self) -> None:
+        released = b"\x80\x03cunibus._values\nContent\n)\x81](C\x02hiX\n\x00\x00\x00text/plaineb."
+        self.assertEqual(pickle.loads(released), Content(b"hi", "text/plain"))
 
     def test_any_time_of_a_sender_can_be_read(self) -> None:
         self.assertEqual(_wire.time("2026-01-02T03:04:05.123456789Z"), datetime(2026, 1, 2, 3, 4, 5, 123456, timezone.utc))

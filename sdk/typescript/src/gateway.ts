@@ -4,10 +4,10 @@ import { Budget } from './budget.js';
 import { GatewayError, UnibusError } from './errors.js';
 import { READ_METHODS, Reads } from './reads.js';
 import { ResultWaits } from './results.js';
-import { WaitingShares } from './shares.js';
 import type { Greeting, Transport } from './transport.js';
 import type { Abortable } from './types.js';
 import { deferred, ignore, onAbort, settled } from './waiting.js';
+import { WaitingShares } from './waitingcalls.js';
 import { decode, decodeError, encode, type Fields, isObject, type WireError } from './wire.js';
 import { ON_QUEUED, type QueuedParams, WriteOrder } from './writeorder.js';
 

@@ -13,6 +13,7 @@ import type { Around, Operation } from './hook.js';
 import { Inbox } from './inbox.js';
 import type { JobRoom } from './jobs.js';
 import type { WithJson } from './json.js';
+import { replyOf, resultOf } from './returned.js';
 import { GatewayHost } from './run/gatewayhost.js';
 import type { RunHost } from './run/host.js';
 import { StepPages } from './run/pages.js';
@@ -23,7 +24,6 @@ import type { RunningJob } from './slots.js';
 import { snapshotBody } from './snapshots.js';
 import { type JobSteps, type StepStore, stepsOf, type TimedSteps } from './steps.js';
 import type { Body, Content, Instance, JobBody, LargeContent } from './types.js';
-import { replyOf, resultOf } from './values.js';
 import { ignore } from './waiting.js';
 import { decode, encode, encodeBody, type Fields, isObject } from './wire.js';
 

@@ -23,9 +23,9 @@ export type {
 export { type AnswerOptions, type AskingJobHandle, BulkSubmitError, type JobHandle, type SubmittedJob } from './jobs.js';
 export { json, type WithJson } from './json.js';
 export type { Room } from './room.js';
+export type { Values } from './roomvalues.js';
 export type { InputOption, Schema } from './schema.js';
 export type { ErrorListener, Service } from './services.js';
-export type { Values } from './shared.js';
 export type { JobSteps, StepOptions } from './steps.js';
 export type { Call, HalfCloseCall, ReplyStream, Stream, Subscription } from './streams.js';
 export type * from './types.js';

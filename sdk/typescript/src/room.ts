@@ -17,9 +17,9 @@ import {
   submitAll,
 } from './jobs.js';
 import type { WithJson } from './json.js';
+import { type Values, valuesOf } from './roomvalues.js';
 import { type InputOption, withInput } from './schema.js';
 import type { ErrorListener, Service, Services } from './services.js';
-import { type Values, valuesOf } from './shared.js';
 import { SlotWatch } from './slots.js';
 import { listSnapshots, snapshotJob } from './snapshots.js';
 import { type Call, type HalfCloseCall, type ReplyStream, RequestedStream, type Stream, type Subscription } from './streams.js';

@@ -5,6 +5,7 @@ import { RECORD_BYTES } from './contents.js';
 import { CallError, PermanentError, RetryAfterError } from './errors.js';
 import { failureText, isRefusal, keptError, wrongArgument } from './failures.js';
 import { JSON_TYPE } from './json.js';
+import { storable } from './returned.js';
 import type { Look } from './run/host.js';
 import { storedName } from './run/names.js';
 import type { StepRun, ValueStore } from './run/run.js';
@@ -12,7 +13,6 @@ import type { Use } from './run/use.js';
 import { check, type Schema } from './schema.js';
 import { snapshotBody } from './snapshots.js';
 import type { Body, Content } from './types.js';
-import { storable } from './values.js';
 import { deferred, handled, LONGEST_TIMER_MS, onAbort } from './waiting.js';
 import { decode, encodeBody } from './wire.js';
 

@@ -5,15 +5,7 @@ from ._attempts import IncomingJob, JobHandler
 from ._bus import Bus, Connecting, connect
 from ._chunks import Chunks
 from ._conversations import Conversation, ConversationInfo, ToolCallInfo, TurnInfo
-from ._errors import CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError, ValueChangedError
-from ._files import Files
-from ._hooks import Hook, Operation
-from ._jobs import BulkSubmitError, Job
-from ._room import Room
-from ._room_values import RoomValues
-from ._services import CallHandler, IncomingCall, Service
-from ._streams import Call, ReplyStream, Stream
-from ._values import (
+from ._data import (
     ChildInfo,
     ChildJob,
     Content,
@@ -54,6 +46,14 @@ from ._values import (
     ValueInfo,
     json_content,
 )
+from ._errors import CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError, ValueChangedError
+from ._files import Files
+from ._hooks import Hook, Operation
+from ._jobs import BulkSubmitError, Job
+from ._room import Room
+from ._room_values import RoomValues
+from ._services import CallHandler, IncomingCall, Service
+from ._streams import Call, ReplyStream, Stream
 from .sync._handlers import in_thread
 
 __all__ = [

@@ -15,6 +15,7 @@ from typing import Any, Literal, Protocol, TypeVar, overload
 from . import _typed, _wire
 from ._contents import Downloads
 from ._cut_pairs import REPLACEMENT, well_formed
+from ._data import ABSENT, ChildJob, JobAnswer, JobPayload, JobRequest, JobResult, JobSignal, Payload, _JobData
 from ._errors import CallError, JobSleep, PermanentError, UnibusError
 from ._exchange import Exchange
 from ._exits import EXITS, as_failure, interruption_of
@@ -31,7 +32,6 @@ from ._step_values import StepOptions, Steps, StepWork
 from ._steps import StepRun
 from ._turn_host import TurnHost
 from ._uses import Ended, StepUse
-from ._values import ABSENT, ChildJob, JobAnswer, JobPayload, JobRequest, JobResult, JobSignal, Payload, _JobData
 from ._wire import Json
 
 _T = TypeVar("_T")

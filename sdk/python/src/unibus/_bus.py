@@ -10,6 +10,7 @@ from typing import Any
 
 from . import _wire
 from ._connection import Connection, Link, Settings, require
+from ._data import Event, Invitation, InvitationString, Retention, RoomInfo
 from ._hooks import Hook
 from ._launch import Launch
 from ._room import Room
@@ -17,7 +18,6 @@ from ._services import GRACE_SECONDS
 from ._sigterm import on_sigterm
 from ._socket import SharedGateway
 from ._streams import Stream
-from ._values import Event, Invitation, InvitationString, Retention, RoomInfo
 from ._wire import Json
 
 _Path = str | os.PathLike[str]

@@ -11,9 +11,9 @@ from typing import Protocol, TypeVar, cast
 
 from . import _wire
 from ._connection import Link, require
+from ._data import Content, JobPayload, _JobData
 from ._files import Copies, RoomRequest, absolute
 from ._streams import Stream
-from ._values import Content, JobPayload, _JobData
 from ._wire import Json
 
 _T = TypeVar("_T")

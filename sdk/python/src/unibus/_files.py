@@ -12,9 +12,9 @@ from typing import IO
 
 from . import _wire
 from ._connection import Link
+from ._data import StoredFile
 from ._platform import DIRECTORY_ENDINGS
 from ._streams import Stream
-from ._values import StoredFile
 from ._wire import Json
 
 RoomRequest = Callable[[str, Json], Awaitable[Json]]

@@ -10,6 +10,7 @@ from typing import Protocol
 
 from . import _wire
 from ._contents import Downloads, immutable, job_body
+from ._data import ABSENT, ChildJob, JobAnswer, JobRequest, JobResult, JobSignal
 from ._errors import CallError, JobSleep, PermanentError, error_of
 from ._files import Copies
 from ._gateway import Gateway
@@ -17,7 +18,6 @@ from ._hooks import Scope
 from ._jobs import batches
 from ._step_pages import StepPages
 from ._uses import Ended
-from ._values import ABSENT, ChildJob, JobAnswer, JobRequest, JobResult, JobSignal
 from ._wire import Json
 
 _DOWNLOADS_AT_ONCE = 4

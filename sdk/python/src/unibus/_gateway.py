@@ -312,7 +312,8 @@ class Gateway:
             exchange = queue.popleft()
             self._open_requests += 1
             self._open_bytes += exchange.size
-            self._open_streams += exchange.method in _STREAMS
+            if exchange.method in _STREAMS:
+                self._open_streams += 1
             if exchange.method in _LISTENERS and not exchange.awaited:
                 self._opening.add(exchange.id)
             self._write(exchange)
@@ -381,7 +382,8 @@ class Gateway:
         elif not self._is_uncounted(exchange):
             self._open_requests -= 1
             self._open_bytes -= exchange.size
-            self._open_streams -= exchange.method in _STREAMS
+            if exchange.method in _STREAMS:
+                self._open_streams -= 1
             self._opening.discard(exchange.id)
 
     def _on_end(self, how: str) -> None:

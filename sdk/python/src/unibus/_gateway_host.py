@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from . import _wire
+from ._data import Content
 from ._exchange import Exchange
 from ._flows import own_errors
 from ._gateway import Gateway
@@ -12,7 +13,6 @@ from ._run_host import Look, WatchAnswer, WatchState
 from ._run_past import RunEvent, RunPast
 from ._step_pages import StepPages
 from ._uses import Ended, StepUse, is_valid_name
-from ._values import Content
 from ._wire import Json
 
 _EVENTS_IN_A_LINE = 200

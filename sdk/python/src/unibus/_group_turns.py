@@ -26,7 +26,8 @@ class GroupTurn:
         self._blocked = 0
         self._ready: asyncio.Future[None] | None = None
         for group in self._groups:
-            self._blocked += group in lines
+            if group in lines:
+                self._blocked += 1
             lines.setdefault(group, OrderedDict())[self] = None
 
     def __enter__(self) -> GroupTurn:

@@ -12,7 +12,7 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
-from ._values import JobPayload
+from ._data import JobPayload
 
 _log = logging.getLogger("unibus")
 

@@ -10,11 +10,11 @@ from typing import Any
 
 from . import _wire
 from ._contents import Downloads
+from ._data import ABSENT, JobContent, JobInfo, JobQuestion, JobResult, OutputPart, Payload
 from ._errors import GatewayError, UnibusError
 from ._group_turns import GroupTurn
 from ._step_values import decode_step
 from ._streams import Stream
-from ._values import ABSENT, JobContent, JobInfo, JobQuestion, JobResult, OutputPart, Payload
 from ._wire import Json
 
 _BATCH_JOBS = 1000

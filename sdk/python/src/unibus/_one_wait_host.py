@@ -8,6 +8,7 @@ import re
 from collections.abc import Awaitable, Callable
 
 from . import _wire
+from ._data import Content
 from ._errors import PermanentError, UnibusError
 from ._exchange import Exchange
 from ._flows import attempt_request
@@ -16,7 +17,6 @@ from ._run_host import Look, WatchAnswer, WatchState
 from ._run_past import RunEvent, RunPast
 from ._side_tasks import BranchPause, has_branches
 from ._uses import Ended, StepUse
-from ._values import Content
 from ._wire import Json
 
 _QUESTION_STEP = re.compile(r"(?s)(.*) ↻[0-9a-f]{32}")

@@ -13,18 +13,7 @@ from ._attempts import ValueJobHandler, incoming_job, open_host, run_handler
 from ._connection import Connection, Link, require
 from ._contents import Downloads, job_body
 from ._conversations import Conversation, ConversationInfo, list_conversations
-from ._exchange import Exchange
-from ._files import Copies, Files
-from ._flows import GatewayFlows
-from ._gateway import Gateway
-from ._gateway_host import GatewayHost
-from ._hooks import NO_SCOPE, DetachedScope, Operation, Scope, scope_of
-from ._jobs import Job, submit_all
-from ._room_values import RoomValues
-from ._services import Handle, IncomingCall, Service, ValueCallHandler, answer
-from ._streams import Call, ReplyStream, Stream
-from ._turn_host import AGENT_MARK, require_conversations
-from ._values import (
+from ._data import (
     ABSENT,
     Instance,
     JobInfo,
@@ -44,6 +33,17 @@ from ._values import (
     Role,
     RoomInfo,
 )
+from ._exchange import Exchange
+from ._files import Copies, Files
+from ._flows import GatewayFlows
+from ._gateway import Gateway
+from ._gateway_host import GatewayHost
+from ._hooks import NO_SCOPE, DetachedScope, Operation, Scope, scope_of
+from ._jobs import Job, submit_all
+from ._room_values import RoomValues
+from ._services import Handle, IncomingCall, Service, ValueCallHandler, answer
+from ._streams import Call, ReplyStream, Stream
+from ._turn_host import AGENT_MARK, require_conversations
 from ._wire import Json
 
 _T = TypeVar("_T")

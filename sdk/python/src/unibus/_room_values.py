@@ -6,9 +6,9 @@ import builtins
 from collections.abc import Callable
 
 from . import _wire
+from ._data import ABSENT, Payload, SharedValue, ValueChange, ValueInfo
 from ._files import RoomRequest
 from ._streams import Stream
-from ._values import ABSENT, Payload, SharedValue, ValueChange, ValueInfo
 
 
 class RoomValues:

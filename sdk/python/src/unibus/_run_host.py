@@ -6,9 +6,9 @@ from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
 from typing import Literal, Protocol
 
+from ._data import Content
 from ._run_past import RunEvent, RunPast
 from ._uses import Ended, StepUse
-from ._values import Content
 
 WatchState = Literal["busy", "idle", "resuming"]
 Look = Callable[[str], Awaitable[Ended[object] | None]]

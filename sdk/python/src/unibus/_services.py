@@ -12,6 +12,7 @@ from types import MappingProxyType, TracebackType
 from typing import Any
 
 from . import _typed, _wire
+from ._data import ABSENT, Content, Instance, Payload
 from ._errors import CallError, GatewayError, PermanentError, RetryAfterError, UnibusError
 from ._exchange import Exchange
 from ._exits import EXITS, blame_caller, exiting_handler, is_orderly, watch_stops
@@ -21,7 +22,6 @@ from ._handler_slot import HandlerSlot, current_slot
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
 from ._slots import SlotWatch
 from ._streams import Reader
-from ._values import ABSENT, Content, Instance, Payload
 from ._wire import Json
 
 _log = logging.getLogger("unibus")

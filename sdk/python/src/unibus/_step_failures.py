@@ -5,10 +5,10 @@ from __future__ import annotations
 import logging
 from collections.abc import Awaitable, Callable
 
+from ._data import Content
 from ._errors import CallError, PermanentError
 from ._failures import chosen_error
 from ._typed import InvalidValueError
-from ._values import Content
 
 _log = logging.getLogger("unibus")
 

@@ -13,11 +13,11 @@ from typing import Protocol, TypeVar
 from . import _typed
 from ._contents import RECORD_BYTES
 from ._cut_pairs import CutPairs
+from ._data import Content, json_content
 from ._errors import CallError, PermanentError, RetryAfterError
 from ._failures import chosen_error
 from ._step_failures import REFUSALS, StepFailures, failure_text, kept_error
 from ._uses import Ended, StepUse, UseKind, stored_name
-from ._values import Content, json_content
 
 _JSON = "application/json"
 _TEXT = "text/plain"

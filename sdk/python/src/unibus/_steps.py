@@ -11,6 +11,7 @@ from collections.abc import Awaitable, Callable
 from typing import TypeVar, cast
 
 from ._cut_pairs import CutPairs
+from ._data import Content
 from ._errors import CallError, JobSleep, PermanentError, RetryAfterError
 from ._exits import EXITS, interruption_of
 from ._failures import chosen_error
@@ -25,7 +26,6 @@ from ._step_failures import StepFailures
 from ._step_names import StepNames
 from ._step_values import StepBody, StepOptions, call_work
 from ._uses import Ended, StepUse, UseKind, enclosing_steps, stored_name
-from ._values import Content
 
 _log = logging.getLogger("unibus")
 

@@ -9,11 +9,11 @@ from types import TracebackType
 from typing import Any, Generic, TypeVar
 
 from . import _wire
+from ._data import ABSENT, Content, Instance, Payload
 from ._errors import UnibusError
 from ._exchange import Exchange
 from ._gateway import Gateway
 from ._hooks import DetachedScope
-from ._values import ABSENT, Content, Instance, Payload
 from ._wire import Json
 
 _T = TypeVar("_T")

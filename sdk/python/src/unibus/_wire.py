@@ -12,7 +12,7 @@ from datetime import datetime, timezone
 from types import MappingProxyType
 from typing import Any, TypeVar
 
-from . import _values as values
+from . import _data as data
 from ._typed import InvalidValueError
 
 Json = dict[str, Any]
@@ -22,7 +22,7 @@ _TIME = re.compile(r"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d+))?(Z|[+-]\d\d:\d\
 _encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"), allow_nan=False).encode
 
 _MAX_INSTANCES = 256
-_instances: dict[str, tuple[Json, values.Instance]] = {}
+_instances: dict[str, tuple[Json, data.Instance]] = {}
 
 
 _T = TypeVar("_T")
@@ -32,42 +32,42 @@ def line(message: Json) -> bytes:
     return (_encode({"jsonrpc": "2.0", **message}) + "\n").encode()
 
 
-def sendable(content: object) -> values.Payload | None:
-    if content is None or isinstance(content, values.Payload):
+def sendable(content: object) -> data.Payload | None:
+    if content is None or isinstance(content, data.Payload):
         return content
     raise TypeError(f"cannot send a {type(content).__name__}: give str, bytes or unibus.Content, or unibus.json_content(value) for JSON")
 
 
-def replyable(reply: object) -> values.Payload | None:
+def replyable(reply: object) -> data.Payload | None:
     """Returns what a handler has returned or yielded, as JSON unless it can be sent as it is."""
     try:
         if isinstance(reply, str) and not reply.isascii():
             reply.encode()
-        return reply if reply is None or isinstance(reply, values.Payload) else values.json_content(reply)
+        return reply if reply is None or isinstance(reply, data.Payload) else data.json_content(reply)
     except (TypeError, ValueError, RecursionError) as error:
         raise InvalidValueError("invalid-value", f"the handler must return text, bytes or a JSON value: {error}") from error
 
 
-def returnable(result: object) -> values.JobPayload | None:
+def returnable(result: object) -> data.JobPayload | None:
     return result if isinstance(result, os.PathLike) else replyable(result)
 
 
-def either(content: _T, json: object) -> _T | values.Content:
+def either(content: _T, json: object) -> _T | data.Content:
     """Returns what a method was given to send."""
-    if json is values.ABSENT:
+    if json is data.ABSENT:
         return content
     if content is not None:
         raise TypeError("give either content or json=, not both")
-    return values.json_content(json)
+    return data.json_content(json)
 
 
-def payload(content: values.Payload | None, json: object = values.ABSENT) -> Json:
+def payload(content: data.Payload | None, json: object = data.ABSENT) -> Json:
     content = sendable(either(content, json))
     if content is None:
         return {}
     if isinstance(content, str):
         return {"text": content}
-    if isinstance(content, values.Content):
+    if isinstance(content, data.Content):
         return {"type": content.type, **payload(content.data)}
     return {"data": base64.b64encode(content).decode()}
 
@@ -129,12 +129,12 @@ def _data(wire: Json) -> bytes:
     return base64.urlsafe_b64decode(wire.get("data", "") + "==") if text is None else text.encode()
 
 
-def content(wire: Json) -> values.Content:
-    return values.Content(_data(wire), wire["type"])
+def content(wire: Json) -> data.Content:
+    return data.Content(_data(wire), wire["type"])
 
 
-def message(wire: Json) -> values.Message:
-    return values.Message(
+def message(wire: Json) -> data.Message:
+    return data.Message(
         _data(wire),
         wire["type"],
         room_id=wire["room_id"],
@@ -153,16 +153,16 @@ def message(wire: Json) -> values.Message:
     )
 
 
-def reference(wire: Json) -> values.FileReference | None:
-    return values.FileReference(id=wire["file"]["id"], size=wire["file"]["size"]) if "file" in wire else None
+def reference(wire: Json) -> data.FileReference | None:
+    return data.FileReference(id=wire["file"]["id"], size=wire["file"]["size"]) if "file" in wire else None
 
 
-def _notice(wire: Json) -> values.FileNotice:
-    return values.FileNotice(id=wire["id"], size=wire["size"], name=wire["name"], type=wire["type"])
+def _notice(wire: Json) -> data.FileNotice:
+    return data.FileNotice(id=wire["id"], size=wire["size"], name=wire["name"], type=wire["type"])
 
 
-def file(wire: Json) -> values.StoredFile:
-    return values.StoredFile(
+def file(wire: Json) -> data.StoredFile:
+    return data.StoredFile(
         id=wire["id"],
         size=wire["size"],
         name=wire["name"],
@@ -179,10 +179,10 @@ def chunk(wire: Json) -> bytes:
     return _data(wire)
 
 
-def room(wire: Json) -> values.RoomInfo:
+def room(wire: Json) -> data.RoomInfo:
     kept = wire.get("history")
-    history = values.Retention(max_age=kept["max_age_ms"] / 1000, max_bytes=kept["max_bytes"]) if kept else None
-    return values.RoomInfo(
+    history = data.Retention(max_age=kept["max_age_ms"] / 1000, max_bytes=kept["max_bytes"]) if kept else None
+    return data.RoomInfo(
         id=wire["room_id"],
         subject=wire["subject"],
         role=wire["role"],
@@ -193,18 +193,18 @@ def room(wire: Json) -> values.RoomInfo:
     )
 
 
-def member(wire: Json) -> values.Member:
+def member(wire: Json) -> data.Member:
     revoked = bool(wire.get("revoked"))
-    return values.Member(endpoint=wire["endpoint"], role=wire["role"], name=wire.get("name"), revoked=revoked, may=wire.get("may"))
+    return data.Member(endpoint=wire["endpoint"], role=wire["role"], name=wire.get("name"), revoked=revoked, may=wire.get("may"))
 
 
-def invitation(wire: Json) -> values.Invitation:
+def invitation(wire: Json) -> data.Invitation:
     members = tuple(map(member, wire["members"]))
-    return values.Invitation(room_id=wire["room_id"], subject=wire["subject"], author=wire.get("author"), members=members)
+    return data.Invitation(room_id=wire["room_id"], subject=wire["subject"], author=wire.get("author"), members=members)
 
 
-def invitation_string(wire: Json) -> values.InvitationString:
-    return values.InvitationString(
+def invitation_string(wire: Json) -> data.InvitationString:
+    return data.InvitationString(
         id=wire["id"],
         state=wire["state"],
         name=wire.get("name"),
@@ -216,11 +216,11 @@ def invitation_string(wire: Json) -> values.InvitationString:
     )
 
 
-def _service(wire: Json) -> values.ServiceInfo:
-    return values.ServiceInfo(name=wire["name"], description=wire["description"], capacity=wire["capacity"], takes_jobs=wire["takes_jobs"])
+def _service(wire: Json) -> data.ServiceInfo:
+    return data.ServiceInfo(name=wire["name"], description=wire["description"], capacity=wire["capacity"], takes_jobs=wire["takes_jobs"])
 
 
-def instance(wire: Json) -> values.Instance:
+def instance(wire: Json) -> data.Instance:
     """Reuses the value while an instance stays the same, since each call and reply describes one."""
     known = _instances.get(wire["id"])
     if known is None or known[0] != wire:
@@ -230,26 +230,26 @@ def instance(wire: Json) -> values.Instance:
     return known[1]
 
 
-def _instance(wire: Json) -> values.Instance:
+def _instance(wire: Json) -> data.Instance:
     services = tuple(map(_service, wire["services"]))
-    return values.Instance(id=wire["id"], endpoint=wire["endpoint"], name=wire.get("name"), mine=wire["mine"], services=services)
+    return data.Instance(id=wire["id"], endpoint=wire["endpoint"], name=wire.get("name"), mine=wire["mine"], services=services)
 
 
-def presence(wire: Json) -> values.PresenceEvent:
-    return values.PresenceEvent(kind=wire["kind"], instance=instance(wire["instance"]))
+def presence(wire: Json) -> data.PresenceEvent:
+    return data.PresenceEvent(kind=wire["kind"], instance=instance(wire["instance"]))
 
 
-def event(wire: Json) -> values.Event:
+def event(wire: Json) -> data.Event:
     details = {name: value for name, value in wire.items() if name not in ("kind", "room_id")}
-    return values.Event(kind=wire["kind"], room_id=wire.get("room_id"), details=MappingProxyType(details))
+    return data.Event(kind=wire["kind"], room_id=wire.get("room_id"), details=MappingProxyType(details))
 
 
-def reply(wire: Json) -> values.Reply:
-    return values.Reply(_data(wire), wire["type"], worker=instance(wire["worker"]))
+def reply(wire: Json) -> data.Reply:
+    return data.Reply(_data(wire), wire["type"], worker=instance(wire["worker"]))
 
 
-def job(wire: Json) -> values.JobInfo:
-    return values.JobInfo(
+def job(wire: Json) -> data.JobInfo:
+    return data.JobInfo(
         id=wire["id"],
         service=wire["service"],
         key=wire.get("key"),
@@ -280,24 +280,24 @@ def job(wire: Json) -> values.JobInfo:
     )
 
 
-def child(wire: Json) -> values.ChildJob:
-    return values.ChildJob(name=wire["name"], id=wire["id"])
+def child(wire: Json) -> data.ChildJob:
+    return data.ChildJob(name=wire["name"], id=wire["id"])
 
 
-def _child_info(wire: Json) -> values.ChildInfo:
-    return values.ChildInfo(name=wire["name"], id=wire["id"], phase=wire["phase"], error=wire.get("error"))
+def _child_info(wire: Json) -> data.ChildInfo:
+    return data.ChildInfo(name=wire["name"], id=wire["id"], phase=wire["phase"], error=wire.get("error"))
 
 
-def _signal_info(wire: Json) -> values.SignalInfo:
-    return values.SignalInfo(name=wire["name"], sender=wire["sender"], sender_name=wire.get("sender_name"))
+def _signal_info(wire: Json) -> data.SignalInfo:
+    return data.SignalInfo(name=wire["name"], sender=wire["sender"], sender_name=wire.get("sender_name"))
 
 
-def signal(wire: Json) -> values.JobSignal:
-    return values.JobSignal(_data(wire), wire["type"], name=wire["name"], sender=wire["sender"], sender_name=wire.get("sender_name"))
+def signal(wire: Json) -> data.JobSignal:
+    return data.JobSignal(_data(wire), wire["type"], name=wire["name"], sender=wire["sender"], sender_name=wire.get("sender_name"))
 
 
-def question(wire: Json) -> values.JobQuestion:
-    return values.JobQuestion(
+def question(wire: Json) -> data.JobQuestion:
+    return data.JobQuestion(
         id=wire["id"],
         job=wire["job"],
         service=wire["service"],
@@ -311,20 +311,20 @@ def question(wire: Json) -> values.JobQuestion:
     )
 
 
-def answer(wire: Json) -> values.JobAnswer:
-    return values.JobAnswer(text=wire["text"], comment=wire.get("comment"), sender=wire["sender"], sender_name=wire.get("sender_name"))
+def answer(wire: Json) -> data.JobAnswer:
+    return data.JobAnswer(text=wire["text"], comment=wire.get("comment"), sender=wire["sender"], sender_name=wire.get("sender_name"))
 
 
-def output_part(wire: Json) -> values.OutputPart:
-    return values.OutputPart(_data(wire), wire["type"], attempt=wire["attempt"], restarted=wire["restarted"], gap=wire["gap"])
+def output_part(wire: Json) -> data.OutputPart:
+    return data.OutputPart(_data(wire), wire["type"], attempt=wire["attempt"], restarted=wire["restarted"], gap=wire["gap"])
 
 
-def _failed_attempt(wire: Json) -> values.FailedAttempt:
-    return values.FailedAttempt(attempt=wire["attempt"], failed_at=time(wire["failed_at"]), code=wire["code"], message=wire["message"])
+def _failed_attempt(wire: Json) -> data.FailedAttempt:
+    return data.FailedAttempt(attempt=wire["attempt"], failed_at=time(wire["failed_at"]), code=wire["code"], message=wire["message"])
 
 
-def job_options(request: values.JobRequest) -> Json:
-    if not isinstance(request, values.JobRequest):
+def job_options(request: data.JobRequest) -> Json:
+    if not isinstance(request, data.JobRequest):
         raise TypeError(f"cannot submit a {type(request).__name__}: give unibus.JobRequest(service, content)")
     options = {
         "service": request.service,
@@ -344,8 +344,8 @@ def job_options(request: values.JobRequest) -> Json:
     return {name: value for name, value in options.items() if value is not None}
 
 
-def job_content(wire: Json) -> values.JobContent:
-    return values.JobContent(
+def job_content(wire: Json) -> data.JobContent:
+    return data.JobContent(
         _data(wire),
         wire["type"],
         headers=wire["headers"],
@@ -355,12 +355,12 @@ def job_content(wire: Json) -> values.JobContent:
     )
 
 
-def job_result(wire: Json) -> values.JobResult:
-    return values.JobResult(_data(wire), wire["type"], worker=wire["worker"], attempt=wire["attempt"])
+def job_result(wire: Json) -> data.JobResult:
+    return data.JobResult(_data(wire), wire["type"], worker=wire["worker"], attempt=wire["attempt"])
 
 
-def schedule(wire: Json) -> values.JobSchedule:
-    return values.JobSchedule(
+def schedule(wire: Json) -> data.JobSchedule:
+    return data.JobSchedule(
         name=wire["name"],
         cron=wire["cron"],
         zone=wire["zone"],
@@ -371,8 +371,8 @@ def schedule(wire: Json) -> values.JobSchedule:
     )
 
 
-def _service_stats(wire: Json) -> values.ServiceStats:
-    return values.ServiceStats(
+def _service_stats(wire: Json) -> data.ServiceStats:
+    return data.ServiceStats(
         service=wire["service"],
         waiting=wire["waiting"],
         delayed=wire["delayed"],
@@ -385,21 +385,21 @@ def _service_stats(wire: Json) -> values.ServiceStats:
     )
 
 
-def stats(wire: Json) -> values.QueueStats:
-    return values.QueueStats(services=tuple(map(_service_stats, wire["services"])), fullness=wire["fullness"])
+def stats(wire: Json) -> data.QueueStats:
+    return data.QueueStats(services=tuple(map(_service_stats, wire["services"])), fullness=wire["fullness"])
 
 
-def value_info(wire: Json) -> values.ValueInfo:
-    return values.ValueInfo(name=wire["name"], version=wire["version"], writer=wire["writer"], writer_name=wire.get("writer_name"))
+def value_info(wire: Json) -> data.ValueInfo:
+    return data.ValueInfo(name=wire["name"], version=wire["version"], writer=wire["writer"], writer_name=wire.get("writer_name"))
 
 
-def shared_value(holder: Json) -> values.SharedValue | None:
+def shared_value(holder: Json) -> data.SharedValue | None:
     if (wire := holder.get("value")) is None:
         return None
-    return values.SharedValue(
+    return data.SharedValue(
         _data(wire), wire["type"], name=wire["name"], version=wire["version"], writer=wire["writer"], writer_name=wire.get("writer_name")
     )
 
 
-def value_change(wire: Json) -> values.ValueChange:
-    return values.ValueChange(name=wire["name"], value=shared_value(wire))
+def value_change(wire: Json) -> data.ValueChange:
+    return data.ValueChange(name=wire["name"], value=shared_value(wire))

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import type { ToolCallInfo, TurnNotes } from '../conversations.js';
-import { storable } from '../values.js';
+import { storable } from '../returned.js';
 import { advances, MAX_MESSAGES_BYTES, type TurnHost, type TurnNote } from './host.js';
 
 const ARGUMENTS_LENGTH = 1000;

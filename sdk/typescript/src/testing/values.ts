@@ -1,6 +1,6 @@
 import { UnibusError } from '../errors.js';
 import type { WithJson } from '../json.js';
-import { checkVersion, type Values } from '../shared.js';
+import { checkVersion, type Values } from '../roomvalues.js';
 import type { Stream } from '../streams.js';
 import type { Abortable, Body, SharedValue, ValueChange, ValueInfo, ValueOptions } from '../types.js';
 import { ChangeWaits, onAbort } from '../waiting.js';

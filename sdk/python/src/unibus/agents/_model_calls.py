@@ -6,8 +6,8 @@ from collections.abc import Awaitable, Callable
 from typing import Any, NoReturn
 
 from .._cut_pairs import CutPairs, well_formed
+from .._data import Content
 from .._errors import PermanentError, RetryAfterError
-from .._values import Content
 from .._wire import Json
 from ._model_errors import is_context_too_long, retry_delay, summary
 from ._notes import TurnNotes

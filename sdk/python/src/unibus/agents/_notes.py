@@ -8,8 +8,8 @@ from collections.abc import Sequence
 from typing import get_args
 
 from .._conversations import CallState, TurnInfo
+from .._data import json_content
 from .._typed import InvalidValueError
-from .._values import json_content
 from .._wire import Json
 from ._run import TurnRun
 

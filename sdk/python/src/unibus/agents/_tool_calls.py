@@ -12,9 +12,9 @@ from typing import Any
 
 from .._conversations import CallState
 from .._cut_pairs import well_formed
+from .._data import JobAnswer
 from .._errors import CallError, PermanentError, RetryAfterError
 from .._failures import chosen_error
-from .._values import JobAnswer
 from ._notes import TurnNotes
 from ._retries import PatientStep
 from ._run import TurnRun

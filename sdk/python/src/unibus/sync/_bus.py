@@ -8,8 +8,8 @@ from types import TracebackType
 from typing import TypeVar, cast
 
 from .. import _bus, _conversations, _files, _jobs, _room, _room_values, _services, _streams
+from .._data import Event, JobRequest, Message, OutputPart, PresenceEvent, RoomInfo, ValueChange, _JobData
 from .._services import GRACE_SECONDS
-from .._values import Event, JobRequest, Message, OutputPart, PresenceEvent, RoomInfo, ValueChange, _JobData
 from ._handlers import ValueCallHandler, ValueJobHandler, in_thread
 from ._link import BlockingLink
 from ._streams import Call, ReplyStream, Stream

@@ -13,6 +13,7 @@ from typing import Any, Literal, TypeVar, overload
 
 from .. import _attempts, _services, _typed, _wire
 from .._chunks import Chunks
+from .._data import ChildJob, Content, Instance, JobAnswer, JobPayload, JobResult, JobSignal, Payload
 from .._errors import CallError, UnibusError
 from .._exchange import Home
 from .._exits import as_failure
@@ -20,7 +21,6 @@ from .._handler_slot import current_slot
 from .._hooks import NO_SCOPE, Scope, ScopedHandler
 from .._steps import StepRun
 from .._uses import StepUse
-from .._values import ChildJob, Content, Instance, JobAnswer, JobPayload, JobResult, JobSignal, Payload
 from ._steps import BlockingSteps
 from ._twins import _HandlerBound, _Twinned, blocking, run_here
 from ._waits import Cancellation, CancelledError, start_thread, this_thread

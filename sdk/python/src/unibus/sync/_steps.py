@@ -12,11 +12,11 @@ import threading
 from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any, TypeVar
 
+from .._data import Content
 from .._errors import PermanentError
 from .._step_values import StepBody, StepOptions, call_work
 from .._steps import StepRun
 from .._uses import Ended, StepUse, UseKind, stored_name
-from .._values import Content
 from ._twins import _HandlerBound, run_here
 from ._waits import Cancellation, start_thread, this_thread
 

@@ -7,7 +7,7 @@ from types import TracebackType
 from typing import Any, TypeVar
 
 from .. import _streams
-from .._values import Content, Instance
+from .._data import Content, Instance
 from .._wire import Json
 from ._twins import _LoopBound, blocking
 

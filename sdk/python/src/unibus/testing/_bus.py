@@ -10,8 +10,8 @@ from contextlib import AbstractAsyncContextManager, AbstractContextManager, Exit
 
 from .. import sync
 from .._bus import Bus, Connecting, connect
+from .._data import Retention
 from .._room import Room
-from .._values import Retention
 from . import _node
 
 _HISTORY = Retention(max_age=24 * 3600, max_bytes=64 << 20)

@@ -9,8 +9,8 @@ from pathlib import Path
 
 from .. import _wire
 from .._contents import LOADED_BYTES, RECORD_BYTES
+from .._data import Content, FileReference, JobPayload, Payload, _JobData
 from .._errors import CallError
-from .._values import Content, FileReference, JobPayload, Payload, _JobData
 
 ENDPOINT = "UBMGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGNGPY"
 _CHUNK_BYTES = 256 << 10

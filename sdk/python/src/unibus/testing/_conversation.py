@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 from datetime import datetime, timezone
 
 from .._conversations import Conversation
+from .._data import json_content
 from .._errors import UnibusError
 from .._turn_host import TurnHost
-from .._values import json_content
 from .._wire import Json
 
 _ARGUMENTS_LENGTH = 500

@@ -11,6 +11,7 @@ from types import MappingProxyType
 
 from .. import _wire, in_thread
 from .._attempts import IncomingJob, ValueJobHandler, attach, run_handler
+from .._data import ABSENT, Content, Instance, JobAnswer, JobPayload, JobRequest, JobSignal, Payload
 from .._errors import CallError, PermanentError, UnibusError
 from .._exchange import running_loop
 from .._failures import chosen_error, handler_task
@@ -21,7 +22,6 @@ from .._side_tasks import BranchPause, current_run
 from .._step_values import decode_step
 from .._steps import StepRun
 from .._uses import StepUse
-from .._values import ABSENT, Content, Instance, JobAnswer, JobPayload, JobRequest, JobSignal, Payload
 from ..sync import _handlers
 from ._contents import ENDPOINT, content_of, make_file_if_large, small_content
 from ._conversation import FakeConversation, FakeTurns

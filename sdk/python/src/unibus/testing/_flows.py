@@ -11,11 +11,11 @@ from dataclasses import replace
 
 from .. import _wire
 from .._contents import immutable
+from .._data import ChildJob, Content, JobAnswer, JobRequest, JobResult, JobSignal
 from .._errors import CallError, PermanentError, UnibusError
 from .._flows import AskedQuestion
 from .._hooks import NO_SCOPE, Scope
 from .._uses import Ended
-from .._values import ChildJob, Content, JobAnswer, JobRequest, JobResult, JobSignal
 from .._wire import Json
 from ._clock import FakeClock
 from ._contents import ENDPOINT, content_of, make_file_if_large

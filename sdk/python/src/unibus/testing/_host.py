@@ -6,11 +6,11 @@ import asyncio
 import time
 from collections.abc import Callable
 
+from .._data import Content
 from .._run_host import Look, WatchAnswer, WatchState
 from .._run_past import RunEvent, RunPast
 from .._side_tasks import BranchPause, has_branches
 from .._uses import Ended, StepUse
-from .._values import Content
 from ._flows import FakeFlows
 
 _POLL_SECONDS = 0.01

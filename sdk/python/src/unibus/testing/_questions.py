@@ -8,10 +8,10 @@ from collections import Counter, defaultdict, deque
 from collections.abc import Callable, Iterable
 
 from .. import _wire
+from .._data import JobAnswer
 from .._errors import PermanentError, UnibusError
 from .._flows import AskedQuestion
 from .._uses import Ended
-from .._values import JobAnswer
 from ._clock import FakeClock
 from ._contents import ENDPOINT
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from .._data import Content
 from .._errors import CallError, UnibusError
 from .._step_values import encode_step
-from .._values import Content
 
 _MAX_STEPS = 1000
 

@@ -8,13 +8,13 @@ import threading
 from collections.abc import Mapping
 
 from .. import _wire, sync
+from .._data import ValueChange
 from .._errors import UnibusError, ValueChangedError
 from .._exchange import Exchange
 from .._gateway import Gateway
 from .._launch import Launch
 from .._room_values import RoomValues
 from .._streams import Stream
-from .._values import ValueChange
 from .._wire import Json
 from ..sync._link import _thread
 from ..sync._waits import wait_on
