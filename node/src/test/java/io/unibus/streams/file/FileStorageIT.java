@@ -333,7 +333,7 @@ final class FileStorageIT {
                 storage, index, new FileLimits(1, OptionalLong.empty(), "", ""), () -> 1, FileCluster.STANDALONE);
         TestQueue.await("the room is seen", () -> store.findRoom(alice.room()).isPresent());
         RoomState room = store.findRoom(alice.room()).orElseThrow();
-        FileAccess later = new FileAccess(
+        MemberFiles later = new MemberFiles(
                 storage,
                 index,
                 budget,

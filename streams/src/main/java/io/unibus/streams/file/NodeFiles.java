@@ -43,9 +43,9 @@ public final class NodeFiles implements AutoCloseable {
     }
 
     /** @throws FilesUnavailableException when the request cannot be answered now */
-    public <T> T serve(RoomState room, Endpoint member, Function<FileAccess, T> request) {
+    public <T> T serve(RoomState room, Endpoint member, Function<MemberFiles, T> request) {
         try {
-            T answer = request.apply(new FileAccess(
+            T answer = request.apply(new MemberFiles(
                     storage,
                     index,
                     budget,

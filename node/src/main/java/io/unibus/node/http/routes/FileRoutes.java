@@ -12,7 +12,7 @@ import io.unibus.protocol.internal.file.FileReservation;
 import io.unibus.protocol.internal.file.FileStatus;
 import io.unibus.protocol.internal.file.SealedDescriptor;
 import io.unibus.store.Outcome;
-import io.unibus.streams.file.FileAccess;
+import io.unibus.streams.file.MemberFiles;
 import io.unibus.streams.file.NodeFiles;
 import java.time.Duration;
 import java.util.Map;
@@ -122,7 +122,7 @@ final class FileRoutes {
     }
 
     private Outcome<HttpAnswer> answer(
-            AdmittedCaller caller, RouteRequest request, Function<FileAccess, Outcome<HttpAnswer>> work) {
+            AdmittedCaller caller, RouteRequest request, Function<MemberFiles, Outcome<HttpAnswer>> work) {
         return control.findAsMember(caller, request.room())
                 .flatMap(room -> requests.run(() -> files.serve(room, caller.endpoint(), work)));
     }

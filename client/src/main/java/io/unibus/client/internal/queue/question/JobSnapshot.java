@@ -20,26 +20,27 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param job serves only for what never changes
  */
-record JobSnapshot(QueueLog log, LedgerJob job, List<LedgerJob.Step> steps, List<LedgerSignal> signals, long link) {
+public record JobSnapshot(
+        QueueLog log, LedgerJob job, List<LedgerJob.Step> steps, List<LedgerSignal> signals, long link) {
     /** Copies a job. Call it with the ledger's monitor. */
-    static JobSnapshot of(QueueLog log, LedgerState state, LedgerJob job) {
+    public static JobSnapshot of(QueueLog log, LedgerState state, LedgerJob job) {
         return new JobSnapshot(log, job, job.steps(), List.copyOf(job.flow().signals()), state.link());
     }
 
     /** Returns an open or failed job as the whole log shows it. */
-    static Optional<JobSnapshot> find(QueueLog log, BinaryId id) {
+    public static Optional<JobSnapshot> find(QueueLog log, BinaryId id) {
         return log.atEnd(state -> state.job(id).map(job -> of(log, state, job)));
     }
 
-    Optional<LedgerJob.Step> step(String name) {
+    public Optional<LedgerJob.Step> step(String name) {
         return steps.stream().filter(step -> step.name().equals(name)).findFirst();
     }
 
-    Optional<FrameCache.SignedRecord> await(CompletableFuture<Optional<FrameCache.SignedRecord>> read) {
+    public Optional<FrameCache.SignedRecord> await(CompletableFuture<Optional<FrameCache.SignedRecord>> read) {
         return BoundedWaits.awaitRead(log.host().runtime(), read, "job " + job.id(), log.records()::isReading);
     }
 
-    Optional<FrameCache.SignedRecord> read(LedgerSignal signal) {
+    public Optional<FrameCache.SignedRecord> read(LedgerSignal signal) {
         return await(log.records().read(signal.record())).filter(signed -> QueueLog.isSignal(job, signal, signed));
     }
 

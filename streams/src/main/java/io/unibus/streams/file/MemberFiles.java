@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** The files of a room, for one request of a member. Every request may be repeated. */
-public final class FileAccess {
+public final class MemberFiles {
     /** The interval at which an upload notes that it is not abandoned. */
     private static final Duration ACTIVITY_PERIOD = Duration.ofMinutes(10);
 
@@ -35,7 +35,7 @@ public final class FileAccess {
     private final MemberRights rights;
     private final Instant now;
 
-    FileAccess(
+    MemberFiles(
             FileStreams storage,
             FileIndex index,
             FileBudget budget,
@@ -136,7 +136,7 @@ public final class FileAccess {
     }
 
     public Outcome<byte[]> read(FileId id, int chunk) {
-        return findQuickly(id, FileAccess::whole).flatMap(file -> {
+        return findQuickly(id, MemberFiles::whole).flatMap(file -> {
             requireChunk(file, chunk);
             return storage.read(file, chunk)
                     .map(Outcome::done)
@@ -183,7 +183,7 @@ public final class FileAccess {
         return change(
                         id,
                         found -> own(found)
-                                .flatMap(FileAccess::whole)
+                                .flatMap(MemberFiles::whole)
                                 .flatMap(file -> file.reservation().isHeld()
                                         ? Outcome.done(file.attachedAt(position))
                                         : refused(

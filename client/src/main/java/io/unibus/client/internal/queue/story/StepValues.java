@@ -1,9 +1,12 @@
-package io.unibus.client.internal.queue.question;
+package io.unibus.client.internal.queue.story;
 
 import io.unibus.client.CallException;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.question.JobSnapshot;
+import io.unibus.client.internal.queue.question.QuestionDecision;
+import io.unibus.client.internal.queue.question.StoredQuestion;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.runtime.BoundedWaits;
