@@ -1,0 +1,286 @@
+"""The methods of a room that submit, find, schedule and take jobs."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+from collections.abc import Iterable, Iterator, Mapping
+from datetime import datetime
+
+from . import _wire
+from ._attempts import ValueJobHandler, incoming_job, open_host, run_handler
+from ._connection import require
+from ._contents import Downloads, job_body
+from ._conversations import Conversation, ConversationInfo, list_conversations
+from ._data import ABSENT, JobInfo, JobPayload, JobPhase, JobQuestion, JobRequest, JobSchedule, QueueStats
+from ._exchange import Exchange
+from ._files import Copies
+from ._flows import GatewayFlows
+from ._gateway import Gateway
+from ._gateway_host import GatewayHost
+from ._hooks import NO_SCOPE, scope_of
+from ._jobs import Job, submit_all
+from ._room_base import _RoomBase, offer_terms
+from ._services import Service
+from ._streams import Stream
+from ._turn_host import AGENT_MARK, require_conversations
+from ._wire import Json
+
+_TURNS_TO_READ = 2  # of the event loop, until a line in the pipe has taken effect
+
+
+class _RoomJobs(_RoomBase):
+    async def submit(
+        self,
+        service: str,
+        content: JobPayload | None = None,
+        *,
+        json: object = ABSENT,
+        key: str | None = None,
+        rerun_expired: bool = False,
+        lease: float | None = None,
+        attempts: int | None = None,
+        delay: float | None = None,
+        at: datetime | None = None,
+        priority: int | None = None,
+        group: str | None = None,
+        time_limit: float | None = None,
+        backoff: float | None = None,
+        inline_limit: int | None = None,
+        headers: Mapping[str, str] | None = None,
+    ) -> Job:
+        """Stores a job. `delay` and the options after it need a queue.
+
+        Args:
+            service: The service whose workers take the job.
+            content: Text, bytes, or a `pathlib.Path` for the content of that file. More than 896 KiB need a queue.
+            json: A value to send as JSON, in place of `content`.
+            key: Names the job. If this identity has submitted this key to the service before, that job is returned.
+            rerun_expired: Makes a new job if the job of this key is done, and the queue no longer has its result.
+            lease: How long a worker may be silent before another takes the job; 60 s by default.
+            attempts: How often the job is tried; 5 by default.
+            delay: How long the job waits.
+            at: The time until which the job waits, with a time zone, in place of `delay`.
+            priority: Higher ones start first; 0 by default.
+            group: The jobs of a group run one at a time, in the order in which they were stored. Concurrent submissions are stored
+                in the order in which they began.
+            time_limit: How long each run of the handler may take.
+            backoff: The delay after the first failed attempt; 1 s by default. Later delays double up to one hour.
+            inline_limit: The size in bytes above which the content becomes a file, which only its worker downloads; 896 KiB by default.
+            headers: Texts for the handler, such as ``traceparent``.
+        """
+        self._check_queue_options(delay, at, priority, group, time_limit, backoff, headers)
+        request = JobRequest(
+            service,
+            content,
+            json=json,
+            key=key,
+            rerun_expired=rerun_expired,
+            delay=delay,
+            at=at,
+            lease=lease,
+            attempts=attempts,
+            priority=priority,
+            group=group,
+            time_limit=time_limit,
+            backoff=backoff,
+            inline_limit=inline_limit,
+            headers=headers,
+        )
+        params = self._job_options(request)
+        operation = self._operation("submit", params)
+        with scope_of(self._hook, operation) if self._hook else NO_SCOPE, Copies(self._link) as copies:
+            params = self._with_headers(params, operation) | self._body(request, copies)
+            with self._link.take_turn(self.id, [params]) as turn:
+                await copies.complete()
+                await turn.wait()
+                job = Job(self._downloads, await self._request("jobs.submit", params | {"turn": turn}))
+            operation.job_id = job.id
+            return job
+
+    async def submit_all(self, requests: Iterable[JobRequest]) -> list[Job]:
+        """Stores any number of jobs in their order. At the first that is refused, `BulkSubmitError` says which were accepted."""
+        with Copies(self._link) as copies:  # all are encoded first, so that a TypeError leaves nothing stored
+            encoded, is_lazy = [], isinstance(requests, Iterator)
+            for each in requests:
+                encoded.append(self._job_options(each) | self._body(each, copies))
+                if is_lazy and copies.holds_much:  # a generator's contents may not fit into memory
+                    await copies.complete()
+            with self._submitting(encoded), self._link.take_turn(self.id, encoded) as turn:
+                await copies.complete()
+                return await submit_all(self._downloads, encoded, turn)
+
+    async def job(self, id: str) -> Job:
+        """Finds a job, or fails with ``job-not-found``. In a queue, the first six or more characters of its id are enough."""
+        return Job(self._downloads, await self._request("jobs.get", {"id": id}))
+
+    async def jobs(self, *phases: JobPhase, limit: int | None = None, group: str | None = None) -> list[JobInfo]:
+        """Lists the jobs of a history, or those of a queue in these phases: by default the open and the failed ones.
+
+        The oldest come first. Done and cancelled jobs of a queue follow them, the latest first, and take longer to find.
+        With `group`, it lists only the jobs of that group.
+        """
+        self._check_queue_options(*phases, limit)
+        if group is not None:
+            require(self._link, "conversations", "lists of one group", "0.6")
+        listed = await self._request("jobs.list", {"phases": phases or None, "limit": limit, "group": group})
+        return [_wire.job(each) for each in listed["jobs"]]
+
+    async def questions(self) -> list[JobQuestion]:
+        """Lists the open questions of a queue's jobs, oldest first."""
+        pages = [await self._request("questions.list", {})]
+        while "next" in pages[-1]:
+            pages.append(await self._request("questions.list", {"after": pages[-1]["next"]}))
+        return [_wire.question(each) for page in pages for each in page["questions"]]
+
+    async def conversations(self) -> list[ConversationInfo]:
+        """Lists the conversations that the agents of a queue have stored, the latest first."""
+        require_conversations(self._link)
+        return await list_conversations(self._request)
+
+    def conversation(self, group: str, service: str | None = None) -> Conversation:
+        """Returns the conversation of a group with one service, or by default with all. It may have no turns."""
+        require_conversations(self._link)
+        return Conversation(self._request, group, service)
+
+    async def stats(self) -> QueueStats:
+        """Counts the jobs of a queue."""
+        return _wire.stats(await self._request("jobs.stats", {}))
+
+    async def schedule(
+        self,
+        name: str,
+        service: str,
+        content: JobPayload | None = None,
+        *,
+        json: object = ABSENT,
+        cron: str,
+        zone: str = "UTC",
+        lease: float | None = None,
+        attempts: int | None = None,
+        priority: int | None = None,
+        group: str | None = None,
+        time_limit: float | None = None,
+        backoff: float | None = None,
+        inline_limit: int | None = None,
+        headers: Mapping[str, str] | None = None,
+    ) -> JobSchedule:
+        """Stores a schedule in a queue, in place of one with that name. Each tick makes one job, with the options of `submit`.
+
+        `cron` has five fields as in a crontab, or six with the seconds first. Ticks that pass while no worker runs make one job together.
+        """
+        request = JobRequest(
+            service,
+            content,
+            json=json,
+            lease=lease,
+            attempts=attempts,
+            priority=priority,
+            group=group,
+            time_limit=time_limit,
+            backoff=backoff,
+            inline_limit=inline_limit,
+            headers=headers,
+        )
+        params = {"name": name, "cron": cron, "zone": zone, **_wire.job_options(request)}
+        with Copies(self._link) as copies:
+            body = self._body(request, copies)
+            await copies.complete()
+            return _wire.schedule(await self._request("schedules.set", params | body))
+
+    async def schedules(self) -> list[JobSchedule]:
+        """Lists the schedules of a queue by name."""
+        return [_wire.schedule(each) for each in (await self._request("schedules.list", {}))["schedules"]]
+
+    async def unschedule(self, name: str) -> bool:
+        """Removes a schedule, and returns false if there is none. The jobs that it has made go on."""
+        return bool((await self._request("schedules.remove", {"name": name}))["changed"])
+
+    def work(
+        self,
+        service: str,
+        handler: ValueJobHandler,
+        *,
+        input: object = None,
+        description: str | None = None,
+        concurrency: int = 16,
+        allow: Iterable[str] | None = None,
+        rate_limit: tuple[int, float] | None = None,
+        drop_old_results: bool = False,
+        inline_limit: int | None = None,
+        error_details: bool = False,
+    ) -> Service:
+        """Takes jobs. After an exception of the handler, a queue tries the job again, and a room with history fails it for good.
+
+        The handler's task is cancelled when its job is cancelled or lost, or its time limit has passed.
+        A `rate_limit` of ``(10, 60)`` lets all workers of a queue together start 10 jobs in 60 s. Give each worker the same limit.
+        A result of more than `inline_limit` bytes, 896 KiB by default, becomes a file, which only its readers download.
+        A large result that finds no space waits. With `drop_old_results`, it displaces the oldest ones of this member and service.
+        With a type as `input`, the handler gets the job's content as a value of that type in its second argument.
+        With `error_details`, a failure stores the exception's message and the end of its stack, which all members can read.
+        """
+        turn = asyncio.Lock()
+
+        async def handle(gateway: Gateway, exchange: Exchange, item: Json) -> Json:
+            downloads = self._downloads_of(gateway)
+            host = await open_host(gateway, exchange, downloads, item)
+            flows = GatewayFlows(gateway, exchange.id, downloads, self._submitting, host.pages if isinstance(host, GatewayHost) else None)
+            job = await downloads.load(item, lambda wire: incoming_job(gateway, exchange, host, flows, wire))
+            async with turn:  # the last handler may have held the loop for so long that this job was handed back
+                for _ in range(_TURNS_TO_READ):
+                    await asyncio.sleep(0)
+            gateway.report_start(exchange)  # without a response, since another handler could come in between
+            result = await run_handler(handler, job, self._handler_scope("work", item, item["submitter"]), input)
+            with Copies(self._link) as copies:
+                body = job_body(self._link, copies, result)
+                if "path" not in body:
+                    return body
+                await copies.complete()
+                await job.reply_file(body["path"], type=body.get("type"))
+                return {}
+
+        if getattr(handler, AGENT_MARK, False) is True:
+            require_conversations(self._link)
+            description = description or "agent"
+        self._check_queue_options(rate_limit)
+        starts, period = (None, None) if rate_limit is None else rate_limit
+        rate: Json = {"rate_starts": starts, "rate_period_ms": _wire.millis(period)}
+        files: Json = {"takes_files": True, "drop_old_results": drop_old_results or None, "inline_limit": inline_limit}
+        return self._offer(
+            "work", offer_terms(service, description, concurrency, allow) | rate | files | {"confirms_start": True}, handle, error_details
+        )
+
+    def _job_options(self, request: JobRequest) -> Json:
+        options = _wire.job_options(request)
+        if request.rerun_expired:
+            require(self._link, "reruns", "rerun_expired", "0.6")
+        return options
+
+    def _body(self, request: JobRequest, copies: Copies) -> Json:
+        return job_body(self._link, copies, _wire.either(request.content, request.json))
+
+    @contextlib.contextmanager
+    def _submitting(self, encoded: list[Json]) -> Iterator[None]:
+        """Enters the hook once for these jobs, and adds its headers to each."""
+        if self._hook is None or not encoded:
+            yield
+            return
+        services = {each["service"] for each in encoded}
+        operation = self._operation("submit", {"service": services.pop() if len(services) == 1 else ""})
+        with scope_of(self._hook, operation):
+            if operation.headers and self.info.queue:
+                for each in encoded:
+                    each["headers"] = each.get("headers", {}) | operation.headers
+            yield
+
+    def _downloads_of(self, gateway: Gateway) -> Downloads:
+        """Returns the downloads for a handler's task, which runs on the gateway's loop and so cannot use a blocking link."""
+        return Downloads(
+            self._link,
+            lambda method, params: gateway.request(method, {"room": self.id, **params}),
+            lambda method, params, parse: Stream(gateway, gateway.begin(method, {"room": self.id, **params}), parse),
+        )
+
+    def _check_queue_options(self, *options: object) -> None:
+        if any(option is not None for option in options):
+            require(self._link, "queues", "queues")
