@@ -6,7 +6,7 @@ import functools
 import threading
 import time
 from dataclasses import dataclass, field
-from datetime import date
+from datetime import date, datetime, timezone
 from typing import Literal
 from unittest.mock import patch
 
@@ -166,6 +166,11 @@ class ValuesTest(Test):
     def test_dataclass_comes_back_the_same(self) -> None:
         order = Order(date(2030, 1, 2), [Line(3, "l")])
         self.assertEqual(FakeCall(unibus.json_content(order)).run_sync(lambda call, got: [got], input=Order).json(list[Order]), [order])
+
+    def test_time_may_have_a_fraction_of_any_length(self) -> None:
+        for fraction, micros in ("", 0), (".5", 500000), (".123456789", 123456):
+            read = unibus.json_content(f"2030-01-02T03:04:05{fraction}Z").json(datetime)
+            self.assertEqual(read, datetime(2030, 1, 2, 3, 4, 5, micros, timezone.utc))
 
     def test_invalid_input_names_its_field(self) -> None:
         for text, problem in [

@@ -6,6 +6,7 @@ import dataclasses
 import enum
 import functools
 import json
+import re
 import types
 import typing
 from collections.abc import Mapping, Sequence
@@ -122,9 +123,14 @@ def _scalar(value: object, kind: Any, path: str) -> object:
 
 def _construct(value: Any, kind: Any, path: str) -> object:
     try:
-        return kind.fromisoformat(value.replace("Z", "+00:00")) if kind in (datetime, date) else kind(value)
+        return kind.fromisoformat(_portable_time(value)) if kind in (datetime, date) else kind(value)
     except (ValueError, ArithmeticError) as error:
         raise _MismatchError((path, f"expected {kind.__name__}")) from error
+
+
+def _portable_time(text: str) -> str:
+    """Rewrites RFC 3339 for Python 3.10, which takes no "Z", and only fractions of three or six digits."""
+    return re.sub(r"(?<=:\d\d\.)\d+", lambda digits: f"{digits[0][:6]:0<6}", text).replace("Z", "+00:00")
 
 
 def _one_of(value: object, kinds: tuple[Any, ...], path: str) -> object:
