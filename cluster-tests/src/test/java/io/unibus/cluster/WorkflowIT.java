@@ -3,7 +3,7 @@ package io.unibus.cluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Checks the workflow for GitHub's runners without running it. */
+/** Checks the workflows for GitHub's runners without running them. */
 final class WorkflowIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -12,6 +12,6 @@ final class WorkflowIT {
     void actionlintFindsNothing() {
         String actionlint = SdkTools.pinned("WORKFLOW_TEST_TOOLS", "actionlint").toString();
 
-        new SdkTools(scenario).run(Unibus.root(), actionlint, ".github/workflows/bundles.yml");
+        new SdkTools(scenario).run(Unibus.root().resolve(".github/workflows"), actionlint, "bundles.yml", "tests.yml");
     }
 }
