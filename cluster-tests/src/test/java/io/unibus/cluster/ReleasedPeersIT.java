@@ -28,6 +28,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,9 +48,17 @@ final class ReleasedPeersIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
-    @ParameterizedTest(name = "the worker is of the release: {0}")
-    @ValueSource(booleans = {true, false})
-    void callsJobsMcpFilesAndQueuesPassBetweenVersions(boolean isWorkerReleased) throws Exception {
+    @Test
+    void callsJobsMcpFilesAndQueuesPassBetweenVersions() throws Exception {
+        assertAllPassesWithTheLastRelease(/* isWorkerReleased= */ true);
+    }
+
+    @Test
+    void workPassesFromACallerOfTheLastRelease() throws Exception {
+        assertAllPassesWithTheLastRelease(/* isWorkerReleased= */ false);
+    }
+
+    private void assertAllPassesWithTheLastRelease(boolean isWorkerReleased) throws Exception {
         Team team = meet(ReleasedTree.provide(scenario.unibus()), ReleasedTree.VERSION, isWorkerReleased);
 
         assertCallsJobsAndMcpPass(team.worker, team.caller);

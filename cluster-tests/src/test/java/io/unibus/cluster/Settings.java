@@ -26,20 +26,20 @@ final class Settings {
                 Math.round(60 * Double.parseDouble(System.getProperty("unibus.chaos.minutes", "0.5"))));
     }
 
-    /** Returns the kinds of faults: those of a list with commas, or else all in {@code dev/full}, and five in CI. */
+    /** Returns the kinds of faults: those of a list with commas, or else all in {@code dev/full}, and four in CI. */
     static List<FaultKind> chaosKinds() {
-        String usual = FullTier.isRunning() ? "" : "KILL_HOST,PAUSE_LEADER,ISOLATE,WIPE,STOP";
+        String usual = FullTier.isRunning() ? "" : "KILL_HOST,ISOLATE,WIPE,STOP";
         String names = System.getProperty("unibus.chaos.kinds", usual);
         return names.isEmpty()
                 ? List.of(FaultKind.values())
                 : Stream.of(names.split(",", -1)).map(FaultKind::valueOf).toList();
     }
 
-    /** Returns whether the fault suite has a phase: one of a list with commas, or else any, but no absence in CI. */
+    /** Returns whether the fault suite has a phase: one of a list with commas, or else any, but only the first two in CI. */
     static boolean runs(SuitePhase phase) {
         String names = System.getProperty("unibus.phases", "");
         return names.isEmpty()
-                ? phase != SuitePhase.ABSENCE || FullTier.isRunning()
+                ? phase == SuitePhase.FAULTS || phase == SuitePhase.HARM || FullTier.isRunning()
                 : Stream.of(names.split(",", -1))
                         .map(SuitePhase::valueOf)
                         .toList()
