@@ -4,6 +4,7 @@ import io.unibus.gateway.Gateway;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.operation.SocketOperations;
+import io.unibus.gateway.session.GatewayContext;
 import io.unibus.gateway.session.Operation;
 import io.unibus.gateway.stdio.LineSession;
 import io.unibus.gateway.thread.DaemonThreads;
@@ -19,7 +20,7 @@ import java.util.function.Function;
 
 /** One connection to the socket. It owns the thread that watches its program. Thread-safe. */
 final class SocketProgram {
-    /** The time that the accepted requests get after the end of the input. */
+    /** The time that requests and outcomes get after the end of the input. The libraries wait for at least 12 s. */
     private static final Duration DRAIN_LIMIT = Duration.ofSeconds(10);
 
     private static final int PULSES_UNTIL_FROZEN = 10;
@@ -30,16 +31,26 @@ final class SocketProgram {
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private final AtomicBoolean isWatched = new AtomicBoolean();
 
+    /** Completes when the wait for outcomes is another's: that of a program that sends {@code flush}, or of the gateway's drain. */
+    private final CompletableFuture<Boolean> flushedElsewhere = new CompletableFuture<>();
+
     SocketProgram(Gateway gateway, SocketChannel channel, SocketSettings settings, boolean isAdmitted) {
         this.channel = channel;
         this.settings = settings;
         Function<String, Operation> operations =
                 isAdmitted ? new SocketOperations(this::greet)::find : method -> refuse();
         this.lines = new LineSession(
-                outlet -> gateway.openForProgram(outlet, operations),
+                outlet -> gateway.openForProgram(outlet, operations.compose(this::noteMethod)),
                 ChannelStreams.input(channel),
                 ChannelStreams.output(channel),
                 /* mayNamePaths= */ false);
+    }
+
+    private String noteMethod(String method) {
+        if (method.equals("flush")) {
+            flushedElsewhere.complete(true);
+        }
+        return method;
     }
 
     private static Operation refuse() {
@@ -52,21 +63,32 @@ final class SocketProgram {
     void run() {
         try (lines) {
             lines.run();
-            lines.session().awaitAnswers(System.nanoTime() + DRAIN_LIMIT.toNanos());
+            long deadline = System.nanoTime() + DRAIN_LIMIT.toNanos();
+            lines.session().awaitAnswers(deadline);
+            awaitOutcomes(Duration.ofNanos(deadline - System.nanoTime()));
         } finally {
             cut();
             ended.complete(true);
         }
     }
 
+    /** A library without {@code flush} exits when its connection ends, and a service manager may then kill the gateway. */
+    private void awaitOutcomes(Duration limit) {
+        GatewayContext context = lines.session().gateway();
+        CompletableFuture<?> stored = context.unstored().flush(context.program()::equals, limit);
+        var unused = CompletableFuture.anyOf(stored, flushedElsewhere).join();
+    }
+
     /** Ends the connection after the last answers, and returns that event. */
     CompletableFuture<Boolean> end() {
+        flushedElsewhere.complete(true);
         lines.programEnded();
         return ended;
     }
 
     /** Ends the connection after the answers to its short requests. No stream gets its end, so the program keeps its offers for the next gateway. */
     CompletableFuture<Boolean> leave(long deadline) {
+        flushedElsewhere.complete(true);
         lines.session().awaitAnswers(deadline);
         lines.stopWriting();
         return ended;

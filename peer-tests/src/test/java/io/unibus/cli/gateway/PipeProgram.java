@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 final class PipeProgram implements AutoCloseable {
     private final OutputStream requests;
     private final Map<Json, BlockingQueue<JsonMap>> lines = new ConcurrentHashMap<>();
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private long lastId;
 
     PipeProgram(OutputStream requests, InputStream answers) {
@@ -44,11 +46,17 @@ final class PipeProgram implements AutoCloseable {
                                 .orElseThrow())
                         .add(message);
             }
+            ended.complete(true);
         } catch (ClosedChannelException e) {
             // The test has closed its socket.
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns the end of the gateway's output. */
+    CompletableFuture<Boolean> ended() {
+        return ended;
     }
 
     /** Returns the lines of a request that were not taken yet. */

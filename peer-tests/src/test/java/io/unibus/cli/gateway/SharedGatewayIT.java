@@ -425,6 +425,36 @@ final class SharedGatewayIT {
     }
 
     @Test
+    void connectionOfAProgramWithoutFlushLastsUntilItsResultIsStored() throws Exception {
+        JobHandle job = submit();
+        Json withoutFlush = take(first, offer(first, "work", 1));
+        submit();
+        Json withFlush = take(second, offer(second, "work", 1));
+        Json events = first.open("events", "");
+
+        gateway.setSuspended(true);
+        try {
+            while (!first.item(events).requiredText("kind").equals("disconnected")) {
+                // Other events may come first.
+            }
+            first.tell("finish", withoutFlush, "'text':'done'");
+            first.close();
+            second.tell("finish", withFlush, "");
+            assertThat(second.ask("flush", "'timeout_ms':200").array("unstored"))
+                    .hasSize(1);
+            second.close();
+
+            assertThat(second.ended()).succeedsWithin(HangLimit.DURATION);
+            assertThat(first.ended()).isNotDone();
+        } finally {
+            gateway.setSuspended(false);
+        }
+
+        assertThat(first.ended()).succeedsWithin(HangLimit.DURATION);
+        assertThat(job.await(HangLimit.DURATION).text()).isEqualTo("done");
+    }
+
+    @Test
     void programThatFloodsAndNeverReadsHoldsUpNoOther() throws Exception {
         String job = room.jobs()
                 .submit(JobRequest.to("sum").text("x".repeat(500_000)))
