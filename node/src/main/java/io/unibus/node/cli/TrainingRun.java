@@ -103,7 +103,6 @@ public final class TrainingRun {
             } finally {
                 node.stop();
             }
-            System.exit(0); // on a busy machine, threads of jnats can outlast the stop
         }
     }
 

@@ -2,13 +2,13 @@ package io.unibus.node.bus.system;
 
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
-import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.keys.KeyLogin;
 import io.unibus.store.thread.DaemonWorker;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -93,19 +93,23 @@ public final class ControlConnection implements AutoCloseable {
     private record Login(Connection connection, String url, AtomicReference<@Nullable ConnectionId> subscribed) {}
 
     /**
-     * Logs in, and returns when the server has processed the subscriptions of {@code onLogin}.
+     * Logs in, and returns when the server has processed the subscriptions of {@code onLogin}. If it is called several times,
+     * the first login stays.
      *
      * @param limit the time within which attempts are repeated; on a starved machine a single one can time out
-     * @throws IOException when no attempt succeeded within the limit
+     * @throws IOException when no attempt succeeded within the limit, or before {@link #close}
      */
     public void open(Duration limit) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + limit.toNanos();
-        while (true) {
+        while (login == null) {
+            if (logins.isShutdown()) {
+                throw new IOException("the node is stopping");
+            }
             String address = url.get();
             try {
-                login = logIn(address);
-                onReconnect.run();
-                return;
+                if (adopt(logIn(address), null)) {
+                    onReconnect.run();
+                }
             } catch (IOException e) {
                 if (System.nanoTime() - deadline >= 0) {
                     throw e;
@@ -168,11 +172,16 @@ public final class ControlConnection implements AutoCloseable {
                 return; // jnats reconnects
             }
             Login next = logIn(wanted);
-            login = next;
-            onReconnect.run();
-            log.info("logged in to nats-server again, at {}", wanted);
-            if (current != null) {
-                current.connection().close();
+            if (!adopt(next, current)) {
+                return;
+            }
+            try {
+                onReconnect.run();
+                log.info("logged in to nats-server again, at {}", wanted);
+            } finally {
+                if (current != null) {
+                    JnatsConnections.close(current.connection());
+                }
             }
             if (isClosed(next)) { // closed before `connectionChanged` could recognize it
                 ensureLogin();
@@ -183,6 +192,18 @@ public final class ControlConnection implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Makes a login the present one. Closes it and returns false if another login or {@link #close} has come first. */
+    private boolean adopt(Login next, @Nullable Login expected) {
+        synchronized (this) {
+            if (!logins.isShutdown() && Objects.equals(login, expected)) {
+                login = next;
+                return true;
+            }
+        }
+        JnatsConnections.close(next.connection());
+        return false;
     }
 
     private Login logIn(String address) throws IOException, InterruptedException {
@@ -202,15 +223,18 @@ public final class ControlConnection implements AutoCloseable {
                     connectionChanged(connection, event);
                 });
         tls.ifPresent(options::sslContext);
-        Connection connection = Nats.connect(options.build());
+        Connection connection = JnatsConnections.open(options.build());
         try {
             ConnectionId id = ConnectionId.of(connection);
             onLogin.accept(connection);
             connection.flush(LOGIN_LIMIT);
             subscribed.compareAndSet(null, id);
         } catch (TimeoutException | IllegalStateException e) {
-            connection.close();
+            JnatsConnections.close(connection);
             throw new IOException("it did not answer within " + LOGIN_LIMIT.toSeconds() + " s", e);
+        } catch (InterruptedException | RuntimeException e) {
+            JnatsConnections.close(connection);
+            throw e;
         }
         return new Login(connection, address, subscribed);
     }
@@ -255,13 +279,10 @@ public final class ControlConnection implements AutoCloseable {
     @Override
     public void close() {
         logins.end();
-        try {
-            @Nullable Login current = login;
-            if (current != null) {
-                current.connection().close();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        Optional<Connection> last;
+        synchronized (this) { // waits for an adoption that has not seen the end
+            last = connection();
         }
+        last.ifPresent(JnatsConnections::close);
     }
 }
