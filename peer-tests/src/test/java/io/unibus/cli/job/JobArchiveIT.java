@@ -10,10 +10,12 @@ import io.unibus.client.job.JobRequest;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.node.cli.CommandRun;
+import io.unibus.protocol.frame.MessageType;
 import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -67,6 +69,20 @@ final class JobArchiveIT {
         succeed("job list queue --service pay", "--archive", file.toString());
 
         assertThat(archived()).isEqualTo(ids);
+    }
+
+    @Test
+    void valuesAndFailuresOfStepsAreShownAsLines() {
+        byte[] failure = "declined\nno funds\nask the bank".getBytes(StandardCharsets.UTF_8);
+        jobs.work("pay", job -> {
+            job.storeStep("charge \u21bbfailed", MessageType.TEXT, failure);
+            job.reply(job.step("draft", () -> "one\r\ntwo\n"));
+        });
+        String id = finish(List.of(JobRequest.to("pay"))).get(0);
+
+        assertThat(succeed("job show queue " + id))
+                .containsSubsequence("FAILED STEP", "| declined: no funds", "| ask the bank", "| one", "| two")
+                .doesNotContain("\\n", "\\r");
     }
 
     @Test

@@ -13,7 +13,7 @@ import java.io.PrintWriter;
 public final class StoryRows {
     private static final int SHOWN_CHARACTERS = 200;
 
-    /** The bytes of a value that are enough for its row. */
+    /** The bytes of a value that are enough for its rows. */
     public static final int VALUE_BYTES = 4 * SHOWN_CHARACTERS;
 
     private static final String BAR = "| ";
@@ -91,7 +91,7 @@ public final class StoryRows {
     private void row(StoryEvent event, String kind, String text) {
         StoryEvent.Source source = event.source();
         table.row(source.time().map(JobCells::time).orElse("-"), kind, text);
-        source.value().filter(value -> value.size() > 0).ifPresent(value -> below(beginningOf(value)));
+        source.value().filter(value -> value.size() > 0).ifPresent(value -> addValue(event, value));
         if (source.isMissing()) {
             below("(no longer in the log)");
         }
@@ -105,15 +105,18 @@ public final class StoryRows {
         table.row("", "", text);
     }
 
-    private static String beginningOf(StoryValue value) {
+    private void addValue(StoryEvent event, StoryValue value) {
         if (value.file().isPresent()) {
-            return "(a stored file of " + value.size() + " bytes)";
+            below("(a stored file of " + value.size() + " bytes)");
+            return;
         }
-        String text = PrintableText.of(value.bytes());
+        String text = PrintableText.ofLines(value.bytes());
+        if (event instanceof StoryEvent.Step step && step.isFailure()) {
+            text = text.replaceFirst("\n", ": "); // its first line is the code
+        }
         int end = text.offsetByCodePoints(0, Math.min(SHOWN_CHARACTERS, text.codePointCount(0, text.length())));
-        return BAR
-                + text.substring(0, end)
-                + (end < text.length() || value.isTruncated() ? "... (" + value.size() + " bytes)" : "");
+        String rest = end < text.length() || value.isTruncated() ? "... (" + value.size() + " bytes)" : "";
+        (text.substring(0, end) + rest).lines().forEach(line -> below(BAR + line));
     }
 
     private static String senderOf(StoryEvent event) {
