@@ -3,6 +3,7 @@ package io.unibus.cli.call;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PrintableText;
+import io.unibus.cli.terminal.StandardOutput;
 import io.unibus.cli.terminal.TerminalProbe;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,7 +68,7 @@ public final class ReplyPrinter {
             held = Arrays.copyOfRange(all, end, all.length);
             printEscaped(Arrays.copyOf(all, end));
         } else {
-            out.write(bytes, 0, length);
+            write(bytes, length);
         }
         return !out.checkError();
     }
@@ -93,10 +94,18 @@ public final class ReplyPrinter {
         return utf8.length;
     }
 
+    private void write(byte[] bytes, int length) {
+        if (length > 0) {
+            StandardOutput.noteLastByte(bytes[length - 1]);
+            out.write(bytes, 0, length);
+        }
+    }
+
     private void printEscaped(byte[] utf8) {
         if (utf8.length > 0) {
             String text = PrintableText.ofLines(utf8);
-            out.writeBytes(text.getBytes(StandardCharsets.UTF_8));
+            byte[] escaped = text.getBytes(StandardCharsets.UTF_8);
+            write(escaped, escaped.length);
             isInLine = !text.endsWith("\n");
         }
     }

@@ -4,6 +4,7 @@ import io.unibus.cli.program.OperatingSystem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The standard output of this process, which may fail without an exception. */
 public final class StandardOutput {
@@ -14,7 +15,30 @@ public final class StandardOutput {
 
     private static final int PIPE = 0x1000;
 
+    private static final AtomicBoolean isInLine = new AtomicBoolean();
+
     private StandardOutput() {}
+
+    /** Notes the last byte of an output that need not consist of whole lines. */
+    public static void noteLastByte(byte last) {
+        isInLine.set(last != '\n');
+    }
+
+    /** Returns whether a line is unfinished where standard error appears too. The caller then ends it. */
+    static boolean takeOpenLine() {
+        return isInLine.getAndSet(false) && appearsWithErrors();
+    }
+
+    private static boolean appearsWithErrors() {
+        if (TerminalProbe.isTerminal(TerminalProbe.ERROR)) {
+            return isPipe() || TerminalProbe.isTerminal(TerminalProbe.OUTPUT);
+        }
+        try {
+            return OperatingSystem.isUnix() && Files.isSameFile(PATH, PATH.resolveSibling("2"));
+        } catch (IOException e) {
+            return false;
+        }
+    }
 
     /** Returns whether standard output has failed, as on a full disk, and reports it on standard error if so. */
     public static boolean isLost() {

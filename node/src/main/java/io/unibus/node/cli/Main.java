@@ -4,6 +4,7 @@ import io.unibus.cli.options.PathEncoding;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.program.ProcessArguments;
+import io.unibus.cli.terminal.NoticeStream;
 import io.unibus.cli.terminal.StandardOutput;
 import io.unibus.cli.terminal.WindowsConsole;
 import io.unibus.node.NodeLogging;
@@ -30,7 +31,7 @@ public final class Main {
     }
 
     private static int run(String[] received) {
-        PrintWriter err = utf8(System.err);
+        PrintWriter err = utf8(new NoticeStream(System.err));
         try {
             String[] args = ProcessArguments.read(received);
             PathEncoding.problem(args).ifPresent(problem -> {

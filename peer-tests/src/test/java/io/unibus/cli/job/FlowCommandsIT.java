@@ -176,6 +176,25 @@ final class FlowCommandsIT {
     }
 
     @Test
+    void noticeBeginsItsOwnLineInAPipeThatItSharesWithTheOutput() throws Exception {
+        Semaphore seen = new Semaphore(0);
+        jobs.work("stammer", job -> {
+            job.emit("whole\nhalf");
+            seen.acquire();
+            throw JobFailureException.permanent("broken", "the model is gone");
+        });
+        String id = jobs.submit("stammer", "").id();
+        Process follow = scene.startBy(List.of("sh", "-c", "exec \"$@\" 2>&1", "sh"), "bob", "job output flows " + id);
+
+        assertThat(follow.inputReader(UTF_8).lines().anyMatch("whole"::equals)).isTrue();
+        seen.release();
+
+        assertThat(exitCode(follow)).isOne();
+        assertThat(follow.inputReader(UTF_8).readLine()).isEqualTo("half");
+        assertThat(follow.inputReader(UTF_8).lines()).anyMatch(line -> line.endsWith("(broken)"));
+    }
+
+    @Test
     void outputMarksARestartOnStandardError() throws Exception {
         Semaphore seen = new Semaphore(0);
         jobs.work("write", job -> {
