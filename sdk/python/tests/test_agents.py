@@ -70,6 +70,7 @@ class ModelTest(FakeTest):
 
         with self.assertLogs("unibus"):
             self.assertEqual((await self.job.run(asking(model))).text, "Half and whole")
+        self.assertEqual(self.job.reports[-2:], ["model 1 was delayed by StatusError 429", ""])
 
     @asynchronous
     async def test_patience_ends_and_other_errors_get_none(self) -> None:

@@ -77,8 +77,10 @@ test('a turn waits out a busy model, and keeps only the text of the last try', a
   const lost = new TypeError('terminated', { cause: { code: 'UND_ERR_SOCKET' } });
   const faults = [() => refusal(429), () => refusal(503), () => Promise.reject(lost)];
   const reply = (turn: Turn) => turn.model((say) => say(`${faults.length} left`).then(faults.shift()));
+  const job = new FakeJob('');
 
-  assert.equal((await new FakeJob('').run(agent(reply))).text, '0 left');
+  assert.equal((await job.run(agent(reply))).text, '0 left');
+  assert.match(job.reports.join('|'), /was delayed by [^|]+\|$/);
   await assert.rejects(new FakeJob('').run(agent((turn) => turn.model(() => refusal(429)))), {
     code: 'model-unavailable',
     message: /^(?!.*secret).*429/,

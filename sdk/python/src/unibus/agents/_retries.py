@@ -58,4 +58,5 @@ class PatientStep:
         self._backoff = min(2 * self._backoff, _LONGEST_BACKOFF_SECONDS)
         await job.progress(f"{self._name} was delayed by {reason[:36]}")
         await self._run.pause(delay)
+        await job.progress("")
         raise _NextTry("busy", reason, 0)
