@@ -27,6 +27,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -203,6 +206,20 @@ final class ConversationPromisesTest {
     }
 
     @Test
+    void listCountsNoDeletedTurnOrConversation() {
+        parked("anna");
+        assertThat(conversations.delete("anna")).isTrue();
+        Stream.of("1", "2").forEach(text -> send("anna", text).await(LONG));
+        parked("bert");
+        assertThat(conversations.delete("bert")).isTrue();
+
+        assertThat(conversations.list())
+                .extracting(RoomConversations.ConversationInfo::turns)
+                .containsExactly(2);
+        assertThat(store.latest(1)).isEqualTo(conversations.list());
+    }
+
+    @Test
     void expirySparesOpenConversationsAndValuesOfOtherTypes() {
         send("idle", "1").await(LONG);
         String lookAlike = values.list("").get(0).name().replace("/000000001.", "/000000002.");
@@ -241,6 +258,43 @@ final class ConversationPromisesTest {
         send("late", text + text).await(LONG);
         assertThat(groups()).contains("late", "guest 12").doesNotContain("guest 0");
         assertThat(conversations.fullness()).isLessThan(0.8);
+    }
+
+    @Test
+    void workerWarnsFrom80PercentOnceInTenMinutes() {
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        Logger log = Logger.getLogger(UnibusClient.class.getName());
+        log.setFilter(record -> {
+            String message = new SimpleFormatter().formatMessage(record);
+            if (message.startsWith("the conversations of queue")) {
+                warnings.add(message);
+            }
+            return true;
+        });
+        try {
+            fillTo(0.7);
+            assertThat(warnings).isEmpty();
+
+            fillTo(0.88);
+            assertThat(warnings)
+                    .singleElement()
+                    .asString()
+                    .containsPattern("take 8[0-9] % of their space")
+                    .contains("'drop-oldest'", "unibus job move");
+
+            world.time.pass(Duration.ofMinutes(10));
+            send("late", "1").await(LONG);
+            assertThat(warnings).hasSize(2);
+        } finally {
+            log.setFilter(null);
+        }
+    }
+
+    private void fillTo(double fullness) {
+        while (conversations.fullness() < fullness) {
+            send("guest " + begun.size(), digits(20_000)).await(LONG);
+            world.time.pass(MOMENT);
+        }
     }
 
     @Test

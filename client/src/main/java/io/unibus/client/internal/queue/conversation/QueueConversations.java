@@ -20,9 +20,11 @@ import io.unibus.protocol.MalformedException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -124,35 +126,74 @@ public final class QueueConversations implements TurnStore {
 
     @Override
     public List<ConversationInfo> latest(int count) {
-        return infosOf(StoredConversation.allOf(storedIn(TurnName.ROOT)).stream()
+        List<StoredConversation> rest = StoredConversation.allOf(storedIn(TurnName.ROOT)).stream()
                 .filter(StoredConversation::isKept)
                 .sorted(Comparator.comparingLong(StoredConversation::updated).reversed())
-                .limit(count)
-                .toList());
+                .toList();
+        List<ConversationInfo> infos = new ArrayList<>();
+        while (infos.size() < count && !rest.isEmpty()) { // a deleted one has no info
+            int end = Math.min(count - infos.size(), rest.size());
+            infos.addAll(infosOf(rest.subList(0, end)));
+            rest = rest.subList(end, rest.size());
+        }
+        return List.copyOf(infos);
     }
 
     private List<ConversationInfo> infosOf(List<StoredConversation> stored) {
+        Set<String> tombstones = earlierTombstonesIn(stored);
         Map<String, QueueContent> heads = values.fetch(
                 stored.stream().flatMap(one -> one.lastHead().stream()).toList());
-        return stored.stream()
-                .flatMap(one ->
-                        one.lastHead().map(head -> heads.get(head.name())).flatMap(head -> infoOf(one, head)).stream())
-                .toList();
+        List<ConversationInfo> infos = new ArrayList<>();
+        for (StoredConversation one : stored) {
+            one.lastHead()
+                    .map(head -> heads.get(head.name()))
+                    .flatMap(QueueConversations::namesIn)
+                    .filter(head -> !head.isTombstone())
+                    .ifPresent(head -> infos.add(infoOf(one, head, tombstones)));
+        }
+        return infos;
     }
 
-    private static Optional<ConversationInfo> infoOf(StoredConversation stored, QueueContent lastHead) {
+    /** Returns the names of the tombstones before the last heads. A deletion spares no turn, so they precede all other heads. */
+    private Set<String> earlierTombstonesIn(List<StoredConversation> stored) {
+        Set<String> found = new HashSet<>();
+        List<List<LedgerValue>> unread = stored.stream()
+                .map(StoredConversation::heads)
+                .filter(heads -> heads.size() > 1)
+                .toList();
+        while (!unread.isEmpty()) {
+            values.fetch(unread.stream().map(heads -> heads.get(0)).toList()).forEach((name, content) -> {
+                if (namesIn(content).filter(TurnHead::isTombstone).isPresent()) {
+                    found.add(name);
+                }
+            });
+            unread = unread.stream()
+                    .filter(heads -> found.contains(heads.get(0).name()))
+                    .map(heads -> heads.subList(1, heads.size()))
+                    .filter(heads -> heads.size() > 1)
+                    .toList();
+        }
+        return found;
+    }
+
+    private static ConversationInfo infoOf(StoredConversation stored, TurnHead last, Set<String> tombstones) {
+        long turns = stored.heads().stream()
+                .filter(head -> !tombstones.contains(head.name()))
+                .count();
+        return new InfoView(
+                last.group(),
+                last.service(),
+                (int) turns,
+                stored.bytes(),
+                Instant.ofEpochMilli(stored.updated()),
+                Instant.ofEpochMilli(stored.expires()));
+    }
+
+    private static Optional<TurnHead> namesIn(QueueContent head) {
         try {
-            return Optional.of(lastHead)
+            return Optional.of(head)
                     .filter(content -> content.type().equals(TurnValues.TYPE))
-                    .map(content -> TurnHead.namesIn(content.bytes()))
-                    .filter(head -> !head.isTombstone())
-                    .map(head -> new InfoView(
-                            head.group(),
-                            head.service(),
-                            stored.heads().size(),
-                            stored.bytes(),
-                            Instant.ofEpochMilli(stored.updated()),
-                            Instant.ofEpochMilli(stored.expires())));
+                    .map(content -> TurnHead.namesIn(content.bytes()));
         } catch (MalformedException e) {
             return Optional.empty(); // it has no name to list, and must not hide the others
         }
