@@ -19,14 +19,18 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 
 /**
  * A file of JSON lines that knows where its feed goes on. Its last whole line decides, so a crash neither loses nor repeats a job.
  * A bookmark beside it says how far the log was read after that line: a time without jobs is then no gap, and the file can be
- * rotated. Used by one thread; closed by its creator.
+ * rotated. An editor may have saved either file. Used by one thread; closed by its creator.
  */
 public final class ArchiveFile implements StorySink, AutoCloseable {
     private static final int BLOCK_BYTES = 64 << 10;
+
+    /** The byte order mark of UTF-8, with one character for each byte. */
+    private static final String BOM = "\u00ef\u00bb\u00bf";
 
     private final Path path;
     private final Path bookmark;
@@ -61,21 +65,19 @@ public final class ArchiveFile implements StorySink, AutoCloseable {
         }
     }
 
-    /** Locks the file, removes the rest of an interrupted write, and returns the cursor from which to go on. */
+    /** Locks the file, removes an interrupted write and blank lines from its end, and returns the cursor from which to go on. */
     public Optional<String> resume() {
         try {
             lock();
-            long end = endOfLastLine();
-            ofLastLine = end == 0
-                    ? ""
-                    : StoryLines.cursorIn(read(Math.max(0, end - StoryLines.END_BYTES), end))
-                            .orElseThrow(this::notAnArchive);
-            if (end == 0
-                    && channel.size() > 0
-                    && !(Files.exists(bookmark) && StoryLines.mayBeginWith(read(0, StoryLines.END_BYTES)))) {
-                throw notAnArchive();
+            long start = read(0, BOM.length()).equals(BOM) ? BOM.length() : 0;
+            long end = endOfWholeLines(start);
+            if (end == start) {
+                channel.truncate(0);
+            } else {
+                ofLastLine = cursorBefore(end).orElseThrow(this::notAnArchive);
+                channel.truncate(end + read(end, end + 2).indexOf('\n') + 1); // keeps its LF or CRLF
+                endOpenLine();
             }
-            channel.truncate(end);
             return readBookmark().or(() -> Optional.of(ofLastLine)).filter(cursor -> !cursor.isEmpty());
         } catch (IOException e) {
             throw failure(path, e);
@@ -95,15 +97,42 @@ public final class ArchiveFile implements StorySink, AutoCloseable {
         }
     }
 
-    private long endOfLastLine() throws IOException {
-        for (long end = channel.size(); end > 0; end -= BLOCK_BYTES) {
-            long start = Math.max(0, end - BLOCK_BYTES);
-            int lineFeed = read(start, end).lastIndexOf('\n');
-            if (lineFeed >= 0) {
-                return start + lineFeed + 1;
+    /** Returns the end of the text without an interrupted write. A line that lacks only its line break is whole. */
+    private long endOfWholeLines(long start) throws IOException {
+        long end = afterLast(ArchiveFile::isText, start, channel.size());
+        long lastLine = afterLast(character -> character == '\n', start, channel.size());
+        if (end <= lastLine || cursorBefore(end).isPresent()) {
+            return end;
+        }
+        long before = afterLast(ArchiveFile::isText, start, lastLine);
+        // After a power failure, zeros can stand for what was not written.
+        String beginning = read(lastLine, lastLine + StoryLines.END_BYTES).split("\0", 2)[0];
+        if (!StoryLines.mayBeginWith(beginning) || (before == start && !Files.exists(bookmark))) {
+            throw notAnArchive();
+        }
+        return before;
+    }
+
+    private static boolean isText(int character) {
+        return !Character.isWhitespace(character);
+    }
+
+    private Optional<String> cursorBefore(long end) throws IOException {
+        return StoryLines.cursorIn(read(Math.max(0, end - StoryLines.END_BYTES), end));
+    }
+
+    /** Returns the position after the last such byte in a range, or else its start. */
+    private long afterLast(IntPredicate wanted, long start, long end) throws IOException {
+        for (long blockEnd = end; blockEnd > start; blockEnd -= BLOCK_BYTES) {
+            long blockStart = Math.max(start, blockEnd - BLOCK_BYTES);
+            String block = read(blockStart, blockEnd);
+            for (int length = block.length(); length > 0; length--) {
+                if (wanted.test(block.charAt(length - 1))) {
+                    return blockStart + length;
+                }
             }
         }
-        return 0;
+        return start;
     }
 
     /** Returns one character for each byte. */
@@ -118,7 +147,8 @@ public final class ArchiveFile implements StorySink, AutoCloseable {
         if (!Files.exists(bookmark)) {
             DurableFiles.replace(bookmark, new byte[0]);
         }
-        List<String> lines = Files.readAllLines(bookmark, StandardCharsets.ISO_8859_1);
+        String text = Files.readString(bookmark, StandardCharsets.ISO_8859_1);
+        List<String> lines = text.replace(BOM, "").stripTrailing().lines().toList();
         return lines.size() == 2 && (ofLastLine.isEmpty() || lines.get(0).equals(ofLastLine))
                 ? Optional.of(lines.get(1))
                 : Optional.empty();
@@ -126,14 +156,28 @@ public final class ArchiveFile implements StorySink, AutoCloseable {
 
     @Override
     public void ended(JobStory story, String cursor) {
+        endOpenLine();
         StoryLines.write(story, cursor, this::append);
         ofLastLine = cursor;
     }
 
     @Override
     public void skipped(StoryFeed.Gap gap, String cursor) {
+        endOpenLine();
         append(StoryLines.of(gap, cursor));
         ofLastLine = cursor;
+    }
+
+    /** Adds a missing last line break, which an editor can also remove while the file is open. */
+    private void endOpenLine() {
+        try {
+            long size = channel.size();
+            if (size > 0 && !read(size - 1, size).equals("\n")) {
+                append("\n");
+            }
+        } catch (IOException e) {
+            throw failure(path, e);
+        }
     }
 
     private void append(String text) {

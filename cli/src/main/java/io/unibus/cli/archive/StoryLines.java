@@ -18,7 +18,9 @@ final class StoryLines {
     /** The length of a line's end within which its cursor lies. */
     static final int END_BYTES = 512;
 
-    private static final Pattern END = Pattern.compile("\"cursor\":\"([^\"]+)\"}\r?\n\\z");
+    /** The cursor follows the story or a time, which tells it from a header of that name at the end of an interrupted write. */
+    private static final Pattern END = Pattern.compile("(?:]|Z\"),\"cursor\":\"([^\"]+)\"}\\z");
+
     private static final List<String> BEGINNINGS = List.of("{\"id\":\"", "{\"gap\":\"");
 
     private StoryLines() {}

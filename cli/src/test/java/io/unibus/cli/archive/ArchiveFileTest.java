@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -43,10 +44,11 @@ final class ArchiveFileTest {
 
         for (int length = 0; length < whole.length(); length++) {
             Files.writeString(path, whole.substring(0, length));
-            boolean hasFirst = length >= first.length();
+            String last = length == whole.length() - 1 ? "b" : length >= first.length() - 1 ? "a" : "";
+            String kept = Map.of("", "", "a", first, "b", whole).get(last);
 
-            assertThat(run(file -> file.skipped(GAP, "c"))).isEqualTo(hasFirst ? Optional.of("a") : Optional.empty());
-            assertThat(Files.readString(path)).isEqualTo((hasFirst ? first : "") + StoryLines.of(GAP, "c"));
+            assertThat(run(file -> file.skipped(GAP, "c")).orElse("")).isEqualTo(last);
+            assertThat(Files.readString(path)).isEqualTo(kept + StoryLines.of(GAP, "c"));
         }
         Files.writeString(path, first + "{\"id\":\"" + "x".repeat(200_000));
         assertThat(run(file -> {})).contains("a");
@@ -66,7 +68,46 @@ final class ArchiveFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"notes", "notes\nmore", "{\"id\":\"1\"}", "{\"id\":\"1\"}\n"})
+    @ValueSource(strings = {"", "\r", "\n", "\r\n", "\n\n", "\r\n\r\n", "  \n\t\n ", "\n\n{\"id\":\"1", "\n\0\0"})
+    void keepsTheLastLineHoweverItWasSaved(String ending) throws IOException {
+        run(file -> {
+            file.skipped(GAP, "a");
+            file.flush("after a");
+        });
+        for (String beginning : List.of("", "\ufeff", "\n", StoryLines.of(GAP, "earlier") + "\r\n")) {
+            String text = beginning + StoryLines.of(GAP, "a").strip();
+            Files.writeString(path, text + ending);
+
+            assertThat(run(file -> file.skipped(GAP, "b"))).contains("after a");
+            assertThat(Files.readString(path))
+                    .isEqualTo(text + (ending.startsWith("\r\n") ? "\r\n" : "\n") + StoryLines.of(GAP, "b"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\ufeff", "\n", "\ufeff\r\n\r\n", "\ufeff{\"id"})
+    void emptiedFileGoesOnFromASavedBookmark(String text) throws IOException {
+        Files.writeString(path, text);
+        Files.writeString(path.resolveSibling("jobs.jsonl.cursor"), "\ufeffa\r\nafter a\r\n\r\n");
+
+        assertThat(run(file -> file.skipped(GAP, "a"))).contains("after a");
+        assertThat(Files.readString(path)).isEqualTo(StoryLines.of(GAP, "a"));
+        assertThat(run(file -> {})).contains("after a");
+    }
+
+    @Test
+    void lineBreakThatIsRemovedFromAnOpenFileComesBack() throws IOException {
+        try (ArchiveFile file = ArchiveFile.open(path)) {
+            assertThat(file.resume()).isEmpty();
+            Files.writeString(path, StoryLines.of(GAP, "a").strip());
+            file.skipped(GAP, "b");
+        }
+
+        assertThat(Files.readString(path)).isEqualTo(StoryLines.of(GAP, "a") + StoryLines.of(GAP, "b"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"notes", "notes\nmore", "{\"id\":\"1\"}", "{\"id\":\"1\"}\n", "],\"cursor\":\"a\"}\nnote"})
     void leavesAnotherFileUnchanged(String text) throws IOException {
         Files.writeString(path, text);
 
