@@ -64,7 +64,7 @@ final class LauncherIT {
         Path cache = Files.writeString(jar.resolveSibling("unibus-" + sum + ".aot"), "cache");
         String[] command = {"env", "UNIBUS_JAR=", "sh", launcher.toString(), "version"};
 
-        assertThat(output(command)).contains("-XX:AOTCache=" + cache);
+        assertThat(output(command)).contains("-XX:AOTCache=" + cache, "-XX:TrimNativeHeapInterval=");
         assertThat(Files.getLastModifiedTime(jar)).hasToString("2020-01-01T00:00:00Z");
 
         Files.writeString(jar, "another build");
