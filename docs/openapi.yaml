@@ -3205,7 +3205,7 @@ components:
     Unavailable:
       description: |
         `store-unavailable`, `quorum-unconfirmed`, `busy`: try again. `store-migrated`: use a node of the cluster to which
-        the control plane was migrated. `node-restarted`: sign the request again. `audit-unreadable`: mend the file on the node's host.
+        the control plane was migrated. `node-restarted`: sign the request again. `audit-unreadable`: repair the file on the node's host.
       headers: { Retry-After: { $ref: "#/components/headers/RetryAfter" } }
       content:
         application/problem+json:

@@ -20,7 +20,7 @@ export interface WaitOptions {
 }
 
 export interface SignalOptions extends WaitOptions {
-  /** The endpoints that are heard. By default, these are the room's owners and the submitter of the topmost job. */
+  /** The endpoints that are accepted. By default, these are the room's owners and the submitter of the root job. */
   allow?: readonly string[] | undefined;
 }
 
@@ -51,7 +51,7 @@ export interface JobFlows {
 export interface AskOptions extends WaitOptions {
   /** The possible answers. Without them, the answer is free text. */
   choices?: readonly string[] | undefined;
-  /** The names or endpoints of the members who are heard. By default, these are the room's owners. */
+  /** The names or endpoints of the members who are accepted. By default, these are the room's owners. */
   allow?: readonly string[] | undefined;
 }
 

@@ -37,7 +37,7 @@ export interface JobHandle extends Job {
   /** The id of the job that has spawned it. */
   readonly parent?: string;
   readonly children?: readonly ChildInfo[];
-  /** The stored signals, whether or not the handler hears their senders. */
+  /** The stored signals, whether or not the handler accepts their senders. */
   readonly signals?: readonly SignalInfo[];
   /** What a delayed job waits for: `space` is that for its next children. `dueAt` is then the time-out, if the wait has one. */
   readonly waitsFor?: 'signal' | 'children' | 'space';

@@ -328,11 +328,11 @@ export interface JobQuestion {
   readonly text: string;
   /** Is empty if the answer is free text. */
   readonly choices: readonly string[];
-  /** The members who are heard. It is empty if these are the owners. */
+  /** The members who are accepted. It is empty if these are the owners. */
   readonly allow: readonly string[];
   readonly askedAt: Date;
   readonly dueAt?: Date;
-  /** Is true if this member would be heard. */
+  /** Is true if this member would be accepted. */
   readonly mayAnswer: boolean;
 }
 

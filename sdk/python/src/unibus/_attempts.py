@@ -271,7 +271,7 @@ class IncomingJob(_JobFields):
     async def wait_for_signal(self, name: str, *, allow: Iterable[str] | None = None, timeout: float | None = None) -> JobSignal | None:
         """Returns the first signal of a name, or `None` after `timeout` seconds. Until then, it frees the worker as `sleep` does.
 
-        It hears the endpoints of `allow`: by default the room's owners and the submitter of the topmost job. A signal that came earlier
+        It accepts the endpoints of `allow`: by default the room's owners and the submitter of the root job. A signal that came earlier
         counts, and each later run gets the same answer. A name serves once, so number the turns of a conversation.
         """
         with checking_arguments():
@@ -293,7 +293,7 @@ class IncomingJob(_JobFields):
     ) -> JobAnswer | None:
         """Asks a person, and returns the answer, or `None` after `timeout` seconds. Until then, it frees the worker as `sleep` does.
 
-        The answer is one of the `choices`, or free text without them. It hears the room's owners, or the names and endpoints of `allow`.
+        The answer is one of the `choices`, or free text without them. It accepts the room's owners, or the names and endpoints of `allow`.
         A changed question is asked again, so make its text from the job's content and from steps. Cancelling its task withdraws it.
         """
         with checking_arguments():

@@ -357,7 +357,7 @@ class ChildInfo(ChildJob):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class SignalInfo:
-    """A signal that is stored in a job, whether or not its handler hears that sender."""
+    """A signal that is stored in a job, whether or not its handler accepts that sender."""
 
     name: str
     sender: str
@@ -386,11 +386,11 @@ class JobQuestion:
     choices: tuple[str, ...]
     """Is empty if the answer is free text."""
     allow: tuple[str, ...]
-    """The members who are heard. It is empty if these are the owners."""
+    """The members who are accepted. It is empty if these are the owners."""
     asked_at: datetime
     due_at: datetime | None
     may_answer: bool
-    """True if this member would be heard."""
+    """True if this member would be accepted."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

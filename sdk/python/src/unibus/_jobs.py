@@ -74,7 +74,7 @@ class Job:
         return bool((await self._request("jobs.forget"))["changed"])
 
     async def signal(self, name: str, content: Payload | None = None, *, json: object = ABSENT) -> bool:
-        """Stores a signal of at most 64 KiB in the job, which need not wait for it yet. The handler decides whose signals it hears.
+        """Stores a signal of at most 64 KiB in the job, which need not wait for it yet. The handler decides whose signals it accepts.
 
         Returns false if this member has sent one of this name before: the first one counts.
         """

@@ -150,7 +150,7 @@ final class FlowCommands {
                 names = "--allow",
                 paramLabel = "MEMBER",
                 description =
-                        "Hear only this member, by endpoint or signed name. Can be repeated. Default: the owners, and the submitter of the topmost job.")
+                        "Accept only this member, by endpoint or signed name. Can be repeated. Default: the owners, and the submitter of the root job.")
         private List<String> allowed = List.of();
 
         @Mixin
@@ -199,7 +199,7 @@ final class FlowCommands {
                 names = "--allow",
                 paramLabel = "MEMBER",
                 description =
-                        "Hear only this member, by endpoint or signed name. Can be repeated. Default: the owners.")
+                        "Accept only this member, by endpoint or signed name. Can be repeated. Default: the owners.")
         private List<String> allowed = List.of();
 
         @Mixin

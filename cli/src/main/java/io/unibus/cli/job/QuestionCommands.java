@@ -166,7 +166,7 @@ final class QuestionCommands {
             description = {
                 "Answer the question for which a job waits.",
                 "",
-                "The exit code is 1 if the answer is no choice, comes too late, or would not be heard."
+                "The exit code is 1 if the answer is no choice, comes too late, or would not be accepted."
             },
             footer = {"", "Examples:", "  unibus job answer team.jobs 3fa9c1 Refund --question 7be204"})
     static final class Answer extends OneQuestionCommand {

@@ -273,7 +273,7 @@ public interface IncomingJob {
     }
 
     /**
-     * Returns the first signal of a name from a member that the wait hears, or empty after its time-out. Until then, it frees the
+     * Returns the first signal of a name from a member that the wait accepts, or empty after its time-out. Until then, it frees the
      * worker as {@link #sleep} does. A signal that came earlier counts. Each later run of the handler gets the same answer.
      *
      * @throws JobSleepException to end the handler

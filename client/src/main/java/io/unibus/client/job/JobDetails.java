@@ -22,7 +22,7 @@ public interface JobDetails {
      */
     record ChildInfo(String name, String id, JobPhase phase, Optional<String> error) {}
 
-    /** A signal that is stored in the job, whether or not its handler hears that sender. */
+    /** A signal that is stored in the job, whether or not its handler accepts that sender. */
     record SignalInfo(String name, Endpoint sender, Optional<MemberName> senderName) {}
 
     /** The things that a delayed job can wait for, other than a time. */

@@ -78,7 +78,7 @@ public interface JobHandle {
     }
 
     /**
-     * Stores a signal of at most 64 KiB in the job, which need not wait for it yet. The handler decides whose signals it hears.
+     * Stores a signal of at most 64 KiB in the job, which need not wait for it yet. The handler decides whose signals it accepts.
      * Returns false if this member has sent one of this name before: the first one counts.
      *
      * @throws ProblemException {@code job-ended} if it is done or cancelled; {@code too-many-signals}; {@code queue-full};

@@ -65,7 +65,7 @@ public final class JobQuestion {
         return choices;
     }
 
-    /** Hears only these members, each given by its signed name or its endpoint. Names are looked up when the question is stored. */
+    /** Accepts only these members, each given by its signed name or its endpoint. Names are looked up when the question is stored. */
     public JobQuestion allow(Collection<String> members) {
         require(!members.isEmpty() && members.size() <= MAX_ALLOWED, "allow must name 1 to 100 members");
         members.forEach(member -> requireText("a member in allow", member, MAX_NAME_BYTES));
@@ -93,7 +93,7 @@ public final class JobQuestion {
         return text;
     }
 
-    /** Returns the members as they were given; none if the owners are heard. */
+    /** Returns the members as they were given; none if the owners are accepted. */
     public List<String> allowed() {
         return allowed;
     }

@@ -24,13 +24,13 @@ public interface OpenQuestion {
     /** Returns the possible answers; none if the answer is free text. */
     List<String> choices();
 
-    /** Returns the names or endpoints of those who are heard; none if the owners are. */
+    /** Returns the names or endpoints of those who are accepted; none if the owners are. */
     List<String> allowed();
 
     Instant asked();
 
     Optional<Instant> deadline();
 
-    /** Returns whether this member is heard, and has the right to call the job's service. */
+    /** Returns whether this member is accepted, and has the right to call the job's service. */
     boolean mayAnswer();
 }

@@ -20,12 +20,12 @@ public final class SignalWait {
         this.timeout = timeout;
     }
 
-    /** Returns an endless wait that hears the room's owners and the submitter of the topmost job. A name has at most 200 bytes. */
+    /** Returns an endless wait that accepts the room's owners and the submitter of the root job. A name has at most 200 bytes. */
     public static SignalWait named(String name) {
         return new SignalWait(QueueLimits.requireSignal(name), Set.of(), Optional.empty());
     }
 
-    /** Hears only these members, of which there must be at least one. */
+    /** Accepts only these members, of which there must be at least one. */
     public SignalWait allow(Collection<Endpoint> senders) {
         if (senders.isEmpty()) {
             throw new MalformedException("allow", "nobody could send the signal: name at least one member");

@@ -1915,7 +1915,7 @@ components:
         type: array
         items:
           type: string
-      description: The endpoints that are heard; by default the owners and the submitter of the topmost job.
+      description: The endpoints that are accepted; by default the owners and the submitter of the root job.
     signal_timeout_ms:
       name: timeout_ms
       in: query

@@ -120,7 +120,7 @@ final class ServiceTools {
         }
         return ToolResult.of(Json.object()
                 .with("stored", true)
-                .with("next", "The job decides whom it hears. Use `read` with job_id to see whether it goes on."));
+                .with("next", "The job decides whom it accepts. Use `read` with job_id to see whether it goes on."));
     }
 
     /** Sends a signal. One for a question is checked like any answer, also if that question has been replaced. */

@@ -259,7 +259,7 @@ final class QueueHandle implements JobHandle {
                     409,
                     "job-is-child",
                     "Job " + id + " is a child of job " + origin.get().parent()
-                            + ". Retry the topmost job, which retries its failed children.");
+                            + ". Retry the root job, which retries its failed children.");
         }
         boolean isRetried = QueueRefusals.write(log, new QueueRecord.Retry(id));
         idling.watch(latest());

@@ -143,7 +143,7 @@ final class SignalWaits {
                 : wait.allowed().contains(sender);
     }
 
-    /** Returns whether a member has signed the topmost job, whatever a checkpoint says. The ids of its descendants derive from it. */
+    /** Returns whether a member has signed the root job, whatever a checkpoint says. The ids of its descendants derive from it. */
     private boolean isTopSubmitter(Endpoint member) {
         List<LedgerJob> line = waits.look(job -> log.live().state().lineOf(job));
         LedgerJob top = line.get(line.size() - 1);
