@@ -354,6 +354,35 @@ final class QueuePromisesTest {
     }
 
     @Test
+    void keyOfARunningJobMakesANewJobRightAfterItsCancel() {
+        JobRequest keyed = JOB.key("report");
+        bob.network.latency = Duration.ofMillis(125);
+        JobHandle first = scene.submit(keyed.text("first"));
+        scene.work(bob, MINUTE);
+
+        assertThat(first.cancel()).isTrue();
+        JobHandle second = scene.submit(keyed.text("second"));
+        assertThat(second.isDuplicate()).isFalse();
+        time.pass(MOMENT);
+
+        assertThat(second.cancel()).isTrue();
+        List<JobHandle> third = scene.jobs(alice).submitAll(List.of(keyed.text("third")));
+        assertThat(third.get(0).await(LONG).text()).isEqualTo("third");
+        assertThat(scene.runs).containsExactly("bob 1", "bob cancelled", "bob 1", "bob cancelled", "bob 1");
+    }
+
+    @Test
+    void keyOfACancelledJobThatDoesNotStopGivesThatJob() {
+        JobRequest keyed = JOB.key("report").lease(MINUTE.multipliedBy(2));
+        JobHandle job = scene.submit(keyed);
+        scene.work(bob, LONG);
+        bob.kill();
+
+        assertThat(job.cancel()).isTrue();
+        assertThat(scene.submit(keyed).id()).isEqualTo(job.id());
+    }
+
+    @Test
     void cancelEndsTheJobOfADeadWorker() {
         JobHandle job = scene.submit(JOB);
         scene.work(bob, LONG);

@@ -28,17 +28,26 @@ final class QueueSubmitter {
     private final QueueIdling idling;
     private final QueueHandle.Factory handles;
     private final RerunKeys reruns;
+    private final CancelledKeys cancelled;
 
-    QueueSubmitter(QueueLog log, QueueIdling idling, QueueHandle.Factory handles) {
+    QueueSubmitter(QueueLog log, QueueIdling idling, QueueResults results, QueueHandle.Factory handles) {
         this.log = log;
         this.live = log.live();
         this.idling = idling;
         this.handles = handles;
         this.reruns = new RerunKeys(log, idling);
+        this.cancelled = new CancelledKeys(log, idling, results);
     }
 
     JobHandle submit(JobRequest request) {
-        return store(reruns.resolve(List.of(request)).get(0));
+        return store(prepareKeys(List.of(request)).get(0));
+    }
+
+    /** Returns the requests with their final keys, once cancelled jobs have had the time to release those. */
+    private List<JobRequest> prepareKeys(List<JobRequest> requests) {
+        List<JobRequest> keyed = reruns.resolve(requests);
+        cancelled.awaitRelease(keyed);
+        return keyed;
     }
 
     private JobHandle store(JobRequest request) {
@@ -91,7 +100,7 @@ final class QueueSubmitter {
         List<JobHandle> accepted = new ArrayList<>();
         try {
             idling.awaitStart();
-            List<JobRequest> all = reruns.resolve(given);
+            List<JobRequest> all = prepareKeys(given);
             while (accepted.size() < all.size()) {
                 if (!isSmall(all.get(accepted.size()))) {
                     accepted.add(store(all.get(accepted.size())));

@@ -95,7 +95,7 @@ public final class RoomQueue implements JobEngine, QueueAdmin.Provider {
         Function<LedgerJob, LiveOutput> follow = job -> conversations.complete(job, output.follow(job));
         QueueHandle.Factory handles =
                 (job, isDuplicate) -> new QueueHandle(log, results, views, idling, follow, reserve, job, isDuplicate);
-        this.submitter = new QueueSubmitter(log, idling, handles);
+        this.submitter = new QueueSubmitter(log, idling, results, handles);
         this.search = new QueueSearch(log, idling, views, handles);
         this.past = new StoryReader(log, frames, checkpoints);
         this.schedules = new QueueSchedules(log, idling, views, results, submitter);
