@@ -30,6 +30,20 @@ class FakeStepErrorsTest(Test):
         with self.assertRaisesRegex(TypeError, "seconds"):
             unibus.RetryAfterError("too busy")
 
+    def test_step_keeps_a_failure_that_has_no_text(self) -> None:
+        class DeclinedError(Exception):
+            def __str__(self) -> str:
+                raise AttributeError("response")
+
+        def handler(job: sync.IncomingJob) -> None:
+            with self.assertRaisesRegex(unibus.PermanentError, "DeclinedError"):
+                job.step("card", work, keep_failure=True)
+            job.sleep("nap", 1)
+
+        work = Mock(side_effect=DeclinedError)
+        FakeJob("").run_sync(handler)
+        work.assert_called_once()
+
     def test_handler_does_without_a_refused_value_in_each_run(self) -> None:
         def handler(job: sync.IncomingJob) -> None:
             with self.fails("too-large"):

@@ -191,6 +191,19 @@ class ValuesTest(Test):
 
 class FailuresTest(BusTest):
     @asynchronous
+    async def test_permanent_error_is_final_whatever_its_text(self) -> None:
+        async def handler(job: unibus.IncomingJob) -> None:
+            raise unibus.PermanentError("bad-file", "caf\udce9.txt" if job.text == "name" else "x" * (25 << 20))
+
+        queue = await self.alice.create_room(queue=True)
+        async with queue.work("read", handler):
+            for text, message in [("name", "caf?.txt"), ("content", "x" * 2048)]:
+                job = await queue.submit("read", text, attempts=2, backoff=0.01)
+                with self.fails("bad-file"):
+                    await job.result()
+                self.assertEqual([error.message for error in (await job.info()).errors], [message])
+
+    @asynchronous
     async def test_failures_show_their_cause(self) -> None:
         async def handler(job: unibus.IncomingJob) -> object:
             if job.text == "stray":

@@ -23,12 +23,21 @@ export function isRefusal(error: unknown): error is CallError {
 }
 
 export function failureText(error: unknown): string {
-  const text = error instanceof CallError && error.ran === 'yes' ? `${error.code}\n${error.message}` : `failed\n${String(error)}`;
+  const text = error instanceof CallError && error.ran === 'yes' ? `${error.code}\n${error.message}` : `failed\n${textOf(error)}`;
   return shortened(text);
 }
 
-export function shortened(text: string): string {
-  return Buffer.from(text.slice(0, MAX_LENGTH)).toString(); // replaces half of a surrogate pair
+/** Describes whatever was thrown. A value without a text, such as an object without a prototype, gives only its type. */
+export function textOf(error: unknown, describe: (error: unknown) => string = String): string {
+  try {
+    return describe(error);
+  } catch {
+    return typeof error;
+  }
+}
+
+export function shortened(text: string, length = MAX_LENGTH): string {
+  return Buffer.from(text.slice(0, length)).toString(); // replaces half of a surrogate pair
 }
 
 export function keptError(text: string): PermanentError {

@@ -4,7 +4,7 @@ import { inspect } from 'node:util';
 import { GatewayTurnHost, turnHosts } from './agents/host.js';
 import { withChunks } from './contents.js';
 import { CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
-import { isWrongArgument } from './failures.js';
+import { isWrongArgument, shortened, textOf } from './failures.js';
 import { absolute, withCopies } from './files.js';
 import { flowsOf, type JobFlows, type JobQuestions } from './flows.js';
 import { flowStoreOf, questionStoreOf, stepStoreOf } from './flowstore.js';
@@ -30,6 +30,8 @@ import { decode, encode, encodeBody, type Fields, isObject } from './wire.js';
 /** Any member can call, so what is read whole has a limit. */
 const WHOLE_BYTES = 16 * 1024 * 1024;
 const INVALID_VALUE = 'invalid-value';
+/** Other members get no more of a message. */
+const MESSAGE_LENGTH = 2048;
 const DETAIL_LENGTH = 1000;
 const DETAIL_FRAMES = 6;
 
@@ -304,7 +306,7 @@ export class IncomingStream implements RunningJob {
       ? handlerError(error)
       : {
           code: 'failed',
-          message: this.#hasErrorDetails ? detailsOf(error) : `the handler has failed with ${nameOf(error)}`,
+          message: shortened(this.#hasErrorDetails ? textOf(error, detailsOf) : `the handler has failed with ${textOf(error, nameOf)}`),
           permanent: isWrongArgument(error),
         };
     try {
@@ -369,10 +371,9 @@ export async function readWhole(parts: AsyncIterable<Content>): Promise<Uint8Arr
 }
 
 function handlerError(error: CallError): Fields {
-  const { code, message } = error;
   return encode({
-    code,
-    message,
+    code: error.code,
+    message: shortened(textOf(error.message), MESSAGE_LENGTH),
     permanent: error instanceof PermanentError,
     retryAfterMs: error instanceof RetryAfterError ? error.delayMs : undefined,
   });
@@ -386,8 +387,7 @@ function detailsOf(error: unknown): string {
   const { name, message, stack, cause } = Object(error);
   const head = message === undefined ? inspect(error) : `${name}: ${message}${cause instanceof Error ? `\nCaused by: ${cause}` : ''}`;
   const frames = String(stack).match(/^ +at .*/gm) ?? [];
-  const text = [head.slice(0, DETAIL_LENGTH), ...frames.slice(0, DETAIL_FRAMES)].join('\n');
-  return Buffer.from(text.slice(0, 2 * DETAIL_LENGTH)).toString(); // replaces half of a surrogate pair
+  return [head.slice(0, DETAIL_LENGTH), ...frames.slice(0, DETAIL_FRAMES)].join('\n');
 }
 
 /** Leaves out the message of a foreign error, which may hold secrets of the worker. */

@@ -19,6 +19,16 @@ test('errors need no code', async () => {
   assert.throws(() => new RetryAfterError('too busy', Number.NaN), RangeError);
 });
 
+test('a step keeps a failure that has no text', async (t) => {
+  const charge = t.mock.fn(() => Promise.reject(Object.create(null)));
+  await new FakeJob('').run(async ({ step, sleep }) => {
+    await assert.rejects(step('card', charge, { keepFailure: true }), PermanentError);
+    await sleep('nap', 1);
+  });
+
+  assert.equal(charge.mock.callCount(), 1);
+});
+
 test('a handler can do without a large or invalid value in each run', async (t) => {
   t.mock.method(console, 'warn', () => {});
   const [large, invalid] = [t.mock.fn(() => new Uint8Array(1 << 20)), t.mock.fn(() => new Date())];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
-import { json, type QueueJob } from 'unibus';
+import { json, PermanentError, type QueueJob } from 'unibus';
 import { FakeCall, FakeJob } from 'unibus/testing';
 import { z } from 'zod';
 import { alice, reported, test } from './fixture.js';
@@ -70,6 +70,27 @@ test('a schema reads inputs, steps and results', async () => {
     { code: 'invalid-value' },
   );
   assert.deepEqual(fake.steps, {});
+});
+
+test('the text of an error does not change how its job fails', async () => {
+  const room = await alice.createRoom('steps.texts', { queue: true });
+  const errors: Record<string, unknown> = {
+    cut: new PermanentError('bad-file', '😀'.slice(0, 1)),
+    long: new PermanentError('bad-file', 'x'.repeat(25 << 20)),
+    bare: { message: Object.create(null) },
+  };
+  await using _worker = await room.work('read', ({ text }) => Promise.reject(errors[text]), { errorDetails: true });
+  const before = reported.length;
+  for (const [text, code, attempts] of [
+    ['cut', 'bad-file', 1],
+    ['long', 'bad-file', 1],
+    ['bare', 'failed', 2],
+  ] as const) {
+    const job = await room.submit('read', text, { attempts: 2, backoffMs: 10 });
+    await assert.rejects(job.result(), { code });
+    assert.equal((await job.info()).errors?.length, attempts);
+  }
+  assert.equal(reported.splice(before).length, 2);
 });
 
 test('failures of jobs show their cause', async () => {

@@ -12,6 +12,7 @@ from typing import Any
 from ._errors import CallError, GatewayError, UnibusError
 
 _PART_LENGTH = 1000
+_MESSAGE_LENGTH = 2048  # other members get no more
 _WRONG_ARGUMENT = "_unibus_wrong_argument"
 
 if sys.version_info >= (3, 11):
@@ -92,6 +93,19 @@ def is_refused_at_exit(error: BaseException) -> bool:
     return isinstance(error, RuntimeError) and "interpreter shutdown" in str(error)
 
 
+def shortened(text: str, length: int = _MESSAGE_LENGTH) -> str:
+    """Returns a beginning that can be sent. UTF-8 cannot hold a lone surrogate, as the name of a file may have."""
+    return text[:length].encode(errors="replace").decode()
+
+
+def text_of(error: BaseException) -> str:
+    """Returns the class and the text of an error, or only the class if its ``__str__`` fails."""
+    try:
+        return f"{type(error).__name__}: {error}"
+    except Exception:
+        return type(error).__name__
+
+
 def describe(error: BaseException, details: bool) -> str:
     """The text of a foreign exception may hold secrets, so without `details` others learn only its class."""
     if sys.version_info >= (3, 11) and isinstance(error, BaseExceptionGroup):  # noqa: F821
@@ -100,11 +114,11 @@ def describe(error: BaseException, details: bool) -> str:
         message = "".join(traceback.format_exception_only(error)).strip()[:_PART_LENGTH]
         stack = "".join(traceback.format_tb(error.__traceback__, -5)).rstrip()
         end = stack if len(stack) <= _PART_LENGTH else stack[-_PART_LENGTH:].partition("\n")[2]
-        return f"{message}\n{end}".encode(errors="replace").decode()
+        return f"{message}\n{end}"
     if isinstance(error, CallError) and error._received:
         return f"the handler has failed with a call that ended as {error.code}"
     if isinstance(error, UnibusError):
         return f"the handler has failed with {error.code}" + (
             "" if error.status or isinstance(error, GatewayError) else f": {error.message}"
         )
-    return f"{type(error).__name__}: {error}" if is_wrong_argument(error) else type(error).__name__
+    return text_of(error) if is_wrong_argument(error) else type(error).__name__

@@ -16,7 +16,7 @@ from ._data import ABSENT, Content, Instance, Payload
 from ._errors import CallError, GatewayError, PermanentError, RetryAfterError, UnibusError
 from ._exchange import Exchange
 from ._exits import EXITS, blame_caller, exiting_handler, is_orderly, watch_stops
-from ._failures import chosen_error, describe, handler_task, is_cancelling, is_refused_at_exit, is_wrong_argument
+from ._failures import chosen_error, describe, handler_task, is_cancelling, is_refused_at_exit, is_wrong_argument, shortened
 from ._gateway import Gateway
 from ._handler_slot import HandlerSlot, current_slot
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
@@ -114,7 +114,7 @@ async def _reply(handler: Callable[..., object], call: IncomingCall, input: obje
 
 
 def _handler_error(error: CallError) -> Json:
-    fields = {"code": error.code, "message": error.message, "permanent": isinstance(error, PermanentError)}
+    fields = {"code": error.code, "message": shortened(str(error.message)), "permanent": isinstance(error, PermanentError)}
     return {**fields, "retry_after_ms": _wire.millis(max(error.delay, 0))} if isinstance(error, RetryAfterError) else fields
 
 
@@ -309,7 +309,7 @@ class Service:
                 _log.warning("job %s is handed back, since it needs a thread while Python exits: close the bus before the exit", slot.job)
                 return
             try:
-                told = {"message": describe(error, self._error_details), "permanent": is_wrong_argument(error)}
+                told = {"message": shortened(describe(error, self._error_details)), "permanent": is_wrong_argument(error)}
                 await self._finish(slot, {"error": told})
             except UnibusError:
                 pass  # the other side has gone

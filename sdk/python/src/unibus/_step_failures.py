@@ -7,7 +7,7 @@ from collections.abc import Awaitable, Callable
 
 from ._data import Content
 from ._errors import CallError, PermanentError
-from ._failures import chosen_error
+from ._failures import chosen_error, shortened, text_of
 from ._typed import InvalidValueError
 
 _log = logging.getLogger("unibus")
@@ -18,8 +18,8 @@ _MAX_LENGTH = 2000
 
 def failure_text(error: Exception) -> str:
     chosen = chosen_error(error)
-    text = f"{chosen.code}\n{chosen.message}" if chosen else f"failed\n{type(error).__name__}: {error}"
-    return text[:_MAX_LENGTH].encode(errors="replace").decode()
+    text = f"{chosen.code}\n{chosen.message}" if chosen else f"failed\n{text_of(error)}"
+    return shortened(text, _MAX_LENGTH)
 
 
 def kept_error(text: str) -> PermanentError:
