@@ -75,7 +75,10 @@ public interface ClientListener {
 
     /** Handles that this identity is no longer a member of a room, or that the room was deleted. */
     default void onRoomLeft(RoomId room) {
-        ClientLog.info("not a member of room {0} any more", room);
+        ClientLog.warn(
+                "room {0} was deleted, or this identity is no longer a member: its workers, services and subscriptions have ended."
+                        + " Override ClientListener.onRoomLeft to stop the client, or to open another room",
+                room);
     }
 
     /**

@@ -217,7 +217,8 @@ public final class UnibusClient implements AutoCloseable {
     }
 
     /**
-     * Waits until the client is closed. The end of the process closes it too, but only during this call.
+     * Waits until the client is closed. The end of the process closes it too, but only during this call. It goes on waiting
+     * when a room ends with its workers, which {@link ClientListener#onRoomLeft} reports.
      *
      * @throws RevokedException when the identity is no longer on the allowlist
      */

@@ -13,7 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -105,6 +108,19 @@ final class DeletedRoomsTest {
         deleteManyMoreAndRestart();
 
         assertThat(state.pins().find(id)).isPresent();
+    }
+
+    @Test
+    void programWithoutAListenerIsWarnedOfTheEndOfARoom() {
+        Logger log = Logger.getLogger(UnibusClient.class.getName());
+        List<Level> levels = new ArrayList<>();
+        log.setFilter(record -> record.getMessage().contains("onRoomLeft") && levels.add(record.getLevel()));
+        try {
+            ClientListener.LOGGING.onRoomLeft(id);
+        } finally {
+            log.setFilter(null);
+        }
+        assertThat(levels).contains(Level.WARNING);
     }
 
     @Test
