@@ -79,6 +79,12 @@ class FilesTest(BusTest):
             await job.save_result(self.folder / "out", timeout=0.001)
         await job.save_result(self.folder / "out", timeout=TIMEOUT)
         self.assertTrue((self.folder / "out").read_bytes() == b"".join([chunk async for chunk in result.chunks()]) == LARGE)
+        chunks = aiter(result.chunks())
+        read = asyncio.ensure_future(anext(chunks))
+        asyncio.get_running_loop().call_soon(read.cancel)
+        await asyncio.wait([read])
+        with self.fails("cancelled", "asyncio.wait"):
+            await anext(chunks, None)
         self.assertIn("size=17500000", repr(result))
         self.assertIn("data=b'small'", repr(await jobs[0].result()))
         self.assertEqual(len({result, await job.result(), pickle.loads(pickle.dumps(result)), await jobs[1].result()}), 2)

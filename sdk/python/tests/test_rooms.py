@@ -52,6 +52,15 @@ class MessagesTest(BusTest):
             self.assertEqual((await anext(messages)).text, "late")
 
     @asynchronous
+    async def test_iterator_does_not_seem_complete_after_a_cancelled_read(self) -> None:
+        room = await self.alice.create_room()
+        messages = aiter(await room.subscribe())
+        with self.assertRaises(asyncio.TimeoutError):
+            await asyncio.wait_for(anext(messages), 0.01)
+        with self.fails("cancelled", "async with"):
+            await anext(messages, None)
+
+    @asynchronous
     async def test_bad_input_is_refused_and_the_bus_goes_on(self) -> None:
         room = await self.alice.create_room()
         with self.fails("room-not-found"):

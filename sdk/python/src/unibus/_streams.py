@@ -138,19 +138,30 @@ class Stream(Generic[_T]):
 
 
 class _OwningIterator(Generic[_T]):
-    """Ends a stream when its loop is left. Python tells an iterator of ``break`` only by dropping it."""
+    """Ends a stream when its loop is left. Python tells an iterator of ``break`` only by dropping it.
+
+    A cancelled read ends the stream too, since it looks like a cancelled loop. Later reads fail, or the stream would seem complete.
+    """
 
     def __init__(self, stream: Stream[_T]) -> None:
         self._stream = stream
         self._owns = True
+        self._cancelled = False
 
     def __aiter__(self) -> AsyncIterator[_T]:
         return self
 
     async def __anext__(self) -> _T:
+        if self._cancelled:
+            raise UnibusError(
+                "cancelled",
+                "a cancelled read, as after a time-out, has ended this iterator early: "
+                "read a stream within `async with`, or wait for the read with asyncio.wait, which cancels nothing",
+            )
         try:
             return await anext(self._stream)
         except BaseException as error:
+            self._cancelled = isinstance(error, asyncio.CancelledError)
             self._owns = not (isinstance(error, StopAsyncIteration) and self._stream._exchange.half_closed)
             self._abandon()  # the traceback keeps this iterator alive
             raise
