@@ -7,6 +7,7 @@ import signal
 import sys
 import threading
 from collections.abc import AsyncIterator
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 from unittest import mock
 
@@ -276,3 +277,31 @@ class SlotTest(WorkerTest):
             await eventually(lambda: self.fates)
             await self.give("next")
             await eventually(lambda: "next" in self.fates)
+
+    @asynchronous
+    async def test_threads_of_steps_that_have_timed_out_hold_up_no_other_work(self) -> None:
+        async def handler(job: unibus.IncomingJob) -> None:
+            for number in range(33):  # more than the largest pool of asyncio
+                with self.fails("step-timeout"):
+                    await job.step(f"hang {number}", lambda: asyncio.to_thread(self.block, job), timeout=0.02)
+            await job.step("quick", lambda: asyncio.to_thread(int))
+            await asyncio.to_thread(int)
+
+        async with self.working(handler):
+            await eventually(lambda: self.fates == {"old": "done"})
+
+    @asynchronous
+    async def test_each_slot_gets_a_thread(self) -> None:
+        async with self.working(self.step, concurrency=33):
+            for number in range(32):
+                await self.give(f"job{number}")
+            await eventually(lambda: len(self.begun) == 33)
+
+    @asynchronous
+    async def test_step_uses_the_executor_that_the_program_has_set(self) -> None:
+        loop, initializer = asyncio.get_running_loop(), mock.Mock()
+        pool = ThreadPoolExecutor(1, initializer=initializer)
+        self.addCleanup(pool.shutdown, wait=False)
+        with mock.patch.object(loop, "_default_executor", pool):  # later tests share the loop
+            async with self.working(self.step):
+                initializer.assert_called_once()

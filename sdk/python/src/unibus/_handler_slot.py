@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterator
 
 from ._exchange import Exchange
 from ._gateway import Gateway
+from ._step_threads import StepThreads
 
 current_slot: contextvars.ContextVar[HandlerSlot | None] = contextvars.ContextVar("current_slot", default=None)
 """The slot of the handler that has started the current task, callback or thread."""
@@ -19,10 +20,11 @@ class HandlerSlot:
 
     task: asyncio.Task[None]
 
-    def __init__(self, gateway: Gateway, offer: Exchange, incoming: Exchange, job: str | None) -> None:
+    def __init__(self, gateway: Gateway, offer: Exchange, incoming: Exchange, job: str | None, threads: StepThreads) -> None:
         self.gateway = gateway
         self.incoming = incoming
         self.job = job
+        self.threads = threads
         self.freed: asyncio.Future[None] = gateway.home.loop.create_future()
         self.has_caused_exit = False
         """The handler has begun to stop its worker, so its job must not return to the queue for free."""

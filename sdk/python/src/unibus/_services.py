@@ -21,6 +21,7 @@ from ._gateway import Gateway
 from ._handler_slot import HandlerSlot, current_slot
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
 from ._slots import SlotWatch
+from ._step_threads import StepThreads
 from ._streams import Reader
 from ._wire import Json
 
@@ -137,6 +138,7 @@ class Service:
         self._watch = SlotWatch(offer) if method == "work" else None
         self._context = contextvars.copy_context()
         self._concurrency: int = offer["concurrency"] or 16
+        self._threads = StepThreads(self._concurrency)
         self._slots: set[HandlerSlot] = set()
         self._started: set[HandlerSlot] = set()
         self._uncounted: set[HandlerSlot] = set()  # they still work, but the gateway takes them for free
@@ -226,7 +228,7 @@ class Service:
     def _on_item(self, item: Json) -> None:
         job = item["id"] if self._watch else None
         incoming = self._gateway.adopt(item["stream"], is_job=job is not None)
-        slot = HandlerSlot(self._gateway, self._exchange, incoming, job)
+        slot = HandlerSlot(self._gateway, self._exchange, incoming, job, self._threads)
         slot.task = self._context.run(handler_task, self._serve(slot, item), name=f"unibus {self.name} {incoming.id}")
         incoming.on_error = lambda error: self._on_cancelled(slot, error)
         self._slots.add(slot)
@@ -267,6 +269,7 @@ class Service:
     def _retire(self) -> None:
         if self._exchange.ended and not self._slots:
             self._owner.discard(self)
+            self._threads.close()
 
     def _must_wait(self, slot: HandlerSlot) -> bool:
         is_full = len(self._started) >= self._concurrency

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import functools
 import inspect
 import json
 from collections.abc import Awaitable, Callable
@@ -80,7 +81,8 @@ async def call_work(step: StepUse, work: Callable[[], object]) -> object:
         if inspect.iscoroutine(value) and value.cr_code is _TO_THREAD:
             with contextlib.closing(value):
                 call = dict(inspect.getcoroutinelocals(value))
-            return await asyncio.to_thread(_call_on_thread, step, lambda: call["func"](*call["args"], **call["kwargs"]))
+            blocking = functools.partial(_call_on_thread, step, lambda: call["func"](*call["args"], **call["kwargs"]))
+            return await (step.slot.threads.call(blocking) if step.slot else asyncio.to_thread(blocking))
         return await value if inspect.isawaitable(value) else value
 
 
