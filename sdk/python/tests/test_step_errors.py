@@ -65,6 +65,14 @@ class FakeStepErrorsTest(Test):
             await FakeJob("").run(handler)
         work.assert_called_once()
 
+    @asynchronous
+    async def test_stop_iteration_on_a_thread_fails_its_step(self) -> None:
+        async def handler(job: unibus.IncomingJob) -> None:
+            with self.assertRaisesRegex(RuntimeError, "StopIteration"):
+                await job.step("first", lambda: asyncio.to_thread(lambda: next(iter(""))))
+
+        await FakeJob("").run(handler)
+
     def test_handler_does_without_an_invalid_value_in_each_run(self) -> None:
         def handler(job: sync.IncomingJob) -> None:
             with self.fails("invalid-value"):

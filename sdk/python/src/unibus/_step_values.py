@@ -89,7 +89,10 @@ async def call_work(step: StepUse, work: Callable[[], object]) -> object:
 def _call_on_thread(step: StepUse, work: Callable[[], object]) -> object:
     """Keeps the slot itself, since a cancelled ``asyncio.to_thread`` returns while its thread goes on."""
     with step.keeping_slot():
-        return work()
+        try:
+            return work()
+        except StopIteration as error:  # before Python 3.12, a future refuses it and never ends
+            raise RuntimeError("the work of the step has raised StopIteration") from error
 
 
 @dataclass

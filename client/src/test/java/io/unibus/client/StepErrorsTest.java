@@ -7,12 +7,15 @@ import static io.unibus.client.QueueScene.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.LiveOutput;
 import io.unibus.client.job.OutputPart;
+import io.unibus.client.job.StepOption;
 import java.io.IOException;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -86,6 +89,45 @@ final class StepErrorsTest {
         assertThat(runs).hasValue(1);
         assertThat(job.retry()).isTrue();
         assertThat(job.await(LONG).text()).isEqualTo("x");
+    }
+
+    private static Exception unprintable() {
+        return new IOException() {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            public String getLocalizedMessage() {
+                throw new IllegalStateException("the response is closed");
+            }
+        };
+    }
+
+    @Test
+    void stepKeepsAFailureThatCannotBePrinted() {
+        Callable<String> charge = () -> {
+            runs.incrementAndGet();
+            throw unprintable();
+        };
+        scene.work(scene.world.bob, job -> {
+            job.reply(assertThrows(CallException.class, () -> job.step("card", StepOption.KEEP_FAILURE, charge))
+                    .code());
+            job.sleep("nap", QueueScene.PARKED);
+        });
+
+        assertThat(scene.submit(JOB).await(LONG).text()).isEqualTo("failed");
+        assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void causeThatCannotBePrintedFailsOnlyItsJob() {
+        scene.jobs(scene.world.bob).work(ServiceOffer.named("work").errorDetails(true), job -> {
+            throw new IOException("no answer", unprintable());
+        });
+
+        for (int i = 0; i < 2; i++) {
+            assertFails("failed", scene.submit(JOB.attempts(1)));
+            assertThat(scene.world.bob.faults.remove(0)).contains("no answer");
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.unibus.client.internal.call;
 
 import io.unibus.client.CallException;
 import io.unibus.client.ProblemException;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Turns what the handler of a call or a job has thrown into the error that other members see. */
@@ -49,8 +50,17 @@ public final class HandlerErrors {
         return text.toString();
     }
 
+    /** Returns the class and the message of an exception, or only its class if it cannot make its message. */
+    public static String textOf(Throwable thrown) {
+        try {
+            return Objects.requireNonNull(thrown.toString());
+        } catch (RuntimeException | StackOverflowError e) { // as when it prints objects that refer to each other
+            return thrown.getClass().getName();
+        }
+    }
+
     private static String shortened(Throwable thrown) {
-        String text = thrown.toString();
+        String text = textOf(thrown);
         return text.substring(0, Math.min(text.length(), MESSAGE_LENGTH));
     }
 }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -103,8 +102,9 @@ final class StepBranches {
         try {
             var unused = ended.get();
             return true;
-        } catch (ExecutionException | CancellationException | InterruptedException e) {
-            return false; // a task that has ended does not notice an interrupt
+        } catch (ExecutionException | InterruptedException | RuntimeException | StackOverflowError e) {
+            // A task that has ended does not notice an interrupt. It prints its error, which can throw too.
+            return false;
         }
     }
 }

@@ -106,7 +106,7 @@ final class StepFailures {
         }
         return thrown instanceof CallException chosen && HandlerErrors.isChosen(chosen)
                 ? chosen.code() + "\n" + chosen.getMessage()
-                : CallException.FAILED + "\n" + thrown;
+                : CallException.FAILED + "\n" + HandlerErrors.textOf(thrown);
     }
 
     CallException errorOf(CallPart failure) {
