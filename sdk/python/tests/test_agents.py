@@ -3,7 +3,8 @@
 import asyncio
 import contextlib
 import functools
-from collections.abc import Awaitable, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable
+from concurrent.futures import Future
 from datetime import date
 from unittest import mock
 
@@ -196,6 +197,21 @@ class ToolTest(FakeTest):
             result = await self.job.run(using(pay, lambda: approve("Soon?", timeout=60), closed))
         self.assertEqual(result.text, "Error: Declined. Too much. | Error: Nobody has approved it in time. | Error: Closed today.")
         self.assertEqual(await self.states(), ["failed"] * 3)
+
+    @asynchronous
+    async def test_tool_is_completed_only_after_the_work_that_it_returns(self) -> None:
+        async def stream() -> AsyncIterator[str]:
+            yield "Begun."
+            yield await pay()
+
+        async def wrapper() -> object:
+            return asyncio.sleep(0, "Slept.")
+
+        failed: Future[None] = Future()
+        failed.set_exception(unibus.PermanentError("Closed."))
+        self.job.answer("stream", "Approve")
+        result = await self.job.run(using(stream, wrapper, lambda: (n for n in (1, 2)), lambda: failed))
+        self.assertEqual(result.text, "['Begun.', 'Paid.'] | Slept. | [1, 2] | Error: Closed.")
 
     @asynchronous
     async def test_result_that_cannot_be_stored_does_not_look_like_a_failure(self) -> None:

@@ -146,6 +146,18 @@ test('the model learns the outcome of a tool, whatever that returns or throws', 
   ]);
 });
 
+test('a tool that is a generator runs to its end', async () => {
+  function* count() {
+    yield* [1, 2];
+  }
+  async function* ask() {
+    yield 'begun';
+    await approve('Pay?', { timeoutMs: 1000 });
+  }
+
+  assert.deepEqual(await resultsOf(new FakeJob(''), count, ask), [[1, 2], 'Error: Nobody has approved it in time.']);
+});
+
 test('a tool that swallows its wait or its decline is not completed', async () => {
   const conversation = new FakeConversation();
   const job = new FakeJob('', { conversation });

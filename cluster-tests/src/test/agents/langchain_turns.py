@@ -1,6 +1,7 @@
 """Tests what the module for LangChain supports and refuses, with the fakes."""
 
 import unittest
+from collections.abc import AsyncIterator
 from typing import Any
 
 import unibus
@@ -71,6 +72,22 @@ class SupportTest(unittest.IsolatedAsyncioTestCase):
         (turn,) = await anna.turns()
         self.assertEqual([each["data"]["content"] for each in turn.messages], ["Go", "", "Approve", "Awake.", "Found.", "32", "Done."])
         self.assertEqual((turn.format, turn.text), ("langchain", "Done."))
+
+    async def test_tool_that_has_not_run_is_not_completed(self) -> None:
+        async def stream() -> AsyncIterator[str]:
+            """Yields."""
+            yield "Paid."
+
+        def wrapper() -> object:
+            """Does not await."""
+            self.addCleanup((napping := nap()).close)
+            return napping
+
+        anna = FakeConversation()
+        with self.assertLogs("unibus"):
+            await FakeJob("Go", conversation=anna).run(handler(model(calling("stream", "wrapper"), "Sorry."), stream, wrapper))
+        (turn,) = await anna.turns()
+        self.assertEqual([call.state for call in turn.calls], ["failed", "failed"])
 
     async def test_model_inside_a_tool_is_not_shown(self) -> None:
         async def think() -> str:

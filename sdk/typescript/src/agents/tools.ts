@@ -2,6 +2,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
+import { isGeneratorObject } from 'node:util/types';
 import { RECORD_BYTES } from '../contents.js';
 import type { ToolCallInfo } from '../conversations.js';
 import { CallError, JobSleep, PermanentError, RetryAfterError } from '../errors.js';
@@ -104,7 +105,7 @@ export class ToolRun {
   async #work(work: () => unknown): Promise<unknown> {
     const { host, journal } = this.#context;
     try {
-      return await running.run(this, work);
+      return await running.run(this, async () => runToEnd(await work()));
     } catch (error) {
       if (!(journal.hasEnded || error instanceof CallError)) {
         host.currentRun().warn(`gives the model an error of the tool '${this.#call.tool}': ${Object(error).stack ?? error}`);
@@ -122,6 +123,14 @@ export class ToolRun {
   #note(state: ToolCallInfo['state']): Promise<void> {
     return this.#context.journal.noteCall({ ...this.#call, state });
   }
+}
+
+/** Gives all values of a generator, whose code has not run when the tool returns it. */
+export async function runToEnd(result: unknown): Promise<unknown> {
+  if (!isGeneratorObject(result)) return result;
+  const parts: unknown[] = [];
+  for await (const part of result) parts.push(part);
+  return parts;
 }
 
 /** Words a failure that follows the tool's effect. After an error, the model would call the tool again. */

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import asyncio
+import concurrent.futures
 import contextvars
 import hashlib
 import inspect
 import logging
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import AsyncGenerator, Callable, Generator, Iterable
 from typing import Any
 
 from .._conversations import CallState
@@ -59,6 +61,17 @@ def _digest(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
+async def _run_to_end(value: object) -> object:
+    """Finishes the work that a tool has only returned, since its call is about to count as completed."""
+    if isinstance(value, concurrent.futures.Future):
+        value = asyncio.wrap_future(value)
+    if inspect.isawaitable(value):
+        return await _run_to_end(await value)
+    if isinstance(value, AsyncGenerator):
+        return [part async for part in value]
+    return list(value) if isinstance(value, Generator) else value
+
+
 class ToolCall:
     def __init__(self, run: TurnRun, notes: TurnNotes, key: str, tool: str, arguments: str, work: Callable[[], object]) -> None:
         self.idempotency_key = _digest(f"{run.job.id} {key}")[:32]
@@ -108,8 +121,7 @@ class ToolCall:
         self._questions, self._lacks_approval = 0, False
         await self._store("begun")
         try:
-            value = self._work()
-            value = await value if inspect.isawaitable(value) else value
+            value = await _run_to_end(self._work())
         except Exception as error:
             if not self._run.has_failed:
                 await self._on_error(error)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextvars
 import json
+import re
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
 from typing import Any, NoReturn, final
@@ -26,6 +27,7 @@ __all__ = ["Durable", "replies"]
 _FINISH_KEYS = ("finish_reason", "stop_reason", "stopReason", "done_reason", "status")  # each provider has its own
 _TOKEN_LIMITS = ("length", "max_tokens", "incomplete")
 _UNREADABLE = "unreadable_arguments"
+_NOT_RUN = re.compile(r"<(coroutine|generator|async_generator) object \S+ at 0x\w+>")  # LangChain passes on only this text
 _USE_APPROVE = "call unibus.agents.approve in the tool"
 
 
@@ -99,6 +101,8 @@ class Durable(AgentMiddleware):
                 _refuse(f"the {type(result).__name__} that the tool {call['name']!r} returns", "return a text or a JSON value")
             if result.status == "error":
                 raise CallError("failed", result.text.removeprefix(ERROR_PREFIX))
+            if _NOT_RUN.fullmatch(result.text):
+                raise TypeError(f"LangChain does not run {result.text}: let the tool return its value, and make its decorators async")
             return {"content": result.content, "artifact": result.artifact}
 
         outcome = await current_turn().tool(call["name"], json.dumps(call["args"], ensure_ascii=False), work)

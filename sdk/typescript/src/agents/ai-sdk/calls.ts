@@ -1,5 +1,5 @@
 import { isAsyncIterable } from '../../incoming.js';
-import { lostResult } from '../tools.js';
+import { lostResult, runToEnd } from '../tools.js';
 import type { Turn } from '../types.js';
 import { type Part, play, record } from './recording.js';
 import type { Tool } from './settings.js';
@@ -44,7 +44,7 @@ export class DurableCalls {
 async function outputOf(tool: Tool, input: unknown, call: { toolCallId: string }): Promise<unknown> {
   const result = await tool.execute?.(input, call);
   let output: unknown;
-  for await (const each of isAsyncIterable(result) ? result : [result]) output = each;
+  for await (const each of isAsyncIterable(result) ? result : [await runToEnd(result)]) output = each;
   try {
     return tool.toModelOutput ? await tool.toModelOutput({ toolCallId: call.toolCallId, input, output }) : output;
   } catch (error) {
