@@ -133,6 +133,7 @@ test('the model learns the outcome of a tool, whatever that returns or throws', 
   const results = await resultsOf(
     new FakeJob(''),
     () => ({ at: new Date(0), id: 7n }),
+    () => [Buffer.of(255), Uint8Array.of(0, 255).subarray(1), Uint8Array.of(255).buffer],
     () => 'x'.repeat(1 << 20),
     () => Promise.reject(new RetryAfterError('closed', 'Closed today', 86_400_000)),
     () => approve('Pay?', { timeoutMs: 1000 }),
@@ -140,6 +141,7 @@ test('the model learns the outcome of a tool, whatever that returns or throws', 
 
   assert.deepEqual(results, [
     { at: '1970-01-01T00:00:00.000Z', id: '7' },
+    ['/w==', '/w==', '/w=='],
     'The tool was completed, but its result is lost: it is too large',
     'Error: Closed today',
     'Error: Nobody has approved it in time.',

@@ -89,6 +89,16 @@ class SupportTest(unittest.IsolatedAsyncioTestCase):
         (turn,) = await anna.turns()
         self.assertEqual([call.state for call in turn.calls], ["failed", "failed"])
 
+    async def test_content_outlives_an_artifact_that_cannot_be_stored(self) -> None:
+        @tool(response_format="content_and_artifact", return_direct=True)
+        def draw() -> tuple[str, bytes]:
+            """Makes a picture."""
+            return "Sales have doubled.", b"PNG"
+
+        with self.assertLogs("unibus"):
+            result = await FakeJob("Go").run(handler(model(calling("draw")), draw))
+        self.assertEqual(result.text, "Sales have doubled.")
+
     async def test_model_inside_a_tool_is_not_shown(self) -> None:
         async def think() -> str:
             """Calls another model, which streams."""

@@ -2,7 +2,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
-import { isGeneratorObject } from 'node:util/types';
+import { isArrayBuffer, isGeneratorObject, isUint8Array } from 'node:util/types';
 import { RECORD_BYTES } from '../contents.js';
 import type { ToolCallInfo } from '../conversations.js';
 import { CallError, JobSleep, PermanentError, RetryAfterError } from '../errors.js';
@@ -147,7 +147,9 @@ function asJson(result: unknown): unknown {
   }
 }
 
-function withoutLoss(_key: string, value: unknown): unknown {
+function withoutLoss(this: Record<string, unknown>, key: string, value: unknown): unknown {
+  const original = this[key]; // a Buffer has already converted itself
+  if (isUint8Array(original) || isArrayBuffer(original)) return Buffer.from(new Uint8Array(original)).toString('base64');
   if (typeof value === 'bigint') return String(value);
   return value instanceof Map || value instanceof Set ? [...value] : value;
 }

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextvars
 import json
+import logging
 import re
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
@@ -16,6 +17,7 @@ from langgraph.errors import GraphBubbleUp
 from langgraph.graph.state import CompiledStateGraph
 
 from .._errors import CallError, RetryAfterError
+from .._step_values import encode_step
 from ._handler import FrameworkReply
 from ._model_calls import Say
 from ._run import unsupported
@@ -23,6 +25,8 @@ from ._tool_calls import ERROR_PREFIX
 from ._turn import Turn, current_turn
 
 __all__ = ["Durable", "replies"]
+
+_log = logging.getLogger("unibus")
 
 _FINISH_KEYS = ("finish_reason", "stop_reason", "stopReason", "done_reason", "status")  # each provider has its own
 _TOKEN_LIMITS = ("length", "max_tokens", "incomplete")
@@ -103,7 +107,7 @@ class Durable(AgentMiddleware):
                 raise CallError("failed", result.text.removeprefix(ERROR_PREFIX))
             if _NOT_RUN.fullmatch(result.text):
                 raise TypeError(f"LangChain does not run {result.text}: let the tool return its value, and make its decorators async")
-            return {"content": result.content, "artifact": result.artifact}
+            return _storable(call["name"], result)
 
         outcome = await current_turn().tool(call["name"], json.dumps(call["args"], ensure_ascii=False), work)
         if isinstance(outcome, str):
@@ -148,6 +152,18 @@ def _check(graph: CompiledStateGraph[Any, Any, Any, Any]) -> None:
 
 def _refuse(what: str, advice: str) -> NoReturn:
     current_turn()._run.refuse(what, advice)
+
+
+def _storable(tool: str, result: ToolMessage) -> dict[str, object]:
+    """Leaves out an artifact that no step can hold, so that the model still gets the content."""
+    value = {"content": result.content, "artifact": result.artifact}
+    if result.artifact is not None:
+        try:
+            encode_step(tool, value)
+        except CallError as error:
+            _log.warning("the artifact of a tool is left out: %s", error.message)
+            del value["artifact"]
+    return value
 
 
 def _finish_reason(answer: AIMessage) -> str:
