@@ -29,7 +29,8 @@ export function storable(who: string, value: unknown, converts: boolean): string
     const text = JSON.stringify(value, function (this: Record<string, unknown>, key, converted) {
       const part = converts ? converted : this[key];
       if (survivesJson(part)) return part;
-      throw new TypeError(`JSON has no ${typeof part === 'number' ? part : Object(part).constructor?.name}`);
+      const kind = Object(part).constructor?.name || Object(part)[Symbol.toStringTag];
+      throw new TypeError(`JSON has no ${typeof part === 'number' ? part : kind}`);
     });
     return text ?? '';
   } catch (cause) {
