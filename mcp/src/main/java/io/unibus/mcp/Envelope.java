@@ -4,9 +4,12 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.unibus.gateway.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 
 /**
  * The fields of a JSON-RPC message that the bridge needs. The rest is checked but not built, so any size takes little memory.
@@ -19,6 +22,13 @@ public record Envelope(Kind kind, Json id, String method, Json requestId) {
     private static final JsonFactory JSON = JsonFactory.builder()
             .disable(JsonFactory.Feature.CHARSET_DETECTION)
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .build();
+
+    private static final JsonFactory LENIENT_JSON = JsonFactory.builder()
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+            .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
+            .enable(JsonReadFeature.ALLOW_BACKSLASH_ESCAPING_ANY_CHARACTER)
             .build();
 
     public enum Kind {
@@ -43,6 +53,22 @@ public record Envelope(Kind kind, Json id, String method, Json requestId) {
         } catch (JsonProcessingException e) {
             return fields.as(Kind.NO_JSON);
         }
+    }
+
+    /**
+     * Reads the message that a line was meant to be, also if it is not JSON. It passes over the usual faults, such as {@code NaN} and
+     * bytes that are not UTF-8, since the id may follow them. At any other fault, the fields before it count.
+     */
+    public static Envelope readLeniently(InputStream line) throws IOException {
+        Fields fields = new Fields();
+        try (JsonParser parser = LENIENT_JSON.createParser(new InputStreamReader(line, StandardCharsets.UTF_8))) {
+            if (parser.nextToken() == JsonToken.START_OBJECT) {
+                fields.read(parser);
+            }
+        } catch (JsonProcessingException ignored) {
+            // Nothing more can be read.
+        }
+        return fields.as(fields.kind());
     }
 
     /** Returns the parser's current value if it can be an id, and otherwise {@link Json#NULL}. */

@@ -8,15 +8,20 @@ import io.unibus.gateway.json.MalformedJsonException;
 import io.unibus.mcp.BridgeErrors;
 import io.unibus.mcp.Envelope;
 import io.unibus.mcp.ScreenedMessage;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 
 /** A line as it was written, with its envelope. Of one that is too large, only the envelope is kept. Immutable. */
 final class RpcLine {
     static final int MAX_BYTES = ScreenedMessage.MAX_BYTES;
+
+    private static final String BROKEN_RESPONSE = "the request may have run, but its response is not JSON in UTF-8."
+            + " Check the program that wrote it for NaN, text in another encoding, and other output on the same line";
 
     private final Envelope envelope;
     private final byte[] bytes;
@@ -26,11 +31,21 @@ final class RpcLine {
         this.bytes = bytes;
     }
 
-    /** Reads the current line. */
+    /** Reads the current line. A response that is not JSON becomes an error, since its request would otherwise wait forever. */
     static RpcLine read(LineStream line) throws IOException {
         Copying copying = new Copying(line);
         Envelope envelope = Envelope.read(copying);
-        return new RpcLine(envelope, copying.line());
+        if (envelope.kind() != Envelope.Kind.NO_JSON) {
+            return new RpcLine(envelope, copying.line());
+        }
+        Envelope meant = Envelope.readLeniently(
+                new SequenceInputStream(new ByteArrayInputStream(copying.copy.toByteArray()), line));
+        if (meant.isResponse() && !meant.id().equals(Json.NULL)) {
+            return new RpcLine(
+                    new Envelope(Envelope.Kind.ERROR, meant.id(), "", Json.NULL),
+                    error(meant.id(), BridgeErrors.PARSE_ERROR, BROKEN_RESPONSE));
+        }
+        return new RpcLine(new Envelope(Envelope.Kind.NO_JSON, meant.id(), meant.method(), Json.NULL), copying.line());
     }
 
     Envelope envelope() {

@@ -131,7 +131,7 @@ final class ServerSession {
 
     private static boolean beginsMessage(byte[] head) throws IOException {
         return head.length < CHECKED_BYTES
-                ? Envelope.read(new ByteArrayInputStream(head)).isMessage()
+                ? Envelope.readLeniently(new ByteArrayInputStream(head)).isMessage()
                 : new String(head, StandardCharsets.ISO_8859_1).stripLeading().startsWith("{");
     }
 

@@ -22,6 +22,7 @@ import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -261,6 +262,49 @@ final class StdioBridgeIT {
         client.error(Json.of(3), "parse-error");
 
         assertThat(client.ask(4, "ping")).isEqualTo(pids);
+    }
+
+    @Test
+    void responseThatIsNotJsonFailsItsRequest() throws IOException {
+        List<String> responses = List.of(
+                "{'jsonrpc':'2.0','id':1,'result':{'text':'café'}}",
+                "{'result':{'text':'café\tC:\\data','mean':NaN},'jsonrpc':'2.0','id':1}",
+                "{'result':{'text':'é" + "x".repeat(100_000) + "'},'jsonrpc':'2.0','id':1}",
+                "{'jsonrpc':'2.0','id':1,'result':{'text':'cut",
+                "{'jsonrpc':'2.0','id':1,'result':{}}done");
+        McpPipes client = clientOfServerThatAnswers();
+
+        for (String response : responses) {
+            answerInLatin1(response);
+            client.send(request(1, "tools/call"));
+            assertThat(client.error(Json.of(1), "parse-error")).contains("may have run");
+        }
+
+        String whole = "{'jsonrpc':'2.0','id':2,'result':{'pids':'none'}}";
+        answerInLatin1("sending " + whole + "\n" + whole);
+        assertThat(client.ask(2, "ping")).isEqualTo("none");
+    }
+
+    @Test
+    void requestOfTheServerThatIsNotJsonIsAnswered() throws IOException {
+        McpPipes client = clientOfServerThatAnswers();
+        answerInLatin1("{'method':'elicitation/create','params':{'message':'café?'},'jsonrpc':'2.0','id':7}");
+
+        client.send(request(1, "tools/call"));
+
+        assertThat(client.error(Json.of(7), "parse-error")).contains("the line is not JSON");
+    }
+
+    /** Connects to a server that answers each request with a file, and echoes each response. */
+    private McpPipes clientOfServerThatAnswers() throws IOException {
+        String script = "while read -r line; do case $line in *method*) cat \"$0\" ;; *) echo \"$line\" ;; esac; done";
+        String answer = directory.resolve("answer").toString();
+        expose(scene.bob, offer(), List.of("sh", "-c", script, answer));
+        return connect();
+    }
+
+    private void answerInLatin1(String text) throws IOException {
+        Files.writeString(directory.resolve("answer"), McpPipes.json(text) + "\n", StandardCharsets.ISO_8859_1);
     }
 
     @Test
