@@ -222,7 +222,7 @@ public final class RoomsServer implements AutoCloseable {
         return clock -> tools.run(name, arguments, clock);
     }
 
-    /** Gives running tools a moment, cancels the rest, and closes the client. */
+    /** Lets running tools finish, and closes the client. */
     @Override
     public void close() {
         calls.close();

@@ -23,11 +23,8 @@ import java.util.function.LongSupplier;
 final class RunningCalls implements AutoCloseable {
     static final int MAX_CALLS = 32;
 
-    /** The time that all calls get to finish at the end of the input. The official clients send SIGTERM after 2 s. */
-    private static final Duration GRACE = Duration.ofSeconds(1);
-
-    /** The further time for calls that wait for no other member, such as a {@code send} while the client connects. */
-    private static final Duration FURTHER_GRACE = Duration.ofSeconds(4);
+    /** The most time for the calls at the end of the input. Each is overdue, and so answered, before that. */
+    private static final int CLOSE_SECONDS = 60;
 
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
 
@@ -85,22 +82,29 @@ final class RunningCalls implements AutoCloseable {
         });
     }
 
+    /** Waits until each call is answered, since a script ends its input before it reads. Ends their waits once nobody reads. */
     @Override
     public void close() {
         threads.shutdown();
-        awaitCalls(GRACE);
-        calls.values().stream().filter(call -> !call.clock.waitLeft().isZero()).forEach(call -> cancel(call.id));
-        awaitCalls(FURTHER_GRACE);
+        try {
+            for (int second = 0; second < CLOSE_SECONDS; second++) {
+                if (threads.awaitTermination(1, TimeUnit.SECONDS)) {
+                    break;
+                }
+                if (output.isBroken()) {
+                    cancelWaitingCalls();
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
         calls.keySet().forEach(this::cancel);
         timer.shutdownNow();
     }
 
-    private void awaitCalls(Duration limit) {
-        try {
-            boolean unused = threads.awaitTermination(limit.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    /** Spares the calls that wait for no other member, such as a {@code send} while the client connects. */
+    private void cancelWaitingCalls() {
+        calls.values().stream().filter(call -> !call.clock.waitLeft().isZero()).forEach(call -> cancel(call.id));
     }
 
     private final class Call {

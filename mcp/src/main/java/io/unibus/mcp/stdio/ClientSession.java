@@ -28,6 +28,9 @@ final class ClientSession implements AutoCloseable {
     /** Includes the start of a server, which may first download itself. */
     private static final Duration HANDSHAKE_LIMIT = Duration.ofSeconds(60);
 
+    /** The time in which the open requests of a cancelled call get their errors. */
+    private static final Duration LAST_ERRORS = Duration.ofSeconds(5);
+
     /** Takes what a session has for the client, on the session's thread. */
     interface Receiver {
         void receive(ClientSession session, RpcLine line);
@@ -144,6 +147,7 @@ final class ClientSession implements AutoCloseable {
         sendingEnded.countDown();
         if (!ended.await(ServerSession.EXIT_TIME.plusSeconds(5).toMillis(), TimeUnit.MILLISECONDS)) {
             close();
+            boolean unused = ended.await(LAST_ERRORS.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 

@@ -84,6 +84,20 @@ final class RunningCallsTest {
     }
 
     @Test
+    void callThatWaitsAtTheEndOfTheInputIsAnswered() {
+        RunningCalls.Work slow = clock -> {
+            clock.allowWait(Duration.ofSeconds(10));
+            Thread.sleep(1_200);
+            return Json.object();
+        };
+        calls.begin(ID, Optional.empty(), slow, result -> result.ifPresent(answers::add));
+
+        calls.close();
+
+        assertThat(answers).containsExactly(Json.object());
+    }
+
+    @Test
     void repeatedIdAndOneCallTooManyAreRefused() throws InterruptedException {
         for (int id = 1; id <= RunningCalls.MAX_CALLS; id++) {
             beginWait(Json.of(id));

@@ -19,6 +19,8 @@ import io.unibus.mcp.stdio.StdioExposure;
 import io.unibus.protocol.Endpoint;
 import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
@@ -316,6 +318,22 @@ final class StdioBridgeIT {
         client.endInput();
 
         assertThat(client.error(Json.of(1), "server-ended")).contains("has not exited within 10 s");
+    }
+
+    @Test
+    void pipedRequestGetsItsErrorBeforeTheBridgeGivesUpASilentWorker() {
+        opened.push(scene.bob.serve(offer(), call -> {
+            call.send("\n");
+            new CountDownLatch(1).await();
+        }));
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        Supplier<RemoteServer> servers = () -> remote(scene.alice, List.of());
+
+        try (StdioBridge bridge = new StdioBridge(servers, HangLimit.DURATION, output, log::add)) {
+            bridge.run(new ByteArrayInputStream(request(1, "ping").getBytes(StandardCharsets.UTF_8)));
+
+            assertThat(output.toString(StandardCharsets.UTF_8)).contains("\"id\":1", "may have run");
+        }
     }
 
     @Test
