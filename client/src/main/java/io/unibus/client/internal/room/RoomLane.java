@@ -23,6 +23,7 @@ import io.unibus.client.internal.send.FrameSource;
 import io.unibus.client.internal.send.HistorySender;
 import io.unibus.client.internal.send.LiveSender;
 import io.unibus.client.internal.send.PendingMessage;
+import io.unibus.client.internal.send.ReceiptFuture;
 import io.unibus.client.internal.send.RoomOutbox;
 import io.unibus.client.internal.send.SendPermit;
 import io.unibus.protocol.RoomId;
@@ -221,7 +222,7 @@ public final class RoomLane implements GrantedSubject {
     }
 
     public CompletableFuture<Receipt> publish(FrameMessage message) {
-        PendingMessage pending = outbox.add(message);
+        PendingMessage pending = outbox.add(new PendingMessage(message, new ReceiptFuture<>(client.runtime())));
         wake();
         return pending.receipt();
     }

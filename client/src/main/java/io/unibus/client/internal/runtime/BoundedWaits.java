@@ -1,5 +1,6 @@
 package io.unibus.client.internal.runtime;
 
+import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.UnreachableException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -28,9 +29,19 @@ public final class BoundedWaits {
         }
     }
 
+    /** Throws if the current thread is about to wait for a write that only it can send. The write stays under way. */
+    public static void refuseDeadlock(ClientRuntime runtime, CompletableFuture<?> write) {
+        if (!write.isDone() && runtime.isSendingThread()) {
+            throw new OutcomeUnknownException(
+                    "an action on a receipt cannot wait for another write, which may still be sent:"
+                            + " use thenCompose, or an ...Async method such as thenRunAsync");
+        }
+    }
+
     /** Waits for a write, and longer for a large one while the connection lives. Returns whether it is decided. */
     public static boolean awaitWrite(
             ClientRuntime runtime, CompletableFuture<?> write, long bytes, BooleanSupplier isConnected) {
+        refuseDeadlock(runtime, write);
         boolean isDecided = runtime.await(write, TIMEOUT);
         for (long left = bytes / MIN_BYTES_PER_SECOND; !isDecided && left > 0 && isConnected.getAsBoolean(); left--) {
             isDecided = runtime.await(write, Duration.ofSeconds(1));

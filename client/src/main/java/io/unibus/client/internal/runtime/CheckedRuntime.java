@@ -39,6 +39,11 @@ public record CheckedRuntime(ClientRuntime threads, CheckedClock clock) implemen
     }
 
     @Override
+    public boolean isSendingThread() {
+        return threads.isSendingThread();
+    }
+
+    @Override
     public void runApart(Runnable task) {
         threads.runApart(task);
     }

@@ -40,6 +40,11 @@ public interface ClientRuntime extends InstantSource {
         return false;
     }
 
+    /** Returns whether the current thread is the one that runs {@link Work#SENDING} for this client. */
+    default boolean isSendingThread() {
+        return false;
+    }
+
     /** Runs a task on a thread that {@link #shutDown} does not end, so that the task may call it. */
     void runApart(Runnable task);
 

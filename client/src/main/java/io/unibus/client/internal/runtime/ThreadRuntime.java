@@ -34,6 +34,7 @@ public final class ThreadRuntime implements ClientRuntime {
     private final Optional<Executor> handlers;
     private final RelayExecutor calls;
     private final AtomicReference<@Nullable CompletableFuture<Boolean>> nextSignal = new AtomicReference<>();
+    private volatile @Nullable Thread sendingThread;
 
     /** @param handlers the program's executor for handlers; empty for threads of the client */
     public ThreadRuntime(Optional<Executor> handlers) {
@@ -72,7 +73,22 @@ public final class ThreadRuntime implements ClientRuntime {
         if (work == Work.CALLS) {
             return calls;
         }
+        if (work == Work.SENDING) {
+            return this::send;
+        }
         return handlers.filter(given -> work == Work.HANDLERS).orElse(Objects.requireNonNull(pools.get(work)));
+    }
+
+    private void send(Runnable task) {
+        Objects.requireNonNull(pools.get(Work.SENDING)).execute(() -> {
+            sendingThread = Thread.currentThread();
+            task.run();
+        });
+    }
+
+    @Override
+    public boolean isSendingThread() {
+        return Thread.currentThread().equals(sendingThread);
     }
 
     @Override

@@ -52,8 +52,12 @@ public final class RoomOutbox {
      * @throws ClientException the reason with which the outbox was closed
      */
     public PendingMessage add(FrameMessage message) {
+        return add(PendingMessage.of(message));
+    }
+
+    /** Adds a message that brings the future of its receipt, like {@link #add(FrameMessage)}. */
+    public PendingMessage add(PendingMessage pending) {
         List<PendingMessage> dropped = new ArrayList<>();
-        PendingMessage pending = PendingMessage.of(message);
         try {
             synchronized (this) {
                 throwIfClosed();

@@ -2,13 +2,18 @@ package io.unibus.client.internal.room;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.OutcomeUnknownException;
+import io.unibus.client.internal.runtime.BoundedWaits;
+import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.ThreadRuntime;
 import io.unibus.protocol.RoomId;
 import io.unibus.testsupport.HangLimit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -17,7 +22,8 @@ import org.junit.jupiter.api.Test;
 /** Runs a client on real threads, without a network. */
 final class ClientThreadsTest {
     private final Set<Thread> before = Thread.getAllStackTraces().keySet();
-    private final ScriptedClient client = new ScriptedClient(new ThreadRuntime(Optional.empty()), true);
+    private final ThreadRuntime runtime = new ThreadRuntime(Optional.empty());
+    private final ScriptedClient client = new ScriptedClient(runtime, true);
     private final Semaphore mayReturn = new Semaphore(0);
 
     private List<Thread> threads() {
@@ -56,6 +62,27 @@ final class ClientThreadsTest {
         handled.await();
 
         assertThat(threads()).hasSizeLessThanOrEqualTo(40);
+    }
+
+    @Test
+    void threadThatCompletesReceiptsCannotWaitForAWriteAndSendsOn() {
+        RoomId room = startWithRooms(1).get(0);
+        List<Callable<Object>> waits = List.of(
+                () -> client.publish(room, "a").join(),
+                () -> client.publish(room, "b").thenApply(String::valueOf).get(),
+                () -> BoundedWaits.awaitWrite(runtime, client.publish(room, "c"), 1, () -> true));
+
+        for (Callable<Object> wait : waits) {
+            FutureTask<Object> action = new FutureTask<>(wait);
+            runtime.executor(ClientRuntime.Work.SENDING).execute(action);
+            assertThat(action)
+                    .failsWithin(HangLimit.DURATION)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(OutcomeUnknownException.class)
+                    .withMessageContaining("thenRunAsync");
+        }
+
+        assertThat(client.publish(room, "d")).succeedsWithin(HangLimit.DURATION);
     }
 
     @Test
