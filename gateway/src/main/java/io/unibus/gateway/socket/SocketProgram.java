@@ -72,7 +72,7 @@ final class SocketProgram {
         }
     }
 
-    /** A library without {@code flush} exits when its connection ends, and a service manager may then kill the gateway. */
+    /** Waits for a library without {@code flush}. It exits when its connection ends, and a service manager may then kill the gateway. */
     private void awaitOutcomes(Duration limit) {
         GatewayContext context = lines.session().gateway();
         CompletableFuture<?> stored = context.unstored().flush(context.program()::equals, limit);
