@@ -7,6 +7,7 @@ import io.unibus.cli.peer.StderrNotices;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.program.Version;
+import io.unibus.cli.terminal.ExitHook;
 import io.unibus.cli.terminal.InheritedInput;
 import io.unibus.client.ClientListener;
 import io.unibus.client.UnibusClient;
@@ -65,8 +66,18 @@ final class McpRoomsCommand extends BaseCommand {
     public void run() {
         StderrNotices notices = new StderrNotices(spec.commandLine().getErr());
         OutputStream output = new FileOutputStream(FileDescriptor.out); // System.out would hide a failure
-        try (RoomsServer server =
-                new RoomsServer(this::connect, rooms, allowsSignals, Version.current(), output, notices::tell)) {
+        RoomsServer server =
+                new RoomsServer(this::connect, rooms, allowsSignals, Version.current(), output, notices::tell);
+        ExitHook.during(
+                () -> {
+                    serve(server);
+                    return true;
+                },
+                server::abandon);
+    }
+
+    private static void serve(RoomsServer server) {
+        try (server) {
             server.serve(InheritedInput.open());
         } catch (IOException e) {
             throw new FatalException(ExitCode.UNEXPECTED, "cannot read standard input: " + e.getMessage(), e);

@@ -222,6 +222,12 @@ public final class RoomsServer implements AutoCloseable {
         return clock -> tools.run(name, arguments, clock);
     }
 
+    /** Cancels running tools, and closes the client. Any thread may call it. */
+    public void abandon() {
+        calls.abandon();
+        access.close();
+    }
+
     /** Lets running tools finish, and closes the client. */
     @Override
     public void close() {

@@ -26,6 +26,9 @@ final class RunningCalls implements AutoCloseable {
     /** The most time for the calls at the end of the input. Each is overdue, and so answered, before that. */
     private static final int CLOSE_SECONDS = 60;
 
+    /** The time that calls get once nobody reads their answers. The official clients send SIGKILL 2 s after SIGTERM. */
+    private static final Duration GRACE = Duration.ofSeconds(1);
+
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
 
     /** Runs a tool, and returns its {@link ToolResult}. */
@@ -100,6 +103,18 @@ final class RunningCalls implements AutoCloseable {
         }
         calls.keySet().forEach(this::cancel);
         timer.shutdownNow();
+    }
+
+    /** Ends all calls soon, since the host has gone. It may run beside {@link #close}. */
+    void abandon() {
+        threads.shutdown();
+        cancelWaitingCalls();
+        try {
+            boolean unused = threads.awaitTermination(GRACE.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        calls.keySet().forEach(this::cancel);
     }
 
     /** Spares the calls that wait for no other member, such as a {@code send} while the client connects. */

@@ -169,7 +169,9 @@ public final class StdioBridge implements AutoCloseable {
             Envelope envelope = line.envelope();
             if (!envelope.isMessage()) {
                 log.accept("a line of the server is no JSON-RPC, and was not relayed");
-                if (!envelope.method().isEmpty() && !envelope.id().equals(Json.NULL)) {
+                if (envelope.kind() == Envelope.Kind.NO_JSON
+                        && !envelope.method().isEmpty()
+                        && !envelope.id().equals(Json.NULL)) {
                     session.write(line.malformedError());
                 }
             } else if (envelope.isResponse()) {

@@ -84,6 +84,21 @@ final class RunningCallsTest {
     }
 
     @Test
+    void callOfAHostThatHasGoneIsCancelled() {
+        List<Optional<JsonMap>> ends = new CopyOnWriteArrayList<>();
+        RunningCalls.Work endless = clock -> {
+            clock.allowWait(Duration.ofSeconds(10));
+            new CountDownLatch(1).await();
+            return Json.object();
+        };
+        calls.begin(ID, Optional.empty(), endless, ends::add);
+
+        calls.abandon();
+
+        assertThat(ends).containsExactly(Optional.empty());
+    }
+
+    @Test
     void callThatWaitsAtTheEndOfTheInputIsAnswered() {
         RunningCalls.Work slow = clock -> {
             clock.allowWait(Duration.ofSeconds(10));
