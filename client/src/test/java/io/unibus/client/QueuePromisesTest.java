@@ -379,7 +379,9 @@ final class QueuePromisesTest {
         bob.kill();
 
         assertThat(job.cancel()).isTrue();
-        assertThat(scene.submit(keyed).id()).isEqualTo(job.id());
+        for (int repeat = 0; repeat < 30; repeat++) { // if each waited, they would outlast the lease
+            assertThat(scene.submit(keyed).id()).isEqualTo(job.id());
+        }
     }
 
     @Test

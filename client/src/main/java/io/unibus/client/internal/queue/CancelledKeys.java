@@ -5,18 +5,27 @@ import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.log.JobRequests;
 import io.unibus.client.internal.queue.log.QueueLog;
-import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Holds a submission back while its key belongs to a cancelled job whose handler is still stopping. The ledger would take it for a
  * duplicate of that job, so its work would never run. Thread-safe.
  */
 final class CancelledKeys {
+    /** It is short, since the stopping handler may itself wait for the submission. */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    /** The jobs that have outlasted one wait, and so get no other. */
+    private final Set<BinaryId> overdue = ConcurrentHashMap.newKeySet();
+
     private final QueueLog log;
     private final QueueIdling idling;
     private final QueueResults results;
@@ -27,22 +36,28 @@ final class CancelledKeys {
         this.results = results;
     }
 
-    /** Waits up to {@link BoundedWaits#TIMEOUT} for the end of such jobs, and names those that have not ended. */
+    /** Waits for the end of such jobs, and names those that have not ended. */
     void awaitRelease(List<JobRequest> requests) {
         List<LedgerJob> stopping = stoppingJobsOf(requests);
         if (stopping.isEmpty()) {
             return;
         }
-        List<CompletableFuture<JobResult>> ends =
-                stopping.stream().map(results::resultOf).toList();
+        List<CompletableFuture<JobResult>> ends = stopping.stream()
+                .filter(job -> !overdue.contains(job.id()))
+                .map(results::resultOf)
+                .toList();
         try {
             CompletableFuture<?> all = CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new));
-            if (!log.host().runtime().await(all, BoundedWaits.TIMEOUT)) {
-                stoppingJobsOf(requests).forEach(CancelledKeys::warn);
-            }
+            boolean unused = log.host().runtime().await(all, PATIENCE);
         } finally {
             ends.forEach(end -> end.cancel(false));
         }
+        synchronized (log.live()) {
+            LedgerState state = log.live().state();
+            stopping.forEach(job -> overdue.add(job.id()));
+            overdue.removeIf(id -> state.job(id).filter(LedgerJob::isCancelling).isEmpty());
+        }
+        stopping.stream().filter(job -> overdue.contains(job.id())).forEach(CancelledKeys::warn);
     }
 
     private List<LedgerJob> stoppingJobsOf(List<JobRequest> requests) {
@@ -56,12 +71,17 @@ final class CancelledKeys {
         }
         idling.awaitStart();
         synchronized (log.live()) {
-            LedgerState state = log.live().state();
-            return keys.stream()
-                    .flatMap(key -> state.jobOfKey(key).flatMap(state::job).stream())
-                    .filter(LedgerJob::isCancelling)
-                    .toList();
+            if (jobsOf(keys, log.live().state()).noneMatch(job -> job.status() == LedgerJob.Status.RUNNING)) {
+                return List.of();
+            }
         }
+        // The cancel may be that of another process.
+        return idling.atEnd(
+                state -> jobsOf(keys, state).filter(LedgerJob::isCancelling).toList());
+    }
+
+    private static Stream<LedgerJob> jobsOf(List<BinaryId> keys, LedgerState state) {
+        return keys.stream().flatMap(key -> state.jobOfKey(key).flatMap(state::job).stream());
     }
 
     private static void warn(LedgerJob job) {
