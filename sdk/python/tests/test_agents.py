@@ -234,6 +234,14 @@ class ToolTest(FakeTest):
         self.assertEqual(await self.states(), ["failed"])
 
     @asynchronous
+    async def test_replay_that_skips_an_approval_is_reported(self) -> None:
+        with self.assertRaisesRegex(AssertionError, "the answer to"):
+            await self.job.run(using(lambda: approve("Pay?")))
+        with self.assertLogs("unibus") as logs:
+            await self.job.run(using(lambda: "Paid."))
+        self.assertIn("without the approval", "".join(logs.output))
+
+    @asynchronous
     async def test_missing_answer_fails_the_test_and_names_the_tool(self) -> None:
         with self.assertRaisesRegex(AssertionError, "the answer to 'pay'"):
             await self.job.run(using(pay))

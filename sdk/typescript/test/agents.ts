@@ -172,6 +172,19 @@ test('a tool that swallows its wait or its decline is not completed', async () =
   assert.deepEqual([await resultsOf(job, careless), await state()], [['No'], 'failed']);
 });
 
+test('a replay that skips an approval is reported', async (t) => {
+  const warn = t.mock.method(console, 'warn', () => {});
+  const job = new FakeJob('');
+  await assert.rejects(
+    resultsOf(job, () => approve('Pay?')),
+    /call answer/,
+  );
+
+  await resultsOf(job, () => 'Paid');
+
+  assert.match(warn.mock.calls.map((call) => call.arguments[0]).join(), /'pay' .* without the approval/);
+});
+
 test('a tool that asks for less after a decline is completed', async () => {
   const conversation = new FakeConversation();
   const job = new FakeJob('', { conversation });

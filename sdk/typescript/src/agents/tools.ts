@@ -96,10 +96,18 @@ export class ToolRun {
     this.#lacksApproval = false;
     await this.#announce('begun');
     const result = await this.#work(work);
+    this.#warnOfSkippedApproval();
     // A tool that catches all errors also returns when it was declined, and when its job begins to wait.
     if (this.#lacksApproval || this.#context.job.signal.reason instanceof JobSleep) this.#context.journal.check();
     else this.#returned = handled(this.#note('done'));
     return asJson(result);
+  }
+
+  #warnOfSkippedApproval(): void {
+    const { job, host, journal } = this.#context;
+    if (this.#questions > 0 || journal.hasEnded || journal.stateOf(this.#call.key) !== 'asking') return;
+    const tool = `the tool '${this.#call.tool}' of job ${job.id}`;
+    host.currentRun().warn(`has run ${tool} without the approval that it had asked for: decide in a step whether it asks`);
   }
 
   async #work(work: () => unknown): Promise<unknown> {

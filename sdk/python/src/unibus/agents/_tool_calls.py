@@ -25,6 +25,7 @@ _log = logging.getLogger("unibus")
 
 ERROR_PREFIX = "Error: "
 _SENT_LENGTH = 1000  # of the arguments, which the gateway cuts further
+_SKIPPED_APPROVAL = "the tool %r of job %s has run without the approval that it had asked for: decide in a step whether it asks"
 
 _running_call: contextvars.ContextVar[ToolCall] = contextvars.ContextVar("running_call")
 
@@ -66,7 +67,8 @@ async def _run_to_end(value: object) -> object:
     if isinstance(value, concurrent.futures.Future):
         value = asyncio.wrap_future(value)
     if inspect.isawaitable(value):
-        return await _run_to_end(await value)
+        result = await value
+        return result if result is value else await _run_to_end(result)  # an awaited stream gives itself
     if isinstance(value, AsyncGenerator):
         return [part async for part in value]
     return list(value) if isinstance(value, Generator) else value
@@ -126,6 +128,8 @@ class ToolCall:
             if not self._run.has_failed:
                 await self._on_error(error)
             raise
+        if not self._questions and not self._run.has_parked and self._notes.state_of(self._key) == "asking":
+            _log.warning(_SKIPPED_APPROVAL, self._tool, self._run.job.id)
         if self._lacks_approval or self._run.has_parked:  # the tool has caught the error that should have ended it
             self._run.require_running()
         else:
