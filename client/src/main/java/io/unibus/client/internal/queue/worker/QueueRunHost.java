@@ -3,6 +3,7 @@ package io.unibus.client.internal.queue.worker;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.job.LeaseClock;
+import io.unibus.client.internal.queue.ledger.LedgerChild;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.question.QuestionDecision;
 import io.unibus.client.internal.queue.question.StoredQuestion;
@@ -50,6 +51,8 @@ final class QueueRunHost implements RunHost {
 
     /** The events of earlier runs, until the run waits. Idle runs must hold little memory. */
     private volatile Optional<List<RunEvent>> past = Optional.empty();
+
+    private volatile boolean hasSpawnedSinceJoin;
 
     QueueRunHost(QueueLog log, QueueAttempt attempt, IncomingJob job, JobDecisions decisions, WorkerStores stores) {
         this.log = log;
@@ -204,6 +207,7 @@ final class QueueRunHost implements RunHost {
 
     @Override
     public Optional<Ended<List<ChildJob>>> spawn(String name, Map<String, JobRequest> children) {
+        hasSpawnedSinceJoin = true;
         return look(
                 name,
                 () -> new Ended<>(
@@ -214,7 +218,27 @@ final class QueueRunHost implements RunHost {
 
     @Override
     public Optional<Ended<List<ChildOutcome>>> join(String name, List<String> children, Optional<Duration> timeout) {
+        hasSpawnedSinceJoin = false;
         return look(name, () -> joins.join(name, children, timeout));
+    }
+
+    /** Warns if the success of a handler cancels children for which it has never waited. Those that have lost a race were joined. */
+    void warnOfForgottenChildren() {
+        if (hasSpawnedSinceJoin && !attempt.decided().isDone() && hasOpenChild()) {
+            stores.warnings()
+                    .warn(
+                            "the handler of {0} has returned without joining its children, so the open ones are cancelled:"
+                                    + " join them, or submit work that must outlive the job",
+                            job.service());
+        }
+    }
+
+    private boolean hasOpenChild() {
+        synchronized (log.live()) {
+            return attempt.held().stream()
+                    .flatMap(parent -> parent.flow().children().stream())
+                    .anyMatch(LedgerChild::isOpen);
+        }
     }
 
     @Override

@@ -121,6 +121,7 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob {
             var unused = host.past(); // fetches it now, so that no timer of the handler runs meanwhile
         }
         handler.handle(this);
+        host.warnOfForgottenChildren();
     }
 
     @Override

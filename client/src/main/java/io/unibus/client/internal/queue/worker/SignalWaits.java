@@ -152,7 +152,7 @@ final class SignalWaits {
         }
         var unused = waits.await(waits.read(top.source().record()))
                 .flatMap(signed -> QueueLog.submissionOf(top, signed))
-                .orElseThrow(() -> waits.notShown("the topmost ancestor"));
+                .orElseThrow(() -> waits.notShown("the root job"));
         return true;
     }
 }
