@@ -17,7 +17,7 @@ import java.util.Optional;
 /** Gives a replay the outcomes of many steps in one answer. */
 final class StepPages {
     /** The size after which a page gets no further outcome. */
-    private static final int PAGE_BYTES = 256 << 10;
+    private static final int PAGE_BYTES = 512 << 10;
 
     /** The time after which it gets none, since the step that waits for it may have a native time-out. */
     private static final long PAGE_NANOS = Duration.ofMillis(50).toNanos();
