@@ -371,6 +371,10 @@ final class FlowPromisesTest {
         log.setFilter(record -> record.getMessage().contains("without joining") && warnings.add(record.getMessage()));
         upgradeAndWork(job -> joinAll(job, List.of(CHILD)));
         scene.jobs(world.bob).work("forgetful", job -> job.spawn("mail", JobRequest.to("absent")));
+        scene.jobs(world.bob).work("selective", job -> {
+            job.spawn("mail", JobRequest.to("absent"));
+            joinAll(job, List.of(CHILD));
+        });
         try {
             scene.submit(JOB);
             world.time.pass(MOMENT);
@@ -378,10 +382,13 @@ final class FlowPromisesTest {
             scene.submit(JobRequest.to("forgetful"));
             scene.submit(JobRequest.to("forgetful"));
             world.time.pass(MOMENT);
+            assertThat(warnings).hasSize(1);
+            scene.submit(JobRequest.to("selective"));
+            world.time.pass(MOMENT);
         } finally {
             log.setFilter(null);
         }
-        assertThat(warnings).hasSize(1);
+        assertThat(warnings).hasSize(2);
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.unibus.client.internal.queue.worker;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.job.LeaseClock;
-import io.unibus.client.internal.queue.ledger.LedgerChild;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.question.QuestionDecision;
 import io.unibus.client.internal.queue.question.StoredQuestion;
@@ -31,7 +30,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** The waits, the children and the past of one attempt. Thread-safe. */
@@ -52,7 +53,8 @@ final class QueueRunHost implements RunHost {
     /** The events of earlier runs, until the run waits. Idle runs must hold little memory. */
     private volatile Optional<List<RunEvent>> past = Optional.empty();
 
-    private volatile boolean hasSpawnedSinceJoin;
+    /** The names of the children that this run has spawned and not joined. */
+    private final Set<String> unjoined = ConcurrentHashMap.newKeySet();
 
     QueueRunHost(QueueLog log, QueueAttempt attempt, IncomingJob job, JobDecisions decisions, WorkerStores stores) {
         this.log = log;
@@ -207,7 +209,7 @@ final class QueueRunHost implements RunHost {
 
     @Override
     public Optional<Ended<List<ChildJob>>> spawn(String name, Map<String, JobRequest> children) {
-        hasSpawnedSinceJoin = true;
+        unjoined.addAll(children.keySet());
         return look(
                 name,
                 () -> new Ended<>(
@@ -218,13 +220,13 @@ final class QueueRunHost implements RunHost {
 
     @Override
     public Optional<Ended<List<ChildOutcome>>> join(String name, List<String> children, Optional<Duration> timeout) {
-        hasSpawnedSinceJoin = false;
+        children.forEach(unjoined::remove);
         return look(name, () -> joins.join(name, children, timeout));
     }
 
     /** Warns if the success of a handler cancels children for which it has never waited. Those that have lost a race were joined. */
     void warnOfForgottenChildren() {
-        if (hasSpawnedSinceJoin && !attempt.decided().isDone() && hasOpenChild()) {
+        if (!unjoined.isEmpty() && !attempt.decided().isDone() && hasOpenUnjoinedChild()) {
             stores.warnings()
                     .warn(
                             "the handler of {0} has returned without joining its children, so the open ones are cancelled:"
@@ -233,11 +235,11 @@ final class QueueRunHost implements RunHost {
         }
     }
 
-    private boolean hasOpenChild() {
+    private boolean hasOpenUnjoinedChild() {
         synchronized (log.live()) {
             return attempt.held().stream()
                     .flatMap(parent -> parent.flow().children().stream())
-                    .anyMatch(LedgerChild::isOpen);
+                    .anyMatch(child -> child.isOpen() && unjoined.contains(child.name()));
         }
     }
 
