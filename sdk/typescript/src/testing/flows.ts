@@ -136,7 +136,7 @@ export class FakeFlows implements FlowStore {
     return this.#host.look(name, { timeoutMs, providedAt: () => find()[1] }, () => {
       const [heard] = find();
       if (!heard && timeoutMs === undefined) {
-        throw new EndlessWait(`The job would wait for ever: call sendSignal('${signalName}') before run, for a sender that it hears`);
+        throw new EndlessWait(`The job would wait for ever: call sendSignal('${signalName}') before run, for a sender that it accepts`);
       }
       if (heard && this.#heard.has(heard)) {
         throw new PermanentError('signal-name-reused', `An earlier wait has got the signal '${signalName}': give each turn its own name`);

@@ -88,7 +88,7 @@ class FakeFlows:
             senders = allow or [self._submitter]
             return next((each for each in list(self.signals.values()) if each.name == signal and each.sender in senders), None)
 
-        ended = self.clock.look(name, timeout_ms, find, f"the signal {signal!r}: call FakeJob.signal with a sender that it hears")
+        ended = self.clock.look(name, timeout_ms, find, f"the signal {signal!r}: call FakeJob.signal with a sender that it accepts")
         if name not in self._heard:
             found = None if self.clock.waits[name].has_timed_out else find()
             if found and found in self._heard.values():

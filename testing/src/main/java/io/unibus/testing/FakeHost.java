@@ -225,7 +225,7 @@ final class FakeHost implements RunHost {
         wait.timeout().ifPresent(limit -> countAsStep("deadline of " + name));
         countAsStep(name);
         FakeSignals stored = signals;
-        String awaited = "the signal '" + wait.name() + "': call signal() with a sender that it hears";
+        String awaited = "the signal '" + wait.name() + "': call signal() with a sender that it accepts";
         return look(
                 name,
                 isNew,

@@ -43,7 +43,7 @@ export function showWait(room, job, me) {
   let status = '';
   if (hasSent && isAsked)
     status = 'Your answer is stored, but the job still waits. Its handler does not hear you, so another member must answer.';
-  else if (question?.state === 'stored' && !job?.ended_at) status = 'Your answer is stored. The handler decides whether it hears you.';
+  else if (question?.state === 'stored' && !job?.ended_at) status = 'Your answer is stored. The handler decides whether it accepts it.';
   else if (hasForm && !isAsked) status = 'The job does not wait for this answer now.';
   byId('job-wait').hidden = !job?.waits_for && !hasForm && !status;
   byId('signal-form').hidden = !hasForm;

@@ -126,7 +126,7 @@ final class FlowCommandsIT {
         assertThat(follow.inputReader(UTF_8).readLine()).contains(job.id(), "\"may_answer\":true");
         String first = job.question().orElseThrow().id().substring(0, 6);
         assertThat(succeed("job questions flows"))
-                .contains("| Pay[U+001B][2J?", "| CHOICE All", "HEARS Bob (you cannot answer)");
+                .contains("| Pay[U+001B][2J?", "| CHOICE All", "ACCEPTS Bob (you cannot answer)");
         Polling.everyMillis(50)
                 .await("the wait", () -> job.details().awaitedSignal().isPresent());
         assertThat(succeed("job show flows " + job.id()).lines()).contains("WAITS FOR answer");

@@ -15,7 +15,7 @@ public final class QuestionRows {
         QuestionText.visible(question.text()).lines().forEach(line -> table.row("", BAR + line));
         question.choices().forEach(choice -> table.row("CHOICE", QuestionText.visible(choice)));
         table.row(
-                "HEARS",
+                "ACCEPTS",
                 (question.allowed().isEmpty() ? "the owners" : String.join(", ", question.allowed()))
                         + (question.mayAnswer() ? "" : " (you cannot answer)"));
         table.row(
