@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { RetryAfterError } from 'unibus';
 import { type AgentOptions, agent, approve, currentTurn, idempotencyKey, type Turn } from 'unibus/agents';
 import { FakeConversation, FakeJob } from 'unibus/testing';
-import { sharedRoom, test, until } from './fixture.js';
+import { SMALL, sharedRoom, test, until } from './fixture.js';
 
 /** Says what it remembers. */
 async function recite(turn: Turn<string>): Promise<string[]> {
@@ -65,7 +65,7 @@ test('a queue keeps a conversation, and a payment that ends after a Stop', async
 });
 
 test('an agent fails at once in a queue without flows', async () => {
-  const [queue] = await sharedRoom('agents.plain', { queue: true });
+  const [queue] = await sharedRoom('agents.plain', { queue: true, history: SMALL });
   await using _ = await queue.work('support', agent(recite));
   const job = await queue.submit('support', 'Hello', { group: 'anna' });
 

@@ -2,7 +2,20 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { alice, directory, HANG_LIMIT_MS, lastGateway, next, open, privateGatewayTest, script, test, testBus, until } from './fixture.js';
+import {
+  alice,
+  directory,
+  HANG_LIMIT_MS,
+  lastGateway,
+  next,
+  open,
+  privateGatewayTest,
+  SMALL,
+  script,
+  test,
+  testBus,
+  until,
+} from './fixture.js';
 
 privateGatewayTest('the next gateway takes over, with a profile from a pipe and after a failed start', async () => {
   const profile = join(directory, 'profile.pipe');
@@ -22,7 +35,7 @@ privateGatewayTest('the next gateway takes over, with a profile from a pipe and 
   });
   const dropped = await room.serve('dropped', () => '');
   const messages = await room.subscribe();
-  const queue = await bus.createRoom('restart.results', { queue: true, history: { maxBytes: 16 << 20 } });
+  const queue = await bus.createRoom('restart.results', { queue: true, history: SMALL });
   const result = (await queue.submit('late', 'done')).result();
   const old = room.request('echo', 'old');
   await until(() => ends.length === 1);

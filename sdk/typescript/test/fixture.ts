@@ -15,6 +15,8 @@ import { TestBus } from 'unibus/testing';
 export const HANG_LIMIT_MS = 120_000;
 /** Says whether each user has one shared gateway, through which all its buses and programs connect. */
 export const SHARED = Boolean(process.env.SDK_TEST_SHARED);
+/** The size of a queue whose size does not matter. All suites share one node, whose budget holds only 27 of the default size. */
+export const SMALL = { maxBytes: 16 << 20 };
 export const packageRoot = fileURLToPath(new URL('../..', import.meta.url));
 export const directory = await mkdtemp(join(tmpdir(), 'unibus-ts-'));
 const sockets = await mkdtemp('/tmp/unibus-ts-'); // TMPDIR may be too long for a socket

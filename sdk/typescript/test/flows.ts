@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type FlowJob, type Job, json, PermanentError, type QueueJob, type Values } from 'unibus';
 import { FakeJob, FakeValues } from 'unibus/testing';
-import { alice, bob, next, sharedRoom, test, texts } from './fixture.js';
+import { alice, bob, next, SMALL, sharedRoom, test, texts } from './fixture.js';
 
 // Programs may implement the released interfaces, so these must not get the new methods.
 true satisfies Extract<keyof Job, 'signal' | 'output'> | Extract<keyof QueueJob, 'emit' | 'spawn' | 'join'> extends never ? true : false;
@@ -109,7 +109,7 @@ test('flows: a fake child that waits stays open', async (t) => {
 });
 
 test('flows: output needs no upgrade, and a signal does', async () => {
-  const [queue, ofBob] = await sharedRoom('flows.upgrade', { queue: true });
+  const [queue, ofBob] = await sharedRoom('flows.upgrade', { queue: true, history: SMALL });
   await using _service = await queue.work('ask', async ({ emit, waitForSignal }) => {
     for (const word of ['may', 'I']) void emit(word);
     return (await waitForSignal('approve', { allow: [bob.endpoint] })).senderName;

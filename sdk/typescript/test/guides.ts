@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
 import * as unibus from 'unibus';
 import { z } from 'zod';
-import { alice, directory, packageRoot, test, until } from './fixture.js';
+import { alice, directory, packageRoot, SMALL, test, until } from './fixture.js';
 
 /** Runs the first block of a page that contains the text, and returns what it has printed. Worker and caller share one client. */
 async function run(page: string, text: string, variables: object): Promise<string> {
@@ -42,7 +42,7 @@ test('the guide to calls', async () => {
 });
 
 test('the guides to jobs', async () => {
-  const room = await alice.createRoom('guide.jobs', { queue: true });
+  const room = await alice.createRoom('guide.jobs', { queue: true, history: SMALL });
 
   assert.equal(await run('jobs.md', 'greeting-17', { room }), 'HELLO');
   await run('jobs.md', 'priority:', { room });
@@ -64,7 +64,7 @@ test('the guides to jobs', async () => {
 });
 
 test('the guides to flows, output and values', async () => {
-  const room = await alice.createRoom('guide.flows', { flows: true });
+  const room = await alice.createRoom('guide.flows', { flows: true, history: SMALL });
 
   assert.equal(await run('job-flows.md', 'job.spawn', { room }), 'HIGH TIDE');
   const effects: string[] = [];
@@ -80,7 +80,7 @@ test('the guides to flows, output and values', async () => {
 });
 
 test('the guides to files and large jobs', async (t) => {
-  const room = await alice.createRoom('guide.files', { queue: true });
+  const room = await alice.createRoom('guide.files', { queue: true, history: SMALL });
   const before = process.cwd();
   t.after(() => process.chdir(before));
   process.chdir(directory);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { CallError, type Hook, type Operation } from 'unibus';
-import { next, open, test, texts, until } from './fixture.js';
+import { next, open, SMALL, test, texts, until } from './fixture.js';
 
 test('the hook', async (t) => {
   const current = new AsyncLocalStorage<Operation>();
@@ -18,7 +18,7 @@ test('the hook', async (t) => {
     assert.deepEqual(ended.splice(0).sort(), expected);
   };
   await using bus = await open({ hook: (operation, run) => hook(operation, run), onError: (error) => reported.push(error) });
-  const room = await bus.createRoom('hook.all', { queue: true });
+  const room = await bus.createRoom('hook.all', { queue: true, history: SMALL });
   const describe = () => JSON.stringify(current.getStore());
   const common = { room: 'hook.all', peer: bus.endpoint };
   await room.serve('ask', describe);
@@ -56,7 +56,7 @@ test('the hook', async (t) => {
   });
 
   await t.test('surrounds a spawn as a submit', async () => {
-    const queue = await bus.createRoom('hook.flows', { flows: true });
+    const queue = await bus.createRoom('hook.flows', { flows: true, history: SMALL });
     await queue.work('split', async ({ spawn, join }) => {
       const [result] = await join([await spawn('a', 'part', '', { headers: Object.freeze({ own: '1' }) })]);
       return result.text;

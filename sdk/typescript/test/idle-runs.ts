@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { RetryAfterError, type Room, type WorkerJob } from 'unibus';
-import { alice, open, sharedGateway, socketPath, test, testBus, until } from './fixture.js';
+import { alice, open, SMALL, sharedGateway, socketPath, test, testBus, until } from './fixture.js';
 
-const QUEUE = { flows: true, history: { maxBytes: 16 << 20 } };
+const QUEUE = { flows: true, history: SMALL };
 
 test('idle runs: one parks after its late step, and says what comes too late', async () => {
   const lines: string[] = [];

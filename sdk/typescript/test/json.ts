@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { type CallHandler, type Content, json } from 'unibus';
 import { FakeCall, FakeJob } from 'unibus/testing';
-import { next, sharedRoom, test } from './fixture.js';
+import { next, SMALL, sharedRoom, test } from './fixture.js';
 
 const value = { snake_case: [1, null, 'ü\ud800'], camelCase: { type: 'a', text: 'b', sent_at: 'now' } };
 
 test('a JSON value stays the same in messages, calls, parts, jobs and results', async () => {
-  const [worker, caller] = await sharedRoom('json.all', { queue: true });
+  const [worker, caller] = await sharedRoom('json.all', { queue: true, history: SMALL });
   await using messages = await worker.subscribe();
   await using _whole = await worker.serve('whole', async (call) => json(await call.json()));
   await using _parts = await worker.serve('parts', async function* (call) {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { AskingJob, FlowJob, JobHandle, WorkerJobHandler } from 'unibus';
 import { FakeJob } from 'unibus/testing';
-import { bob, sharedRoom, test, until } from './fixture.js';
+import { bob, SMALL, sharedRoom, test, until } from './fixture.js';
 
 // Programs may implement the released interfaces, so these must not get the new methods.
 true satisfies Extract<keyof JobHandle, 'answer'> | Extract<keyof FlowJob, 'ask'> extends never ? true : false;
@@ -71,7 +71,7 @@ test('questions: an answer that was acted on is never contradicted', async () =>
 });
 
 test('questions: people see them together, and answer them', async () => {
-  const [queue, bobs] = await sharedRoom('questions.turns', { flows: true, history: { maxBytes: 16 << 20 } });
+  const [queue, bobs] = await sharedRoom('questions.turns', { flows: true, history: SMALL });
   const names = ['a', 'b'];
   const options = { choices: ['Yes', 'No'], allow: ['bob'], timeoutMs: 3_600_000 };
   await queue.work('pay', async ({ ask, step }) => {

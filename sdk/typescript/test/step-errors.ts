@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { CallError, PermanentError, RetryAfterError } from 'unibus';
 import { FakeJob } from 'unibus/testing';
-import { open, test } from './fixture.js';
+import { open, SMALL, test } from './fixture.js';
 
 test('errors need no code', async () => {
   const cases: [CallError & { delayMs?: number }, string][] = [
@@ -66,7 +66,7 @@ test('a Map and an object name children by their keys', async () => {
 test('a worker advises once, and fails a wrong argument at once', async () => {
   const lines: string[] = [];
   await using bus = await open({ log: (line) => lines.push(line), onError() {} });
-  const room = await bus.createRoom('steps.careless', { queue: true, history: { maxBytes: 16 << 20 } });
+  const room = await bus.createRoom('steps.careless', { queue: true, history: SMALL });
   await room.work('careless', async ({ step, sleep, progress, text }) => {
     await assert.rejects(
       step('kept', () => JSON.parse(''), { keepFailure: true }),

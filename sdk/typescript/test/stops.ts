@@ -6,7 +6,20 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Room } from 'unibus';
-import { alice, directory, env, HANG_LIMIT_MS, lineOf, open, packageRoot, privateGatewayTest, stop, test, until } from './fixture.js';
+import {
+  alice,
+  directory,
+  env,
+  HANG_LIMIT_MS,
+  lineOf,
+  open,
+  packageRoot,
+  privateGatewayTest,
+  SMALL,
+  stop,
+  test,
+  until,
+} from './fixture.js';
 
 const THROW = "setImmediate(() => { throw new Error('bug'); })";
 const DRAIN = `await bus.run({ drainMs: ${HANG_LIMIT_MS} })`;
@@ -18,7 +31,7 @@ let services = 0;
 
 /** Runs a program with two jobs that never end, and gives the code of each one's first error. The second does the deed. */
 async function errorsAfter(t: TestContext, deed: string, main: string): Promise<unknown[]> {
-  stops ??= await alice.createRoom('stops', { queue: true, history: { maxBytes: 16 << 20 } });
+  stops ??= await alice.createRoom('stops', { queue: true, history: SMALL });
   const [room, service] = [stops, `s${++services}`];
   const jobs = await room.submitAll(['bystander', 'culprit'].map((body) => ({ service, body, backoffMs: 600_000 })));
   const program = `

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { buffer as readAll } from 'node:stream/consumers';
 import { FakeJob } from 'unibus/testing';
-import { alice, open, test } from './fixture.js';
+import { alice, open, SMALL, test } from './fixture.js';
 
-const SMALL_QUEUE = { queue: true, history: { maxBytes: 16 << 20 } };
+const SMALL_QUEUE = { queue: true, history: SMALL };
 
 test('the jobs of a group keep their order and their bytes, at any size', async () => {
   const room = await alice.createRoom('writes.group', SMALL_QUEUE);
