@@ -182,7 +182,8 @@ public final class OpenQuestions {
             throw new ProblemException(
                     403,
                     "question-not-yours",
-                    "This question accepts answers only from " + (allowed.isEmpty() ? "the room's owners" : String.join(", ", allowed))
+                    "This question accepts answers only from "
+                            + (allowed.isEmpty() ? "the room's owners" : String.join(", ", allowed))
                             + ". Pass it on to them."
                             + (allowed.isEmpty() ? "" : NEW_KEY_ADVICE));
         }
