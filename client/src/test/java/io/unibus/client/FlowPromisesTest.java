@@ -18,6 +18,7 @@ import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobHandler;
+import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
 import io.unibus.client.job.RoomValues;
@@ -262,6 +263,20 @@ final class FlowPromisesTest {
 
         assertThat(top.await(MOMENT).text()).isEqualTo("carol");
         assertRefused("job-ended", () -> top.signal("go", ""));
+    }
+
+    @Test
+    void cancelledJobTakesNoSignalWhileItsHandlerStops() {
+        upgradeAndWork(job -> job.waitForSignal("paid"));
+        JobHandle job = scene.submit(JOB);
+        world.time.pass(Duration.ofSeconds(1));
+        world.bob.kill();
+
+        assertThat(seenBy(world.alice, job.id()).cancel()).isTrue();
+
+        assertRefused("job-ended", () -> job.signal("paid", ""));
+        assertRefused("job-ended", () -> job.signal("paid", ""));
+        assertThat(job.details().phase()).isEqualTo(JobPhase.RUNNING);
     }
 
     @Test

@@ -186,12 +186,12 @@ final class QueueHandle implements JobHandle {
         log.host().requireFlows("signals");
         log.host().epochs().ownRights().requireCall(latest().terms().service());
         RecordVerdict verdict = reserve.write(record);
+        // The ledger stores signals until a cancelled handler has stopped, but no wait can get them.
+        if (verdict.kind() == RecordVerdict.Kind.IGNORED || isCancelling()) {
+            throw new ProblemException(
+                    409, "job-ended", "Job " + id + " has ended, and takes no signal. See how with `unibus job show`.");
+        }
         return switch (verdict.kind()) {
-            case IGNORED ->
-                throw new ProblemException(
-                        409,
-                        "job-ended",
-                        "Job " + id + " has ended, and takes no signal. See how with `unibus job show`.");
             case DENIED ->
                 throw new ProblemException(
                         409,
@@ -200,6 +200,12 @@ final class QueueHandle implements JobHandle {
             case FULL -> throw QueueRefusals.noSpaceFor(log, "the signal");
             default -> QueueRefusals.isApplied(log, verdict);
         };
+    }
+
+    private boolean isCancelling() {
+        synchronized (live) {
+            return latest().isCancelling();
+        }
     }
 
     @Override
