@@ -12,6 +12,10 @@ export interface WireError {
   data?: { code?: string; ran?: CallError['ran']; status?: number; accepted?: Fields[]; permanent?: boolean };
 }
 
+const LONGEST_KEEP_MS = 3650 * 86_400_000;
+/** What `Infinity` stands for in these options. JSON would turn it into null, and the default would then drop work or data early. */
+const LARGEST: Readonly<Fields> = { attempts: 1000, keepMs: LONGEST_KEEP_MS, maxAgeMs: LONGEST_KEEP_MS };
+
 const utf8 = new TextEncoder();
 const snakeCase = cached((name) => name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`));
 const camelCase = cached((name) => name.replace(/_([a-z])/g, (_, letter: string) => letter.toUpperCase()));
@@ -30,9 +34,14 @@ export function encode(params: object): Fields {
   const fields: Fields = {};
   for (const [name, value] of Object.entries(params)) {
     if (name === 'signal') continue;
-    fields[name === 'signalName' ? 'signal' : snakeCase(name)] = name === 'history' && isObject(value) ? encode(value) : value;
+    fields[name === 'signalName' ? 'signal' : snakeCase(name)] = encodeField(name, value);
   }
   return fields;
+}
+
+function encodeField(name: string, value: unknown): unknown {
+  if (value === Infinity) return LARGEST[name] ?? null;
+  return name === 'history' && isObject(value) ? encode(value) : value;
 }
 
 export function encodeBody(body: Body | undefined): Fields {

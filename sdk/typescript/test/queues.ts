@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { PermanentError, type QueueJob, RetryAfterError } from 'unibus';
-import { reported, sharedRoom, test, until } from './fixture.js';
+import { alice, reported, sharedRoom, test, until } from './fixture.js';
 
 const HOUR = 3_600_000;
 let shared: ReturnType<typeof sharedRoom> | undefined;
@@ -23,6 +23,20 @@ test('a job of a queue keeps its options', async () => {
   assert.equal((await mine.jobs({ phases: ['cancelled'], limit: 1 }))[0]?.id, job.id);
   await assert.rejects(mine.submit('later', '', { at: new Date('soon') }), RangeError);
   await assert.rejects(mine.submit('later', '', { delayMs: Number.NaN }), RangeError);
+});
+
+test('Infinity asks for the most attempts and the longest times, not for the defaults', async () => {
+  const [mine] = await queue();
+  const longestMs = 3650 * 24 * HOUR;
+
+  const alone = await mine.submit('tireless', '', { attempts: Infinity });
+  const bulk = await mine.submitAll([{ service: 'tireless', attempts: Infinity }]);
+  const file = await mine.files.put(Uint8Array.of(1), { name: 'lasting', keepMs: Infinity });
+  const { roomId } = await alice.createRoom('queue.lasting', { history: { maxAgeMs: Infinity } });
+
+  for (const { id } of [alone, ...bulk]) assert.equal((await mine.job(id)).maxAttempts, 1000);
+  assert(Number(file.expiresAt) > Date.now() + longestMs - HOUR);
+  assert.equal((await alice.rooms()).find((room) => room.roomId === roomId)?.history?.maxAgeMs, longestMs);
 });
 
 test('steps have the same values in each attempt, and the handler chooses between retry and failure', async () => {
