@@ -71,7 +71,7 @@ async function onlyTheFirstAnswerCounts(page) {
   assert.equal(await page.getByLabel('Your answer').inputValue(), '');
   await page.getByLabel('Your answer').fill('too late');
   await step('answer elsewhere');
-  await see(page, '#signal-status', 'does not hear you');
+  await see(page, '#signal-status', 'does not accept answers from you');
   await send.click();
   await see(page, '#signal-problem', 'This text was not sent');
 }

@@ -264,7 +264,7 @@ export class FakeJob implements WorkerJob {
 
   /**
    * Stores a signal, and returns false if its sender has sent that name before. `name` and `endpoint` are those of the sender, by default
-   * the submitter. A wait without `allow` hears only the submitter. One that finds no signal has its time-out at once.
+   * the submitter. A wait without `allow` accepts only the submitter. One that finds no signal has its time-out at once.
    */
   sendSignal(signalName: string, body: Body = '', options: { name?: string; endpoint?: string } = {}): boolean {
     const { name: senderName = this.submitterName, endpoint: sender = this.submitter } = options;

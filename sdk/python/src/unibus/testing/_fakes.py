@@ -202,7 +202,7 @@ class FakeJob(IncomingJob):
     def signal(
         self, name: str, content: Payload | None = None, *, json: object = ABSENT, sender: str | None = None, sender_name: str | None = None
     ) -> bool:
-        """Stores a signal like `Job.signal`. By default, its `sender` is the submitter, who alone is heard by a wait without `allow`."""
+        """Stores a signal like `Job.signal`. By default, its `sender` is the submitter. A wait without `allow` accepts nobody else."""
         body = small_content("a signal", _wire.either(content, json))
         if sender is None:
             sender, sender_name = self.submitter, sender_name or self.submitter_name

@@ -165,7 +165,7 @@ public final class FakeJob implements IncomingJob {
         return this;
     }
 
-    /** Stores a signal of the present submitter. In this fake, a wait without {@code allow} hears nobody else. */
+    /** Stores a signal of the present submitter. In this fake, a wait without {@code allow} accepts nobody else. */
     public FakeJob signal(String name, String text) {
         return signal(name, text, submitter);
     }

@@ -1,4 +1,4 @@
-// Says what a job waits for, and lets a person answer a signal. Only the handler knows whom it hears, so "stored" is all that is promised.
+// Says what a job waits for, and lets a person answer a signal. Only the handler knows whom it accepts, so "stored" is all that is promised.
 
 import { byId, fill, moment } from './dom.js';
 import { draftWarning } from './exact-text.js';
@@ -42,7 +42,7 @@ export function showWait(room, job, me) {
   const hasForm = Boolean(question?.draft) || (isAsked && !hasSent && question?.state !== 'stored');
   let status = '';
   if (hasSent && isAsked)
-    status = 'Your answer is stored, but the job still waits. Its handler does not hear you, so another member must answer.';
+    status = 'Your answer is stored, but the job still waits. Its handler does not accept answers from you, so another member must answer.';
   else if (question?.state === 'stored' && !job?.ended_at) status = 'Your answer is stored. The handler decides whether it accepts it.';
   else if (hasForm && !isAsked) status = 'The job does not wait for this answer now.';
   byId('job-wait').hidden = !job?.waits_for && !hasForm && !status;

@@ -70,7 +70,7 @@ final class RoomAccess implements AutoCloseable {
             log.accept("cannot connect; the next use of a tool tries again: " + e.getMessage());
             throw new ToolException(
                     "not-connected",
-                    "unibus cannot connect, so nothing was done. Tell the user, and try again when this is mended: "
+                    "unibus cannot connect, so nothing was done. Tell the user, and try again when this is fixed: "
                             + e.getMessage());
         }
     }

@@ -121,7 +121,7 @@ final class RoomsServerTest {
     @Test
     void failuresOfToolsAreResults() throws IOException {
         Map<String, String> expected = Map.of(
-                "'name':'rooms'", "try again when this is mended: no node answers",
+                "'name':'rooms'", "try again when this is fixed: no node answers",
                 "'name':'send','arguments':{'room':'a'}", "the field text is missing",
                 "'name':'send','arguments':{'room':'a','body':'b'}", "only these arguments: room, text",
                 "'name':'read','arguments':{'room':'a','wait_seconds':51}", "wait_seconds must be from 0 to 50",

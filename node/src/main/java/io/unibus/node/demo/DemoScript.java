@@ -231,7 +231,7 @@ public final class DemoScript {
         long deadline = System.nanoTime() + LIMIT.toNanos();
         List<DemoPeer> waiting = new ArrayList<>(all);
         for (int attempt = 1; !waiting.isEmpty(); attempt++) {
-            require(System.nanoTime() - deadline < 0, waiting.get(0).name() + " hears nothing");
+            require(System.nanoTime() - deadline < 0, waiting.get(0).name() + " receives nothing");
             String text = "knock " + attempt;
             publish(room, text);
             waiting = new ArrayList<>(all);

@@ -255,7 +255,7 @@ public final class LedgerState {
                                 .isPresent()));
     }
 
-    /** Returns a job, its parent, and so on up to the topmost one. */
+    /** Returns a job, its parent, and so on up to the root job. */
     public List<LedgerJob> lineOf(LedgerJob job) {
         List<LedgerJob> line = new ArrayList<>();
         for (Optional<LedgerJob> next = Optional.of(job); next.isPresent(); next = parentOf(next.get())) {
