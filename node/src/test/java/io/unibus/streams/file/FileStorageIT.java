@@ -61,6 +61,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -264,6 +265,32 @@ final class FileStorageIT {
                 "the disk is free",
                 () -> StoreSize.of(Optional.of(directory.resolve("jetstream"))).bytes() < 2 << 20);
         assertThat(bob.reserve(1, 80, WEEK).missing()).containsExactly(new ChunkRange(0, 79));
+    }
+
+    @Test
+    void nodeThatMissedAPurgeAdmitsTheNextFileAtOnce() {
+        long bytes = FileReservation.PLAIN_BYTES;
+        FileBudget budget = new FileBudget(
+                storage,
+                new FileIndex(System::nanoTime),
+                new FileLimits(bytes, OptionalLong.empty(), "", ""),
+                () -> bytes,
+                FileCluster.STANDALONE);
+        FileRecord next = FileRecord.reserved(
+                new FileKey(alice.room(), id(2)), BOB.endpoint(), new FileReservation(1, 1, WEEK), Instant.now(), 0);
+        Supplier<Outcome<FileRecord>> reservation =
+                () -> budget.reserveWithin(next, false, false, () -> Outcome.done(next));
+        alice.put(1, 1, WEEK);
+        try (ExportHold hold = ExportHold.take(storage, InstantSource.system())) {
+            alice.delete(1);
+            assertThatThrownBy(reservation::get).isInstanceOf(FilesUnavailableException.class);
+            assertThat(hold.hasLapsed()).isFalse();
+        }
+
+        sweepAfter(Duration.ZERO);
+        sweepAfter(Duration.ofHours(1));
+
+        assertThat(reservation.get()).isEqualTo(Outcome.done(next));
     }
 
     @Test

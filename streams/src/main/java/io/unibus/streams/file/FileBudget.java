@@ -32,6 +32,11 @@ final class FileBudget {
     @GuardedBy("this")
     private final List<FileRecord> reserving = new ArrayList<>();
 
+    /** The limit that a file exceeds, or whether it fits only after the chunks of deleted files are purged. */
+    private record Verdict(Optional<Rejection> excess, boolean awaitsPurge) {
+        static final Verdict FITS = new Verdict(Optional.empty(), false);
+    }
+
     FileBudget(FileStreams storage, FileIndex index, FileLimits limits, LongSupplier diskBytes, FileCluster cluster) {
         this.storage = storage;
         this.index = index;
@@ -49,11 +54,16 @@ final class FileBudget {
             begun = List.copyOf(reserving);
         }
         try {
-            Optional<Rejection> excess = findExcess(file, isAdmin, isNewJob, begun);
-            if (excess.isPresent() && index.forgetPurged(storage)) {
-                excess = findExcess(file, isAdmin, isNewJob, begun);
+            Verdict verdict = judge(file, isAdmin, isNewJob, begun);
+            if (!verdict.equals(Verdict.FITS)) { // the index may count files that are gone
+                index.forgetPurged(storage);
+                verdict = judge(file, isAdmin, isNewJob, begun);
             }
-            return excess.or(this::createStreams)
+            if (verdict.awaitsPurge()) {
+                throw new FilesUnavailableException("the space of deleted files is not free yet");
+            }
+            return verdict.excess()
+                    .or(this::createStreams)
                     .map(Outcome::<FileRecord>refused)
                     .orElseGet(reservation);
         } finally {
@@ -63,7 +73,7 @@ final class FileBudget {
         }
     }
 
-    private Optional<Rejection> findExcess(FileRecord file, boolean isAdmin, boolean isNewJob, List<FileRecord> begun) {
+    private Verdict judge(FileRecord file, boolean isAdmin, boolean isNewJob, List<FileRecord> begun) {
         Map<FileKey, FileRecord> all = new HashMap<>();
         begun.forEach(unstored -> all.put(unstored.key(), unstored));
         index.read(storage, Freshness.CONFIRMED).stream()
@@ -72,11 +82,10 @@ final class FileBudget {
         boolean hasSpace = Optional.ofNullable(all.put(file.key(), file))
                 .filter(known -> known.revision() > 0 && known.isLive(file.since()))
                 .isPresent();
-        return hasSpace ? Optional.empty() : compare(file, isAdmin, isNewJob, all.values());
+        return hasSpace ? Verdict.FITS : compare(file, isAdmin, isNewJob, all.values());
     }
 
-    private Optional<Rejection> compare(
-            FileRecord file, boolean isAdmin, boolean isNewJob, Collection<FileRecord> all) {
+    private Verdict compare(FileRecord file, boolean isAdmin, boolean isNewJob, Collection<FileRecord> all) {
         List<FileRecord> live =
                 all.stream().filter(other -> other.isLive(file.since())).toList();
         List<FileRecord> own = live.stream()
@@ -96,14 +105,9 @@ final class FileBudget {
                                 live))
                 .flatMap(quota -> quota.findExcess(file, isNewJob, isAdmin ? live : own).stream())
                 .findFirst();
-        if (excess.isPresent()) {
-            return excess;
-        }
-        if (all.stream().mapToLong(FileRecord::bytes).sum() > most) {
-            var unused = index.forgetPurged(storage);
-            throw new FilesUnavailableException("the space of deleted files is not free yet");
-        }
-        return Optional.empty();
+        return new Verdict(
+                excess,
+                excess.isEmpty() && all.stream().mapToLong(FileRecord::bytes).sum() > most);
     }
 
     /** Refuses the first file while a node is behind. An absent node does not stop later ones. */

@@ -122,14 +122,14 @@ public final class FileIndex {
         files.remove(purged.key(), purged);
     }
 
-    /** Forgets the files whose deletion this node has missed, as in a long pause. Returns whether there were any. */
-    boolean forgetPurged(FileStreams storage) {
+    /** Forgets the files whose deletion this node has missed, as in a long pause. */
+    void forgetPurged(FileStreams storage) {
         if (files.isEmpty()) {
-            return false;
+            return;
         }
         Set<String> stored = new HashSet<>();
         long listedThrough = storage.records().list(FileKey.PREFIX + ">", Freshness.ANY, stored::add);
-        return files.values()
+        files.values()
                 .removeIf(file -> file.revision() <= listedThrough
                         && !stored.contains(file.key().text()));
     }
