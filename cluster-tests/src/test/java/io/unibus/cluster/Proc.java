@@ -117,6 +117,11 @@ record Proc(long pid, long startTime, Path executable, String commandLine) {
         signal("TERM");
     }
 
+    /** Sends SIGTERM to another process and then to this one, in one command, so that neither can end the other first. */
+    void terminateWith(long other) {
+        signal("TERM " + other);
+    }
+
     /** Continues the process with SIGCONT. */
     void resume() {
         signal("CONT");

@@ -83,8 +83,7 @@ final class StopIT {
         NodeProcess node = scenario.aNode().start();
         node.awaitReady();
         Proc child = node.child();
-        node.terminate();
-        child.terminate();
+        child.terminateWith(node.pid());
         assertThat(node.awaitExit(NodeProcess.STOP_LIMIT)).isZero();
         assertThat(node.log()).containsOnlyOnce("is ready on");
         assertThat(Proc.touching(node.dataDirectory())).isEmpty();
