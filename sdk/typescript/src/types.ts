@@ -169,7 +169,7 @@ export interface Reply extends Content {
 
 export interface OfferOptions extends Abortable {
   description?: string | undefined;
-  /** How many handlers run at once; 16 by default. */
+  /** How many handlers work at once; 16 by default. A job's handler that only waits does not count, unless it has `parkAtOnce`. */
   concurrency?: number | undefined;
   /** The endpoints that may use the service. By default all members may. */
   allow?: readonly string[] | undefined;
@@ -180,6 +180,11 @@ export interface WorkOptions extends OfferOptions {
   rateLimit?: RateLimit | undefined;
   /** Lets a large result that finds no space displace the oldest ones of this member and service. By default, its job waits. */
   dropOldResults?: boolean | undefined;
+  /**
+   * Makes each wait that cannot end at once park its job, so that `concurrency` bounds the living handlers, with their locks, connections
+   * and memory. Each such wait then costs a replay: a caught error needs `keepFailure`, and a branch that pauses outside steps is cut short.
+   */
+  parkAtOnce?: boolean | undefined;
   /** The size in bytes above which a result becomes a file, which only its readers download; 896 KiB by default. */
   inlineLimit?: number | undefined;
   /** Stores the message and the innermost frames of an error that fails a job, in place of its name. All members can read them. */
