@@ -10,6 +10,7 @@ import './questions.js';
 import './agents.js';
 import './branches.js';
 import './order.js';
+import './holds.js';
 import './files.js';
 import './writes.js';
 import './json.js';

@@ -113,3 +113,33 @@ test('idle runs: a replay reads several pages in any order, and warns of a step 
   assert.equal((await (await queue.submit('pages')).result()).text, 'k1a1e1b1j1c1i1d1h1f1g1');
   assert.match(lines.join('\n'), /without its stored step 'l'/);
 });
+
+test('idle runs: with parkAtOnce, the concurrency bounds the living handlers', async () => {
+  const queue = await alice.createRoom('idle.at-once', QUEUE);
+  let [living, most] = [0, 0];
+  const handler = async ({ waitForSignal }: WorkerJob) => {
+    most = Math.max(most, ++living);
+    await waitForSignal('go').finally(() => living--);
+  };
+  await using _ = await queue.work('order', handler, { concurrency: 2, parkAtOnce: true });
+  const jobs = await queue.submitAll(Array.from({ length: 6 }, () => ({ service: 'order' })));
+  for (const { id } of jobs) await until(async () => (await queue.job(id)).phase === 'delayed');
+  for (const job of jobs) await job.signal('go').then(() => job.result());
+
+  assert(most <= 2, `${most} handlers have lived at once`);
+});
+
+test('idle runs: a hold does not count towards the time limit', async () => {
+  const queue = await alice.createRoom('idle.held', QUEUE);
+  await using _ = await queue.work('order', async ({ step, attempt }) => {
+    const gate = new AbortController();
+    const fast = pause(attempt === 1 ? 1000 : 4000).then(() => step('fast', () => 'fast'));
+    const winner = await Promise.race([step('slow', () => once(gate.signal, 'abort').then(() => 'slow')), fast]);
+    await step('after', () => gate.abort());
+    if (attempt === 1) throw new Error('again');
+    return winner;
+  });
+
+  const job = await queue.submit('order', '', { attempts: 2, backoffMs: 1, timeLimitMs: 3000 });
+  assert.equal((await job.result()).text, 'fast');
+});

@@ -1,58 +1,13 @@
 // What a run says to a scripted gateway, also to an older one and after a worker in another language.
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
-import { createServer } from 'node:net';
-import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { WorkerJob } from 'unibus';
-import { open, socketPath, test, until } from './fixture.js';
-
-type Event = { kind: string; use: string; age_ms: number; loose?: boolean };
-type Params = { name?: string; text?: string; events?: Event[]; error?: { code: string } };
-type Past = { steps: string[]; events: Event[] };
-
-const HELLO = { protocol: 1, flows: true, limits: { line_bytes: 4096, requests: 4096, request_bytes: 4096, streams: 16 } };
-const NEW: Past = { steps: [], events: [] };
+import { test } from './fixture.js';
+import { type Event, linesOf, NEW } from './scripted.js';
 
 /** Makes an event whose age leaves a patience of 50 ms. */
 function event(kind: string, name: string, fields?: Partial<Event>): Event {
   return { kind, use: `1 ${name}`, age_ms: -4950, ...fields };
-}
-
-function resultOf(method: string, { name = '', text }: Params, past: Past | undefined): object | undefined {
-  return {
-    hello: HELLO,
-    'rooms.join': { room_id: 'r' },
-    'runs.past': { ...past, outcomes: [], count: past?.steps.length },
-    'steps.find': past?.steps.includes(name) ? { value: { type: 'text/plain', text: name } } : {},
-    'steps.store': { type: 'text/plain', text },
-    sleep: { asleep: true },
-  }[method];
-}
-
-/** Runs one job, and gives what the library says and logs about it. Without a past, the gateway has no pending waits. */
-async function linesOf(past: Past | undefined, handler: (job: WorkerJob) => unknown): Promise<string[]> {
-  const [path, lines] = [socketPath(randomUUID()), [] as string[]];
-  await using _server = createServer((socket) => {
-    const say = (message: object) => socket.write(`${JSON.stringify(message)}\n`);
-    createInterface(socket).on('line', (line) => {
-      const { id, method, params = {} } = JSON.parse(line);
-      const { name, text, events, error }: Params = params;
-      const detail = name ?? text ?? error?.code ?? events?.map(({ kind, use }) => `${kind} ${use}`).join(', ') ?? '';
-      if (params.stream === 'job' && method !== 'started') lines.push(`${method} ${detail}`.trim());
-      if (method === 'work') {
-        const value = { stream: 'job', service: 's', type: 'text/plain', text: '', stored_steps: past?.steps.length };
-        say({ method: 'open', params: { stream: id } });
-        say({ method: 'item', params: { stream: id, seq: 1, value } });
-      } else if (id || method === 'cancel') {
-        say({ id: id ?? params.stream, result: resultOf(method, params, past) });
-      }
-    });
-  }).listen(path);
-  await using bus = await open({ env: { UNIBUS_GATEWAY: path }, log: (line) => lines.push(line) });
-  await (await bus.room('r')).work('s', handler);
-  await until(() => /^(finish|cancel)/.test(lines.at(-1) ?? ''));
-  return lines;
 }
 
 test('order: a new job asks for nothing, except about a bad name', async () => {
@@ -85,7 +40,7 @@ test('order: a use that stays away is skipped with a warning, unless it was loos
 test('order: a step that was cancelled does not start again', async () => {
   const events = [event('begin', 'card'), event('cancel', 'card', { age_ms: 600_000 })];
   const lines = await linesOf({ steps: ['other'], events }, ({ step }) => Promise.race([step('card', String), pause(20, 'late')]));
-  assert.deepEqual(lines, ['runs.past', 'finish late']);
+  assert.deepEqual(lines, ['runs.past', 'runs.note held true', 'runs.note held false', 'finish late']);
 });
 
 test('order: an older gateway gets a wait after the steps beside it, and no race', async () => {

@@ -36,6 +36,11 @@ export class GatewayHost implements RunHost {
     }
   }
 
+  setHeld(held: boolean): void {
+    const { stream, signal } = this.#job;
+    if (!signal.aborted) this.#gateway.notify('runs.note', { stream, events: [], held });
+  }
+
   save(withdraw: string[]): Promise<unknown> {
     return this.#request('runs.save', { withdraw });
   }

@@ -28,6 +28,8 @@ export interface RunHost {
   past(): History | Promise<History>;
   /** Adds events to the note of the next step. */
   note(events: RunEvent[]): void;
+  /** Says that a replay begins or ceases to hold the handler for missed events. The time limit stands still in between. */
+  setHeld?(isHeld: boolean): void;
   /** Stores the events now, and withdraws the questions among these waits. */
   save(withdraw: string[]): Promise<unknown>;
   /** Replaces the last watch, which may then never settle. */

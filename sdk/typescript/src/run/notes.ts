@@ -1,3 +1,4 @@
+import { RunClock } from './clock.js';
 import type { RunEvent, RunHost } from './host.js';
 import type { RunPast } from './past.js';
 
@@ -5,7 +6,7 @@ import type { RunPast } from './past.js';
 export class RunNotes {
   readonly #host: RunHost;
   readonly #past: RunPast;
-  readonly #startMs = performance.now();
+  readonly #clock = new RunClock();
   readonly #unsent: RunEvent[] = [];
   readonly #decisions = new Set<RunEvent>();
   #last: RunEvent | undefined;
@@ -21,9 +22,14 @@ export class RunNotes {
     return this.#last;
   }
 
+  /** The time since the run began. */
+  get ageMs(): number {
+    return this.#clock.ageMs();
+  }
+
   /** The time since the last event. */
   get quietMs(): number {
-    return this.#ageMs() - (this.#last?.ageMs ?? 0);
+    return this.ageMs - (this.#last?.ageMs ?? 0);
   }
 
   /** Says whether new work must wait for a save. */
@@ -32,7 +38,7 @@ export class RunNotes {
   }
 
   add(fields: Omit<RunEvent, 'ageMs'>, { decides = false } = {}): void {
-    const event = { ...fields, ageMs: this.#ageMs() };
+    const event = { ...fields, ageMs: this.ageMs };
     this.#last = event;
     this.#past.repeat(event.kind, event.use);
     if (this.#isClosed || this.#past.has(event.kind, event.use)) return;
@@ -42,7 +48,7 @@ export class RunNotes {
 
   skip(id: string): void {
     this.#past.forget(id);
-    this.#unsent.push({ kind: 'skip', use: id, ageMs: this.#ageMs() });
+    this.#unsent.push({ kind: 'skip', use: id, ageMs: this.ageMs });
   }
 
   send(): void {
@@ -60,9 +66,5 @@ export class RunNotes {
     this.#isClosed = true;
     const kept = this.#unsent.findLastIndex(({ kind }) => kind !== 'fail' && kind !== 'cancel') + 1;
     for (const event of this.#unsent.splice(kept)) this.#decisions.delete(event);
-  }
-
-  #ageMs(): number {
-    return Math.max(0, Math.round(performance.now() - this.#startMs));
   }
 }

@@ -1,21 +1,17 @@
 // The numbers of the rules are those of docs/internals/job-runs.md.
 
-import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 import { CallError } from '../errors.js';
 import { type Deferred, deferred } from '../waiting.js';
-import type { RunEvent, RunHost } from './host.js';
+import { realTimers } from './clock.js';
+import { holdOf, LEAST_HOLD_MS } from './holds.js';
+import type { RunHost } from './host.js';
 import type { RunNotes } from './notes.js';
-import type { RunPast } from './past.js';
+import { type Entry, LATE_MS, type RunPast } from './past.js';
 import { excuse } from './rejections.js';
 import { lowest, type Outcome, type Use } from './use.js';
 import { RunWatch } from './watch.js';
 
 const PATIENCE_MS = 5000;
-/** A use that begins this long after a lone step may follow a native time-out. */
-const TIMER_MS = 50;
-
-/** A test's fake timers must not hold up a run. */
-export const realTimers = { setImmediate, setTimeout, clearTimeout };
 
 type Cancels = { waits: Use[]; saved: Deferred<void> };
 
@@ -41,7 +37,9 @@ export class RunOrder {
   /** The open uses, in the order of their beginnings. */
   #open: Use[] = [];
   #cancelled: Cancels | undefined;
-  #patience: NodeJS.Timeout | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  /** Is true while the host knows that rule 4a holds the head. */
+  #isHeld = false;
   #isScheduled = false;
   #needsPause = false;
   /** Is true during a save or a park. */
@@ -65,8 +63,9 @@ export class RunOrder {
   begin(use: Use): void {
     const [rival, further] = this.#open.filter((other) => !use.outer.includes(other));
     const { last, quietMs } = this.#notes;
-    const followsTimer = rival?.kind === 'step' && !further && last?.kind === 'begin' && last.use === rival.id && quietMs >= TIMER_MS;
+    const followsTimer = rival?.kind === 'step' && !further && last?.kind === 'begin' && last.use === rival.id && quietMs >= LATE_MS;
     if (followsTimer) this.#listener.timedOut(rival);
+    use.begunMs = this.#notes.ageMs;
     this.#open.push(use);
     this.#noteBeginning(use, followsTimer);
     this.#change(rival !== undefined);
@@ -91,6 +90,7 @@ export class RunOrder {
   /** Gives the open uses an error. Started steps keep their own outcomes, so that the handler lasts as long as its work. */
   stop(error: unknown): void {
     this.#isStopped = true;
+    this.#setHeld(false);
     this.#notes.close();
     this.#watch.end();
     this.#cancelled?.saved.reject(error);
@@ -105,6 +105,7 @@ export class RunOrder {
   /** Lets the steps of a handler that has ended run to their end. Returns nothing if there is nothing to wait for. */
   finish(): Promise<void> | undefined {
     this.#finished = deferred();
+    this.#setHeld(false);
     this.#notes.close();
     this.#cancelled?.saved.resolve();
     this.#change(false);
@@ -119,7 +120,7 @@ export class RunOrder {
   }
 
   #schedule(needsPause: boolean): void {
-    realTimers.clearTimeout(this.#patience);
+    realTimers.clearTimeout(this.#timer);
     this.#needsPause ||= needsPause;
     if (this.#isScheduled) return;
     this.#isScheduled = true;
@@ -139,8 +140,11 @@ export class RunOrder {
     else {
       for (const use of this.#open) if (use.state === 'ready' || (use.state === 'new' && this.#repeats(use))) this.#start(use);
       const head = this.#head();
-      if (head) this.#follow(head);
-      else this.#goOn();
+      const missed = head ? this.#past.missedBy(head.id) : [];
+      if (missed.length === 0) this.#setHeld(false);
+      if (!head) this.#goOn();
+      else if (missed.length > 0) this.#hold(head, missed);
+      else this.#follow(head);
     }
   }
 
@@ -164,28 +168,53 @@ export class RunOrder {
     return closedFirst ?? this.#open.find(({ id }) => this.#past.missedBy(id).length > 0);
   }
 
-  /** Applies rule 4. */
+  /** Applies rule 4a. A hold ends at its bound, or else when the first missed event is overdue, which shows that the code has changed. */
+  #hold(head: Use, missed: readonly Entry[]): void {
+    const letGo = () => {
+      this.#past.letGo(head.id);
+      this.#change(true);
+    };
+    const skipMissed = () => {
+      const ids = [...new Set(missed.map(({ event }) => event.use))];
+      this.#listener.skipping(ids);
+      this.#skip(ids);
+    };
+    const holdMs = holdOf(head, missed, this.#open, this.#past);
+    this.#setHeld(holdMs !== undefined);
+    if (holdMs === undefined) {
+      letGo();
+      return;
+    }
+    const boundInMs = Math.max(head.begunMs + holdMs - this.#notes.ageMs, LEAST_HOLD_MS - this.#notes.quietMs);
+    const overdueInMs = this.#overdueInMs(missed[0]);
+    this.#unlessChanged(Math.min(boundInMs, overdueInMs), boundInMs < overdueInMs ? letGo : skipMissed);
+  }
+
+  #setHeld(isHeld: boolean): void {
+    if (isHeld !== this.#isHeld) this.#host.setHeld?.(isHeld);
+    this.#isHeld = isHeld;
+  }
+
+  /** Applies the rules 4b to 4d. */
   #follow(head: Use): void {
-    const missed = this.#past.missedBy(head.id);
-    if (missed.length > 0) {
-      this.#afterPatience(missed[0], () => {
-        const ids = [...new Set(missed.map(({ use }) => use))];
-        this.#listener.skipping(ids);
-        this.#skip(ids);
-      });
-    } else if (head.outcome) {
+    if (head.outcome) {
       this.#handOver(head);
     } else if (head.state === 'pending') {
       this.#rest();
     } else if (head.kind === 'step' && !this.#past.isStored(head.stored) && !this.#past.keepOf(head.id)) {
       if (this.#open.some(({ outer }) => outer.includes(head))) this.#skip([head.id]);
-      else this.#afterPatience(this.#past.closingOf(head.id)?.event, () => this.#skip([head.id]));
+      else this.#unlessChanged(this.#overdueInMs(this.#past.closingOf(head.id)), () => this.#skip([head.id]));
     }
   }
 
-  #afterPatience(event: RunEvent | undefined, giveUp: () => void): void {
+  #overdueInMs(entry: Entry | undefined): number {
+    return (entry?.event.ageMs ?? 0) + PATIENCE_MS - this.#notes.quietMs;
+  }
+
+  /** Calls an action after a time, unless the run changes first. */
+  #unlessChanged(delayMs: number, action: () => void): void {
     this.#watch.end();
-    this.#patience = realTimers.setTimeout(giveUp, Math.max(1, (event?.ageMs ?? 0) + PATIENCE_MS - this.#notes.quietMs));
+    this.#timer = realTimers.setTimeout(action, Math.max(1, delayMs));
   }
 
   #skip(ids: string[]): void {
@@ -268,6 +297,7 @@ export class RunOrder {
   /** Holds everything until the host has answered. */
   #write(writing: Promise<void>): void {
     this.#isWriting = true;
+    this.#setHeld(false);
     void writing.catch(this.#listener.fail).then(() => {
       this.#isWriting = false;
       this.#schedule(true);

@@ -1,8 +1,32 @@
 import type { History, RunEvent } from './host.js';
 import { storedName } from './names.js';
 
-type Entry = { event: RunEvent; place: number; isAwaited: boolean };
+/** What begins after this long without an event may follow a native timer or a pause. */
+export const LATE_MS = 50;
+
+/** An event of the past. */
+export interface Entry {
+  readonly event: RunEvent;
+  readonly place: number;
+  /** Its time on one clock for all runs. */
+  readonly timeMs: number;
+  /** Is true for a beginning after {@link LATE_MS} without an event. */
+  readonly isLate: boolean;
+  isAwaited: boolean;
+}
+
 type Noted = { begin?: Entry; closing?: Entry; keep?: Entry };
+
+function entriesOf(events: readonly RunEvent[]): Entry[] {
+  let [timeMs, lastAgeMs] = [0, 0];
+  return events.map((event, place) => {
+    const isOfNextRun = event.ageMs < lastAgeMs;
+    const quietMs = isOfNextRun ? event.ageMs : event.ageMs - lastAgeMs;
+    timeMs += quietMs;
+    lastAgeMs = event.ageMs;
+    return { event, place, timeMs, isLate: event.kind === 'begin' && quietMs >= LATE_MS, isAwaited: false };
+  });
+}
 
 function roleOf(kind: RunEvent['kind']): keyof Noted {
   return kind === 'begin' || kind === 'keep' ? kind : 'closing';
@@ -31,11 +55,15 @@ export class RunPast {
   #awaitedEnd: number;
   /** Spares deriving a name for each open step after each change. */
   #mayHaveFailures = false;
+  /** The ids whose holds have ended. */
+  readonly #letGo = new Set<string>();
+  /** The uses that began before this place have left their noted order. */
+  #batchEnd = 0;
 
   constructor({ steps, events }: History) {
     this.#knowsSteps = steps !== undefined;
     this.addSteps(steps ?? []);
-    this.#entries = events.map((event, place) => ({ event, place, isAwaited: false }));
+    this.#entries = entriesOf(events);
     this.#awaitedEnd = events.length;
     for (const entry of this.#entries) {
       const { kind, use } = entry.event;
@@ -92,6 +120,10 @@ export class RunPast {
     return this.#noted.get(id)?.[roleOf(kind)] !== undefined;
   }
 
+  beginningOf(id: string): Readonly<Entry> | undefined {
+    return this.#noted.get(id)?.begin;
+  }
+
   closingOf(id: string): Readonly<Entry> | undefined {
     return this.#noted.get(id)?.closing;
   }
@@ -133,6 +165,7 @@ export class RunPast {
     if (roleOf(kind) !== 'closing') return;
     this.release(id);
     if (kind !== 'end' || entry?.event.kind !== 'fail') return;
+    this.letGo(id); // what the failure has caused will not happen
     for (let later = nextTry(id); this.#noted.has(later); later = nextTry(later)) this.release(later);
   }
 
@@ -141,21 +174,34 @@ export class RunPast {
     for (const each of [id, ...this.#allInside(id)]) this.#setAwaited(each, false);
   }
 
+  /** Ends the hold of a use, and frees its batch, which is the chain of uses that overlap. Nothing is forgotten, so outcomes keep their order. */
+  letGo(id: string): void {
+    this.#letGo.add(id);
+    let end = this.closingOf(id)?.place ?? this.#entries.length;
+    if (end <= this.#batchEnd) return;
+    for (const { begin, closing } of this.#noted.values()) if (begin && closing && begin.place < end) end = Math.max(end, closing.place);
+    this.#batchEnd = end;
+  }
+
+  isInFreedBatch(id: string): boolean {
+    return (this.beginningOf(id)?.place ?? this.#batchEnd) < this.#batchEnd;
+  }
+
   forget(id: string): void {
     this.#setAwaited(id, false);
     this.#noted.delete(id);
   }
 
   /** Returns the events in the span of an open use that have yet to happen. */
-  missedBy(id: string): RunEvent[] {
+  missedBy(id: string): Readonly<Entry>[] {
     const { begin, closing } = this.#noted.get(id) ?? {};
-    if (!begin) return [];
+    if (!begin || this.#letGo.has(id)) return [];
     while (this.#entries[this.#awaitedEnd - 1]?.isAwaited === false) this.#awaitedEnd--;
     const awaited = this.#entries.slice(begin.place, closing?.place ?? this.#awaitedEnd).filter(({ isAwaited }) => isAwaited);
     if (closing?.event.kind === 'cancel') awaited.push(closing);
     if (awaited.length === 0) return [];
     const inside = this.#allInside(id);
-    return awaited.map(({ event }) => event).filter(({ use }) => !inside.has(use));
+    return awaited.filter(({ event }) => !inside.has(event.use));
   }
 
   /** Returns a stored step that this run has not used, unless a failure explains another path. */

@@ -3,10 +3,11 @@ import { CallError, GatewayError, JobSleep, PermanentError, RetryAfterError } fr
 import { StepFailures } from '../failures.js';
 import type { Body, Content } from '../types.js';
 import { deferred, onAbort } from '../waiting.js';
+import { realTimers } from './clock.js';
 import type { History, Look, RunHost } from './host.js';
 import { MAX_NAME, NameCounts, storedName } from './names.js';
 import { RunNotes } from './notes.js';
-import { RunOrder, realTimers } from './order.js';
+import { RunOrder } from './order.js';
 import { OutputJoiner } from './output.js';
 import { RunPast } from './past.js';
 import { excuse } from './rejections.js';

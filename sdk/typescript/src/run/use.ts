@@ -23,6 +23,8 @@ export class Use {
   /** new → started → done, and for a wait or a spawn also started → pending → ready → started. */
   state: 'new' | 'started' | 'pending' | 'ready' | 'done' = 'new';
   outcome: Outcome | undefined;
+  /** The age of its run at its beginning. */
+  begunMs = 0;
   /** Is true once the work of a step has ended, though branches of it may go on. */
   isOver = false;
   keepsFailure = false;

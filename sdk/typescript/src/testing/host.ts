@@ -1,5 +1,5 @@
+import { realTimers } from '../run/clock.js';
 import type { History, Look, RunEvent, RunHost, WatchAnswer, WatchState } from '../run/host.js';
-import { realTimers } from '../run/order.js';
 import { lowest, type Use } from '../run/use.js';
 
 /** A working step may need a wait to end, as behind a lock. So beside one, a wait takes real time, within these bounds. */

@@ -1,0 +1,33 @@
+// The bounds of rule 4a. A head that misses events may itself keep them from happening, as it does when it has the permit of a limiter.
+
+import type { Entry, RunPast } from './past.js';
+import type { Use } from './use.js';
+
+/** Only the timeout of the missed event ends such a hold. */
+const UNBOUNDED = Number.POSITIVE_INFINITY;
+/** The hold of a head for prompt events in a replay that is out of order, and that of a step whose work never ended. */
+const SHORT_HOLD_MS = 1000;
+
+/** A hold ends only after this long without an event. */
+export const LEAST_HOLD_MS = 100;
+
+/** Returns for how long from its beginning a head is held for the events that it misses, or nothing if it is not held at all. */
+export function holdOf(head: Use, missed: readonly Entry[], open: readonly Use[], past: RunPast): number | undefined {
+  if (past.isCancelled(head.id)) return UNBOUNDED;
+  const firstPlace = missed[0]?.place ?? 0;
+  const isInOrder = open.every(({ id }) => (past.beginningOf(id)?.place ?? firstPlace) < firstPlace);
+  const firstTookMs = durationOf(head, past);
+  const missesLateBeginning = missed.some(({ isLate }) => isLate);
+  if (missesLateBeginning) return isInOrder ? UNBOUNDED : firstTookMs;
+  const isWaitInOrder = head.kind !== 'step' && isInOrder;
+  if (past.isInFreedBatch(head.id) && !isWaitInOrder) return undefined;
+  return isInOrder ? firstTookMs : Math.min(firstTookMs, SHORT_HOLD_MS);
+}
+
+/** Returns how long a step first took. Waits, spawns and stored steps without a closing have no duration. */
+function durationOf({ kind, id, stored }: Use, past: RunPast): number {
+  if (kind !== 'step') return UNBOUNDED;
+  const [beginning, closing] = [past.beginningOf(id), past.closingOf(id)];
+  if (beginning && closing) return closing.timeMs - beginning.timeMs;
+  return past.isStored(stored) ? UNBOUNDED : SHORT_HOLD_MS;
+}
