@@ -97,7 +97,7 @@ export function flowsOf(
 ): JobFlows & JobQuestions & { withdraw(name: string): Promise<boolean> } {
   const emit = async (body: Body) => {
     const run = currentRun();
-    run.abort.signal.throwIfAborted();
+    if (run.abort.signal.aborted) await run.refuseReport();
     const source = run.emittingStep();
     await run.output.emit(body, source.stepTry, (whole) => queue.emit(whole, source)).catch(refuse);
   };

@@ -205,7 +205,7 @@ export class IncomingStream implements RunningJob {
     const host = this.#hostIn(room, pages);
     const past = await host.past();
     const queue = stepStoreOf((method, params) => this.#request(method, params), pages);
-    const warnings = new RunWarnings(String(this.#fields.service), this.#gateway.log);
+    const warnings = new RunWarnings({ service: String(this.#fields.service), id: String(this.#fields.id) }, this.#gateway.log);
     const steps = new StepRun(this.#abort, host, past, queue, warnings);
     const job = this.#asJob(steps, queue, pages, room);
     const loaded = job.file ? await contents.load(job, { signal: job.signal }) : withChunks(job);

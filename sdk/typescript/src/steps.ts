@@ -76,8 +76,8 @@ type Work = (...signal: AbortSignal[]) => unknown;
 
 export function stepsOf(queue: StepStore, currentRun: () => StepRun): JobSteps & TimedSteps {
   const progress = async (text: string) => {
-    currentRun().abort.signal.throwIfAborted();
-    await queue.progress(text);
+    const run = currentRun();
+    await (run.abort.signal.aborted ? run.refuseReport() : queue.progress(text));
   };
   const sleep = async (name: string, durationMs: number) => {
     if (!isDuration(durationMs)) throw wrongArgument(new RangeError(`The sleep '${name}' cannot last ${durationMs} ms`));

@@ -11,6 +11,7 @@ import './agents.js';
 import './branches.js';
 import './order.js';
 import './holds.js';
+import './refusals.js';
 import './files.js';
 import './writes.js';
 import './json.js';

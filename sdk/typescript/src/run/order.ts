@@ -87,6 +87,12 @@ export class RunOrder {
     this.#change(true);
   }
 
+  /** Ceases to wait for steps whose work can never end. */
+  abandon(steps: readonly Use[]): void {
+    for (const step of steps) if (!step.isOver) this.#remove(step);
+    if (steps.length > 0) this.#change(false);
+  }
+
   /** Gives the open uses an error. Started steps keep their own outcomes, so that the handler lasts as long as its work. */
   stop(error: unknown): void {
     this.#isStopped = true;

@@ -2,7 +2,7 @@ import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 import { CallError, GatewayError, JobSleep, PermanentError, RetryAfterError } from '../errors.js';
 import { StepFailures } from '../failures.js';
 import type { Body, Content } from '../types.js';
-import { deferred, onAbort } from '../waiting.js';
+import { deferred, ignore, onAbort } from '../waiting.js';
 import { realTimers } from './clock.js';
 import type { History, Look, RunHost } from './host.js';
 import { MAX_NAME, NameCounts, storedName } from './names.js';
@@ -10,6 +10,7 @@ import { RunNotes } from './notes.js';
 import { RunOrder } from './order.js';
 import { OutputJoiner } from './output.js';
 import { RunPast } from './past.js';
+import { MAX_REFUSALS, Refusals } from './refusals.js';
 import { excuse } from './rejections.js';
 import { KeptRetries } from './retries.js';
 import { type Outcome, Use, type UseKind } from './use.js';
@@ -50,6 +51,7 @@ export class StepRun {
   readonly #notes: RunNotes;
   readonly #order: RunOrder;
   readonly #retries: KeptRetries;
+  readonly #refusals = new Refusals(() => this.#warnings.givenUp(MAX_REFUSALS));
   #begun = 0;
   #asksInTurn = true;
   #isEnded = false;
@@ -123,7 +125,11 @@ export class StepRun {
 
   /** Cancels the open question of a name with an error. Gives false if there is none. */
   async withdraw(name: string, error: PermanentError): Promise<boolean> {
-    this.#checkRunning(this.#outer());
+    try {
+      this.#checkRunning(this.#outer());
+    } catch (error) {
+      return await this.#refuse(error);
+    }
     const question = this.#order.open.find((use) => use.kind === 'question' && use.name === name);
     if (!question || this.#isEnded) return false;
     if (this.#past.mustEnd(question.id)) {
@@ -172,6 +178,13 @@ export class StepRun {
     return true;
   }
 
+  /** Rejects a progress or an emit after the job's signal has aborted, unless the handler is given up. */
+  refuseReport(): Promise<never> {
+    const { reason } = this.abort.signal;
+    if (this.failures.hasHandler) this.#refusals.countReport(reason);
+    return this.#refusals.isGivenUp ? this.#abandonCaller() : Promise.reject(reason);
+  }
+
   /** Logs a clause about the handler. */
   warn(clause: string): void {
     this.#warnings.tell(clause);
@@ -184,12 +197,11 @@ export class StepRun {
 
   async #begin<T>(name: string, kind: UseKind, body: (use: Use) => Promise<Outcome | 'pending'>): Promise<T> {
     const outer = this.#outer();
-    if (this.#isLate) this.#warnings.lateUse(name);
+    if (this.#isLate && !this.#refusals.isGivenUp) this.#warnings.lateUse(name);
     try {
       this.#checkRunning(outer);
     } catch (error) {
-      if (!this.abort.signal.aborted) await nextTurn(); // a branch that tries again and again must not hold the loop
-      throw error;
+      return await this.#refuse(error);
     }
     this.#checkOverlap(name, kind, outer);
     if (this.#begun++ === 0) onAbort(this.abort.signal, (reason) => this.#order.stop(this.#excused(reason)));
@@ -203,6 +215,21 @@ export class StepRun {
     else this.#asksInTurn &&= !this.#order.open.some((other) => other.isWait && (other.kind === 'question') !== (kind === 'question'));
     this.#order.begin(use);
     return (await use.result.promise) as T;
+  }
+
+  /** Rejects a call that cannot begin, unless the handler is given up. */
+  async #refuse(error: unknown): Promise<never> {
+    const isOver = this.abort.signal.aborted || this.failures.fatal || this.#isEnded;
+    if (isOver && this.failures.hasHandler) this.#refusals.count(error);
+    if (this.#refusals.isGivenUp) return await this.#abandonCaller();
+    if (!this.abort.signal.aborted) await nextTurn(); // a branch that tries again and again must not hold the loop
+    throw error;
+  }
+
+  /** Returns a promise that never settles. So the steps around the caller cannot finish, and the run does not wait for them. */
+  #abandonCaller(): Promise<never> {
+    this.#order.abandon(this.#outer());
+    return new Promise(ignore);
   }
 
   async #perform(use: Use, body: (use: Use) => Promise<Outcome | 'pending'>): Promise<Outcome | 'pending'> {
@@ -256,7 +283,7 @@ export class StepRun {
 
   async #callAndFinish<T>(handler: () => T): Promise<Awaited<T>> {
     try {
-      const result = await handler();
+      const result = await Promise.race([handler(), this.#refusals.givenUp]);
       if (this.#isLate) this.#warnings.lateResult('its result');
       const unused = this.expectsReplay && !this.abort.signal.aborted && this.#past.unusedStep();
       if (unused) this.#warnings.unusedStep(unused);

@@ -6,13 +6,15 @@ const logged = new Set<string>();
 /** What a run logs about its handler. */
 export class RunWarnings {
   readonly #service: string;
+  readonly #jobId: string;
   readonly #log: (line: string) => void;
   readonly #advises: boolean;
   /** The steps that threw and that a replay may run again, by their stored names. */
   readonly #failed = new Map<string, Use>();
 
-  constructor(service: string, log: (line: string) => void, { advises = true } = {}) {
+  constructor({ service, id }: { service: string; id: string }, log: (line: string) => void, { advises = true } = {}) {
     this.#service = service;
+    this.#jobId = id;
     this.#log = log;
     this.#advises = advises;
   }
@@ -65,6 +67,13 @@ export class RunWarnings {
   lateResult(what: string): void {
     if (this.#advises)
       this.tell(`has returned ${what} while its job already waits, so that is lost: beside a wait, give slow work its own step`);
+  }
+
+  givenUp(refusals: number): void {
+    this.tell(
+      `is given up in job ${this.#jobId}, since it has caught the errors of ${refusals} calls after its run was over: ` +
+        'let a JobSleep pass, and likewise the error of a job that is cancelled or has ended',
+    );
   }
 
   lostSteps(limitMs: number): void {

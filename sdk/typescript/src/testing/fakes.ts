@@ -319,7 +319,13 @@ export class FakeJob implements WorkerJob {
   #newRun({ replays }: { replays: boolean }): StepRun {
     const { host } = this.#store;
     const history = replays ? host.past() : { events: [] };
-    return new StepRun(this.#abort, host, history, this.#store, new RunWarnings('test', console.warn, { advises: false }));
+    return new StepRun(
+      this.#abort,
+      host,
+      history,
+      this.#store,
+      new RunWarnings({ service: 'test', id: this.id }, console.warn, { advises: false }),
+    );
   }
 }
 
