@@ -158,6 +158,7 @@ export class IncomingStream implements RunningJob {
   #sending = 0;
   #hasErrorDetails = false;
   #isInQueue = false;
+  #stepRun: StepRun | undefined;
 
   constructor(gateway: Gateway, { stream, stored_steps: storedSteps, ...fields }: Fields) {
     this.#gateway = gateway;
@@ -207,6 +208,7 @@ export class IncomingStream implements RunningJob {
     const queue = stepStoreOf((method, params) => this.#request(method, params), pages);
     const warnings = new RunWarnings({ service: String(this.#fields.service), id: String(this.#fields.id) }, this.#gateway.log);
     const steps = new StepRun(this.#abort, host, past, queue, warnings);
+    this.#stepRun = steps;
     const job = this.#asJob(steps, queue, pages, room);
     const loaded = job.file ? await contents.load(job, { signal: job.signal }) : withChunks(job);
     turnHosts.set(loaded, new GatewayTurnHost(this.#gateway, { room: room.id, id: job.id }, steps));
@@ -265,7 +267,7 @@ export class IncomingStream implements RunningJob {
 
   fail(message: string): void {
     // Outside a queue, an error would be final, and each attempt counts anyway.
-    if (this.#isInQueue) this.#endNow('finish', { error: { code: 'failed', message } });
+    if (this.#isInQueue) this.#endNow('finish', { error: { code: 'failed', message: this.#withAdvice(message) } });
   }
 
   evict(): void {
@@ -309,12 +311,21 @@ export class IncomingStream implements RunningJob {
           message: shortened(this.#hasErrorDetails ? textOf(error, detailsOf) : `the handler has failed with ${textOf(error, nameOf)}`),
           permanent: isWrongArgument(error),
         };
+    const advice = this.#stepRun?.advice;
+    // A parent may compare the message of a PermanentError.
+    if (!(isForCaller && error instanceof PermanentError)) told.message = this.#withAdvice(String(told.message));
+    else if (advice) this.#gateway.log(`The job ${this.#fields.id} of '${this.#fields.service}' has failed. ${advice}`);
     try {
       await this.#finish({ error: told });
     } catch (refusal) {
       if (isForCaller && !(refusal instanceof CallError)) await this.#finishWith(refusal, report);
       else this.cancel('The handler has failed');
     }
+  }
+
+  #withAdvice(message: string): string {
+    const advice = this.#stepRun?.advice;
+    return advice ? `${shortened(message, MESSAGE_LENGTH - advice.length - 1)}\n${advice}` : message;
   }
 
   #isDueToEnd(error: unknown): boolean {

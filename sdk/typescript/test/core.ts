@@ -12,6 +12,8 @@ import './branches.js';
 import './order.js';
 import './holds.js';
 import './refusals.js';
+import './timeouts.js';
+import './changed-questions.js';
 import './files.js';
 import './writes.js';
 import './json.js';

@@ -82,5 +82,5 @@ test('a worker advises once, and fails a wrong argument at once', async () => {
     await assert.rejects(job.result(), { message: new RegExp(text) });
     assert.equal((await room.job(job.id)).errors?.length, 1);
   }
-  assert.equal(lines.filter((line) => /'parse'.*keepFailure/.test(line)).length, 1);
+  assert.equal(lines.filter((line) => /'parse'.*keepFailure.*catch PermanentError/.test(line)).length, 1);
 });

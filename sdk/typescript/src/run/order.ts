@@ -20,8 +20,10 @@ export interface OrderListener {
   /** Is called just before the handler gets an outcome. */
   closing(use: Use, outcome: Outcome): void;
   skipping(ids: string[]): void;
-  /** A native time-out seems to have given up on a step. */
-  timedOut(step: Use): void;
+  /** A native time-out seems to have given up on a step, perhaps as it did in an earlier run. */
+  timedOut(step: Use, isReplayed: boolean): void;
+  /** The outcome of a rival is held until the head, which is pending again, has ended. */
+  blocked(rival: Use, head: Use): void;
   park(waits: Use[]): Promise<void>;
   /** The host has failed, so the run cannot go on. */
   fail(error: unknown): void;
@@ -64,7 +66,7 @@ export class RunOrder {
     const [rival, further] = this.#open.filter((other) => !use.outer.includes(other));
     const { last, quietMs } = this.#notes;
     const followsTimer = rival?.kind === 'step' && !further && last?.kind === 'begin' && last.use === rival.id && quietMs >= LATE_MS;
-    if (followsTimer) this.#listener.timedOut(rival);
+    if (followsTimer) this.#listener.timedOut(rival, this.#past.has('begin', rival.id) && this.#past.has('begin', use.id));
     use.begunMs = this.#notes.ageMs;
     this.#open.push(use);
     this.#noteBeginning(use, followsTimer);
@@ -206,11 +208,27 @@ export class RunOrder {
     if (head.outcome) {
       this.#handOver(head);
     } else if (head.state === 'pending') {
-      this.#rest();
+      this.#awaitAgain(head);
     } else if (head.kind === 'step' && !this.#past.isStored(head.stored) && !this.#past.keepOf(head.id)) {
       if (this.#open.some(({ outer }) => outer.includes(head))) this.#skip([head.id]);
       else this.#unlessChanged(this.#overdueInMs(this.#past.closingOf(head.id)), () => this.#skip([head.id]));
     }
+  }
+
+  /** Applies rule 4d to a head that is pending although it has a noted closing, as a question is whose text has changed. */
+  #awaitAgain(head: Use): void {
+    if (head.isWait && this.#hasRival(head)) {
+      const later = this.#past.idsAfterUnusedOutcome(head.id);
+      if (later) {
+        this.#skip([head.id, ...later]);
+        return;
+      }
+      // The old outcome may have decided a race, so the outcomes of the rivals stay held. Their waits must still take answers and expire.
+      this.#startNew(firstLooks(this.#open.filter(({ id, isWait }) => isWait && !this.#past.isCancelled(id))));
+      const blocked = this.#open.find(({ id, outcome }) => outcome && !this.#past.closingOf(id));
+      if (blocked) this.#listener.blocked(blocked, head);
+    }
+    this.#rest();
   }
 
   #overdueInMs(entry: Entry | undefined): number {
@@ -232,16 +250,10 @@ export class RunOrder {
   /** Applies the rules 5 to 9. */
   #goOn(): void {
     const stored = lowest(this.#open, (use) => (use.kind === 'step' ? this.#past.placeOf(use.stored) : undefined));
-    if (!stored && (!this.#startNew(this.#firstLooks()) || this.#isLooking())) return;
+    if (!stored && (!this.#startNew(firstLooks(this.#open)) || this.#isLooking())) return;
     const next = stored ?? lowest(this.#open, ({ outcome }) => outcome && (outcome.endedMs ?? 0));
     if (next) this.#handOver(next);
     else if (this.#startNew(this.#inState('new'))) this.#rest();
-  }
-
-  /** Returns the new waits and spawns, but a question only after the looks of those before it. */
-  #firstLooks(): Use[] {
-    const question = this.#open.find(({ kind, state }) => kind === 'question' && (state === 'new' || state === 'started'));
-    return this.#inState('new').filter((use) => (use.kind === 'question' ? use === question : use.kind !== 'step'));
   }
 
   /** Starts uses, or returns false if a decision has to be saved first. */
@@ -335,4 +347,10 @@ export class RunOrder {
     for (const { outer } of this.#open) for (const step of outer) waiting.add(step);
     return this.#open.some((use) => use.kind === 'step' && use.state === 'started' && (use.isOver || !waiting.has(use)));
   }
+}
+
+/** Returns the new waits and spawns, but a question only after the looks of those before it. */
+function firstLooks(uses: readonly Use[]): Use[] {
+  const question = uses.find(({ kind, state }) => kind === 'question' && (state === 'new' || state === 'started'));
+  return uses.filter((use) => use.state === 'new' && (use.kind === 'question' ? use === question : use.kind !== 'step'));
 }

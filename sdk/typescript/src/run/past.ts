@@ -204,6 +204,24 @@ export class RunPast {
     return awaited.filter(({ event }) => !inside.has(event.use));
   }
 
+  /**
+   * Returns the ids of the events after the closing of a wait, if only questions and waits for signals have begun or ended since.
+   * Otherwise, something may rest on that outcome, and it returns nothing.
+   */
+  idsAfterUnusedOutcome(id: string): string[] | undefined {
+    const place = this.closingOf(id)?.place ?? this.#entries.length;
+    const later = this.#entries.slice(place + 1).filter((entry) => this.#counts(entry));
+    const hasNoEffect = ({ event: { kind, use } }: Entry) =>
+      (kind === 'begin' || kind === 'end') && /^(ask|signal) /.test(nameIn(use)) && !this.isStored(nameIn(use));
+    return later.every(hasNoEffect) ? [...new Set(later.map(({ event }) => event.use))] : undefined;
+  }
+
+  /** Returns whether an event is neither void nor skipped. */
+  #counts(entry: Entry): boolean {
+    const { kind, use } = entry.event;
+    return !this.#void.has(use) && this.#noted.get(use)?.[roleOf(kind)] === entry;
+  }
+
   /** Returns a stored step that this run has not used, unless a failure explains another path. */
   unusedStep(): string | undefined {
     if (this.#entries.some(({ event }) => event.kind === 'fail' || event.kind === 'skip')) return undefined;

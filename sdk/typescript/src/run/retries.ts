@@ -14,6 +14,8 @@ export class KeptRetries {
   readonly #kept = new Map<string, RetryAfterError>();
   readonly #ofUses = new WeakSet<object>();
   #timedOut: Use | undefined;
+  /** The uses that have begun since the handler last got the outcome of its newest one. */
+  readonly #unanswered: Use[] = [];
 
   constructor(notes: RunNotes) {
     this.#notes = notes;
@@ -23,6 +25,15 @@ export class KeptRetries {
   add(use: Use, error: unknown, counts: string): void {
     this.#ofUses.add(Object(error));
     if (error instanceof RetryAfterError && use.keepsFailure) this.#undecided.push({ step: use, error, counts });
+  }
+
+  begin(use: Use): void {
+    this.#unanswered.push(use);
+  }
+
+  /** Takes note that the handler gets an outcome while it still runs. */
+  answer(use: Use): void {
+    if (use === this.#unanswered.at(-1)) this.#unanswered.length = 0;
   }
 
   timeOut(step: Use): void {
@@ -52,9 +63,17 @@ export class KeptRetries {
     const causes = causesOf(error);
     const ids = [...this.#kept].filter(([, each]) => causes.has(each)).map(([id]) => id);
     if (ids.length === 0 && error instanceof RetryAfterError && !this.#ofUses.has(error)) ids.push(...[...this.#kept.keys()].slice(-1));
-    if (this.#timedOut && [...causes].some((each) => isTimeout(each) && !this.#ofUses.has(Object(each)))) ids.push(this.#timedOut.id);
+    const timedOut = this.#lastTimeout();
+    if (timedOut && [...causes].some((each) => isTimeout(each) && !this.#ofUses.has(Object(each)))) ids.push(timedOut.id);
     for (const id of ids) this.#notes.skip(id);
     if (ids.length > 0) await this.#notes.save();
+  }
+
+  /** Returns the step of the last time-out, unless the handler has gone on and then left a later step behind, which explains its error. */
+  #lastTimeout(): Use | undefined {
+    const step = this.#timedOut;
+    const isLaterStepLate = step && this.#unanswered.at(-1)?.kind === 'step' && !this.#unanswered.includes(step);
+    return isLaterStepLate ? undefined : step;
   }
 }
 

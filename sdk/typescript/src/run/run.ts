@@ -52,6 +52,7 @@ export class StepRun {
   readonly #order: RunOrder;
   readonly #retries: KeptRetries;
   readonly #refusals = new Refusals(() => this.#warnings.givenUp(MAX_REFUSALS));
+  #firstReplayedTimeout: Use | undefined;
   #begun = 0;
   #asksInTurn = true;
   #isEnded = false;
@@ -73,7 +74,11 @@ export class StepRun {
     this.#order = new RunOrder(host, this.#past, this.#notes, {
       closing: (use, outcome) => this.#close(use, outcome),
       skipping: (ids) => warnings.changedCode(ids),
-      timedOut: (step) => this.#retries.timeOut(step),
+      timedOut: (step, isReplayed) => {
+        this.#retries.timeOut(step);
+        if (isReplayed) this.#firstReplayedTimeout ??= step;
+      },
+      blocked: (rival, head) => warnings.blockedOutcome(rival, head),
       park: (waits) => this.#park(waits),
       fail: (error) => this.#fail(error),
     });
@@ -82,6 +87,15 @@ export class StepRun {
   /** Is true until a question and a wait of another kind have been open together. */
   get asksInTurn(): boolean {
     return this.#asksInTurn;
+  }
+
+  /** The last line of the error of a failed attempt. It is set once the run has replayed a native time-out. */
+  get advice(): string | undefined {
+    return (
+      this.#firstReplayedTimeout &&
+      `A native time-out of an earlier run counts as the outcome of the step '${this.#firstReplayedTimeout.stored}'. ` +
+        "Put the time-out inside the step's work, where it is an ordinary failure that each attempt tries again."
+    );
   }
 
   /** Runs a handler, and then lets its steps finish. */
@@ -213,6 +227,7 @@ export class StepRun {
     const use: Use = new Use({ kind, name, count, stored, id: this.#past.nextId(stored), number: this.#begun, outer, perform });
     if (!use.isWait) this.#retries.goOnWith(name);
     else this.#asksInTurn &&= !this.#order.open.some((other) => other.isWait && (other.kind === 'question') !== (kind === 'question'));
+    this.#retries.begin(use);
     this.#order.begin(use);
     return (await use.result.promise) as T;
   }
@@ -242,6 +257,7 @@ export class StepRun {
   }
 
   #close(use: Use, outcome: Outcome): void {
+    if (!this.#isEnded) this.#retries.answer(use);
     if ('error' in outcome) this.#retries.add(use, outcome.error, this.counts.inside(use));
     if (outcome.kind === 'end') {
       this.counts.count(use);

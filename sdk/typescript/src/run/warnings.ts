@@ -11,6 +11,7 @@ export class RunWarnings {
   readonly #advises: boolean;
   /** The steps that threw and that a replay may run again, by their stored names. */
   readonly #failed = new Map<string, Use>();
+  #hasToldOfBlock = false;
 
   constructor({ service, id }: { service: string; id: string }, log: (line: string) => void, { advises = true } = {}) {
     this.#service = service;
@@ -36,7 +37,7 @@ export class RunWarnings {
     if (name === undefined || !this.#advises) return;
     this.#tellOnce(
       this.#service,
-      `waits after its step '${name}' has failed, so a replay runs that step again: to get the same error instead, give it { keepFailure: true }`,
+      `waits after its step '${name}' has failed, so a replay runs that step again: to get the same error instead, give it { keepFailure: true }, and catch PermanentError in place of the error's own class`,
     );
   }
 
@@ -50,6 +51,16 @@ export class RunWarnings {
   changedCode(ids: string[]): void {
     const others = ids.length > 1 ? ` and ${ids.length - 1} more` : '';
     this.tell(`has not repeated '${ids[0]?.replace(/^\d+ /, '')}'${others} as in an earlier run, so a race may get another winner`);
+  }
+
+  blockedOutcome(rival: Use, head: Use): void {
+    if (this.#hasToldOfBlock) return;
+    this.#hasToldOfBlock = true;
+    const remedy = head.kind === 'question' ? 'answer that question again' : 'let that wait end again';
+    this.tell(
+      `does not get the outcome of '${rival.stored}' in job ${this.#jobId} while '${head.stored}' is open again, ` +
+        `since the job has acted on its earlier outcome: ${remedy}, or cancel the job`,
+    );
   }
 
   unusedStep(name: string): void {
