@@ -206,6 +206,7 @@ class _RoomJobs(_RoomBase):
         concurrency: int = 16,
         allow: Iterable[str] | None = None,
         rate_limit: tuple[int, float] | None = None,
+        park_at_once: bool = False,
         drop_old_results: bool = False,
         inline_limit: int | None = None,
         error_details: bool = False,
@@ -214,6 +215,9 @@ class _RoomJobs(_RoomBase):
 
         The handler's task is cancelled when its job is cancelled or lost, or its time limit has passed.
         A `rate_limit` of ``(10, 60)`` lets all workers of a queue together start 10 jobs in 60 s. Give each worker the same limit.
+        A handler that only waits lends its slot for some seconds before its job parks, so more than `concurrency` handlers can be alive.
+        With `park_at_once`, it keeps its slot and parks at once. Take that for handlers that hold locks, connections or much memory,
+        or that have a watchdog. Each wait then replays the handler, and cuts short a branch that pauses outside steps.
         A result of more than `inline_limit` bytes, 896 KiB by default, becomes a file, which only its readers download.
         A large result that finds no space waits. With `drop_old_results`, it displaces the oldest ones of this member and service.
         With a type as `input`, the handler gets the job's content as a value of that type in its second argument.
@@ -246,9 +250,8 @@ class _RoomJobs(_RoomBase):
         starts, period = (None, None) if rate_limit is None else rate_limit
         rate: Json = {"rate_starts": starts, "rate_period_ms": _wire.millis(period)}
         files: Json = {"takes_files": True, "drop_old_results": drop_old_results or None, "inline_limit": inline_limit}
-        return self._offer(
-            "work", offer_terms(service, description, concurrency, allow) | rate | files | {"confirms_start": True}, handle, error_details
-        )
+        runs: Json = {"confirms_start": True, "park_at_once": park_at_once or None}
+        return self._offer("work", offer_terms(service, description, concurrency, allow) | rate | files | runs, handle, error_details)
 
     def _job_options(self, request: JobRequest) -> Json:
         options = _wire.job_options(request)

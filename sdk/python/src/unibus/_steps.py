@@ -36,7 +36,7 @@ _THREAD_SECONDS = 5.0  # for another thread to ask again what an earlier run has
 _FATAL = {"child-changed", "question-changed", "invalid-question"}  # a replay may not repeat them, so the work would follow its fallback
 _WAIT_AFTER_FAILURE = (
     "the handler of %r waits after its step %r has failed, so a replay runs that step again: "
-    "to get the same error instead, give it keep_failure=True"
+    "to get the same error instead, give it keep_failure=True, and catch PermanentError in place of the error's own class"
 )
 
 _T = TypeVar("_T")
