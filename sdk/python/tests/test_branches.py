@@ -273,7 +273,7 @@ class RacesTest(QuietTest):
     @asynchronous
     async def test_removed_branch_is_skipped_once_with_a_warning(self) -> None:
         async def handler(job: IncomingJob) -> None:
-            await asyncio.gather(*(job.step(name, int) for name in ("a" if fake.sleeps else "ab")))
+            await asyncio.gather(job.sleep("a", 1), *([] if fake.steps else [job.step("b", int)]))
             for name in "xy":
                 await job.sleep(name, 1)
 

@@ -136,4 +136,4 @@ class StepErrorsTest(BusTest):
                     with self.fails("failed", cause):
                         await job.result()
                     self.assertEqual((await job.info()).attempts, 1)
-        self.assertEqual(sum("keep_failure=True" in line for line in logs.output), 1)
+        self.assertEqual(sum("keep_failure=True, and catch PermanentError" in line for line in logs.output), 1)

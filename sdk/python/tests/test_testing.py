@@ -1,9 +1,14 @@
 import asyncio
-from collections.abc import AsyncIterator
+import contextlib
+import threading
+from collections.abc import AsyncIterator, Callable
+from concurrent.futures import Future, ThreadPoolExecutor
+from unittest.mock import patch
 
 import unibus
-from tests.harness import HOME, Test, asynchronous, script
-from unibus.testing import FakeCall, FakeJob, TestBus
+import unibus.sync
+from tests.harness import HOME, TIMEOUT, Test, asynchronous, script
+from unibus.testing import FakeCall, FakeJob, FakeValues, TestBus
 
 
 class FakesTest(Test):
@@ -52,6 +57,61 @@ class FakesTest(Test):
         fake = FakeJob("")
         with self.fails("time-limit"):
             await fake.run(handler)
+
+
+class FrozenClockTest(Test):
+    def frozen(self, test: Callable[[], object]) -> object:
+        """Runs a test on a thread, whose time-out needs no clock of Python."""
+        outcome: Future[object] = Future()
+
+        def run() -> None:
+            try:
+                outcome.set_result(test())
+            except BaseException as error:
+                outcome.set_exception(error)
+
+        with patch("time.monotonic", lambda: 1000.0):
+            threading.Thread(target=run, daemon=True).start()
+            return outcome.result(TIMEOUT)
+
+    def test_wait_ends_beside_a_step_and_beside_a_branch(self) -> None:
+        async def handler(job: unibus.IncomingJob) -> str:
+            async def wait() -> None:
+                await job.wait_for_signal("go")
+                signalled.set()
+
+            signalled = asyncio.Event()
+            await asyncio.gather(wait(), job.step("work", signalled.wait))
+            return "done"
+
+        fake = FakeJob("")
+        fake.signal("go")
+        with patch("unibus.testing._host._LEAST_SECONDS", 0.02):
+            self.assertEqual(self.frozen(lambda: asyncio.run(fake.run(handler)).text), "done")
+
+    def test_time_out_of_a_step_and_hold_of_a_replay_end(self) -> None:
+        async def handler(job: unibus.IncomingJob) -> None:
+            with contextlib.suppress(unibus.PermanentError):
+                await job.step("stuck", asyncio.Event().wait, timeout=0.01)
+            await asyncio.gather(*(job.step(name, int) for name in ("a" if fake.sleeps else "ab")))
+            await job.sleep("nap", 1)
+
+        fake = FakeJob("")
+        self.frozen(lambda: asyncio.run(fake.run(handler)))
+        self.assertEqual(list(fake.steps), ["stuck ↻failed", "a", "b"])
+
+    def test_threads_wait_side_by_side(self) -> None:
+        def handler(job: unibus.sync.IncomingJob) -> None:
+            with ThreadPoolExecutor() as pool:
+                list(pool.map(job.sleep, "ab", (1, 2)))
+
+        fake = FakeJob("")
+        self.frozen(lambda: fake.run_sync(handler))
+        self.assertEqual(fake.sleeps, {"a": 1, "b": 2})
+
+    def test_watch_of_values_times_out(self) -> None:
+        with FakeValues().blocking.watch() as changes, self.assertRaisesRegex(TimeoutError, "."):
+            self.frozen(lambda: changes.next(timeout=0.01))
 
 
 class TestBusTest(Test):

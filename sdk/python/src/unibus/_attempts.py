@@ -24,6 +24,7 @@ from ._files import absolute
 from ._flows import AskedQuestion, Flows, GatewayFlows, attempt_request
 from ._gateway import Gateway
 from ._gateway_host import GatewayHost
+from ._handler_slot import current_slot
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
 from ._one_wait_host import OneWaitHost
 from ._run_host import RunHost
@@ -97,11 +98,11 @@ class IncomingJob(_JobFields):
     async def progress(self, text: str) -> None:
         """Reports how far the job is, in at most 256 bytes. The queue stores at most one report a second."""
         with checking_arguments():
-            await self._running().progress(well_formed(text) if isinstance(text, str) else text)
+            await (await self._entering()).progress(well_formed(text) if isinstance(text, str) else text)
 
     async def emit(self, content: Payload | None = None, *, json: object = ABSENT) -> None:
         """Shows at most 64 KiB to those who follow `Job.output`. It never waits for them, and stores nothing."""
-        attempt = self._running()
+        attempt = await self._entering()
         with checking_arguments():
             part, step = _wire.either(content, json), attempt.run.emitting_step()
             if isinstance(part, str) and part and not (part := attempt.run.cut_pairs.mend(step, part)):
@@ -155,7 +156,7 @@ class IncomingJob(_JobFields):
             await self._end_output(use)
             return value
 
-        outcome = await self._beginning(name).run.step(name, body, options)
+        outcome = await (await self._beginning(name)).run.step(name, body, options)
         if isinstance(outcome, PermanentError):
             raise outcome
         return outcome
@@ -167,7 +168,7 @@ class IncomingJob(_JobFields):
         beginning, and this method returns. So put the work before it into steps.
         """
         with checking_arguments():
-            attempt = self._beginning(name)
+            attempt = await self._beginning(name)
             _wire.millis(duration)  # refuses what is no duration
         await attempt.run.wait(name, "sleep", lambda stored: attempt.flows.sleep(stored, duration))
 
@@ -219,7 +220,7 @@ class IncomingJob(_JobFields):
         return await self._spawn(name, ((f"[{key}]", request) for key, request in keyed))
 
     async def _spawn(self, name: str, requests: Iterable[tuple[str, JobRequest]]) -> list[ChildJob]:
-        attempt = self._beginning(name)
+        attempt = await self._beginning(name)
         by_suffix, own_options = {}, {}
         for suffix, request in requests:
             with checking_arguments():
@@ -254,7 +255,7 @@ class IncomingJob(_JobFields):
         """
         listed = list(children)
         with checking_arguments():
-            attempt, names, timeout_ms = self._beginning("join"), [_child_name(child) for child in listed], _wire.millis(timeout)
+            attempt, names, timeout_ms = await self._beginning("join"), [_child_name(child) for child in listed], _wire.millis(timeout)
         if not names:
             return []
         outcomes = await attempt.run.wait(f"join {names[0]}", "join", lambda stored: attempt.flows.join(stored, names, timeout_ms))
@@ -275,7 +276,7 @@ class IncomingJob(_JobFields):
         counts, and each later run gets the same answer. A name serves once, so number the turns of a conversation.
         """
         with checking_arguments():
-            attempt, senders, timeout_ms = self._beginning(name), _wire.strings(allow), _wire.millis(timeout)
+            attempt, senders, timeout_ms = await self._beginning(name), _wire.strings(allow), _wire.millis(timeout)
         return await attempt.run.wait(f"signal {name}", "signal", lambda stored: attempt.flows.signal(stored, name, senders, timeout_ms))
 
     @overload
@@ -301,7 +302,7 @@ class IncomingJob(_JobFields):
             if isinstance(choices, str) or not all(isinstance(each, str) for each in (name, text, *question.choices, *question.allow)):
                 raise TypeError(f"the question {name!r} needs strings as its name and text, and lists of strings as choices and allow")
             _wire.millis(timeout)  # refuses what is no duration
-        attempt = self._beginning(name)
+        attempt = await self._beginning(name)
         return await attempt.run.wait(
             f"ask {name}", "question", lambda stored: attempt.flows.ask(stored, question, attempt.run.asks_in_turn)
         )
@@ -311,14 +312,20 @@ class IncomingJob(_JobFields):
 
         It returns once that is stored. The result is false if no such question is open.
         """
-        return await self._beginning(name).run.withdraw(name)
+        return await (await self._beginning(name)).run.withdraw(name)
 
-    def _beginning(self, name: str) -> Attempt:
+    async def _beginning(self, name: str) -> Attempt:
         with checking_arguments():
             if not isinstance(name, str):
                 raise TypeError(f"a name must be a string, unlike {name!r}")
         if hasattr(self, "_attempt") and self._attempt.run.asleep:
             self._attempt.run.log_late(name)
+        return await self._entering(begins_use=True)
+
+    async def _entering(self, *, begins_use: bool = False) -> Attempt:
+        """Checks a call of the handler, which may repeat it without end if it is refused."""
+        if hasattr(self, "_attempt"):
+            await self._attempt.run.pace_refusal(begins_use=begins_use)
         return self._running()
 
     def _running(self) -> Attempt:
@@ -423,7 +430,7 @@ def incoming_job(gateway: Gateway, exchange: Exchange, host: RunHost, flows: Gat
         submitter_name=wire.get("submitter_name"),
         headers=wire.get("headers", {}),
     )
-    attach(job, _GatewayAttempt(gateway, exchange, flows, StepRun(job.service, host)))
+    attach(job, _GatewayAttempt(gateway, exchange, flows, StepRun(job.service, job.id, host, owner=current_slot.get())))
     return job
 
 

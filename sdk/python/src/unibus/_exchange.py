@@ -8,6 +8,7 @@ import os
 from collections import deque
 from collections.abc import Callable
 
+from ._clock import LOOP_CLOCK
 from ._errors import UnibusError
 from ._wire import Json
 
@@ -66,6 +67,7 @@ class Exchange:
         self.on_item: Callable[[Json], None] = self.items.append
         self.on_result: Callable[[Json], object] | None = None
         self.on_error: Callable[[UnibusError], object] | None = None
+        self.clock = LOOP_CLOCK
         self._home = home
         self._waiters: list[asyncio.Future[None]] = []
 
@@ -104,12 +106,15 @@ class Exchange:
     async def at_most(self, seconds: float, condition: Callable[[], object] | None = None) -> None:
         """Waits like `until`, but gives up in silence."""
 
+        has_passed = False
+
         def give_up() -> None:
-            timer.cancel()
+            nonlocal has_passed
+            has_passed = True
             self.wake()
 
-        timer = self._home.loop.call_later(seconds, give_up)
+        timer = self.clock.call_later(seconds, give_up)
         try:
-            await self.until(lambda: timer.cancelled() or (condition and condition()))
+            await self.until(lambda: has_passed or (condition and condition()))
         finally:
             timer.cancel()

@@ -98,6 +98,14 @@ def shortened(text: str, length: int = _MESSAGE_LENGTH) -> str:
     return text[:length].encode(errors="replace").decode()
 
 
+def with_advice(text: str, advice: str) -> str:
+    """Returns a text that can be sent, and that ends with the whole advice, if any, on a line of its own."""
+    if not advice:
+        return shortened(text)
+    space = _MESSAGE_LENGTH - len(advice.encode()) - 1
+    return f"{shortened(text).encode()[:space].decode(errors='ignore')}\n{advice}"
+
+
 def text_of(error: BaseException) -> str:
     """Returns the class and the text of an error, or only the class if its ``__str__`` fails."""
     try:

@@ -249,9 +249,9 @@ class Gateway:
         if self._takes_starts:
             self.transport.write(_wire.line({"method": "started", "params": {"stream": job.id}}))
 
-    def note_events(self, job: Exchange, events: list[Json]) -> None:
+    def note_run(self, job: Exchange, params: Json) -> None:
         if self._incoming.get(job.id) is job and not job.error:
-            self.transport.write_soon(_wire.line({"method": "runs.note", "params": {"stream": job.id, "events": events}}))
+            self.transport.write_soon(_wire.line({"method": "runs.note", "params": {"stream": job.id, **params}}))
 
     def cancel(self, exchange: Exchange) -> None:
         if exchange.cancelled:

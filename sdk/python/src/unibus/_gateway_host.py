@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from . import _wire
+from ._clock import LOOP_CLOCK
 from ._data import Content
 from ._exchange import Exchange
 from ._flows import own_errors
@@ -22,6 +23,7 @@ _FIELDS = ("kind", "use", "age_ms", "outer", "loose", "counts", "error")
 class GatewayHost:
     def __init__(self, gateway: Gateway, job: Exchange) -> None:
         self.past = RunPast()
+        self.clock = LOOP_CLOCK
         self.pages = StepPages([], self._read_page)
         self._gateway = gateway
         self._job = job
@@ -57,7 +59,10 @@ class GatewayHost:
     def note(self, events: list[RunEvent]) -> None:
         wire = [{"age_ms": 0} | {name: value for name in _FIELDS if (value := getattr(event, name))} for event in events]
         for first in range(0, len(wire), _EVENTS_IN_A_LINE):
-            self._gateway.note_events(self._job, wire[first : first + _EVENTS_IN_A_LINE])
+            self._gateway.note_run(self._job, {"events": wire[first : first + _EVENTS_IN_A_LINE]})
+
+    def note_hold(self, is_held: bool) -> None:
+        self._gateway.note_run(self._job, {"events": [], "held": is_held})
 
     async def save(self, withdraw: list[str]) -> None:
         await self._request("runs.save", {"withdraw": withdraw})

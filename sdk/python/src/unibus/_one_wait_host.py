@@ -8,6 +8,7 @@ import re
 from collections.abc import Awaitable, Callable
 
 from . import _wire
+from ._clock import LOOP_CLOCK
 from ._data import Content
 from ._errors import PermanentError, UnibusError
 from ._exchange import Exchange
@@ -30,11 +31,12 @@ class OneWaitHost:
 
     def __init__(self, gateway: Gateway, job: Exchange, job_info: Callable[[], Awaitable[Json]]) -> None:
         self.past = RunPast()
+        self.clock = LOOP_CLOCK
         self._gateway = gateway
         self._job = job
         self._job_info = job_info
         self._asked: set[str] | None = None
-        self._pause = BranchPause(_BRANCH_SECONDS)
+        self._pause = BranchPause(_BRANCH_SECONDS, self.clock)
         self._ready: set[str] = set()
         self._also_absent: str | None = None
 
@@ -60,6 +62,9 @@ class OneWaitHost:
         return await look(name)
 
     def note(self, events: list[RunEvent]) -> None:
+        pass
+
+    def note_hold(self, is_held: bool) -> None:
         pass
 
     async def save(self, withdraw: list[str]) -> None:

@@ -2,19 +2,18 @@
 
 from __future__ import annotations
 
-import time
-
+from ._run_holds import LATE_SECONDS
 from ._run_host import RunHost
 from ._run_past import EventKind, RunEvent
 from ._uses import StepUse
-
-_TIMER_SECONDS = 0.05  # a use that begins this long after a lone step may follow a native time-out
 
 
 class RunEvents:
     def __init__(self, host: RunHost, start: float) -> None:
         self.has_decided = False
         """The run must save before it starts a new step or spawn."""
+        self.replayed_timeout: str | None = None
+        """The name of the first step whose native time-out this run has repeated."""
         self._start = self.last_time = start
         self.last_kind: EventKind | None = None
         self._last_use: StepUse | None = None
@@ -23,6 +22,7 @@ class RunEvents:
         self._unsent: list[RunEvent] = []
         self._timed_out: dict[str, StepUse] = {}
         self._cancelled: dict[str, StepUse] = {}  # since the last event of another kind
+        self._unanswered: list[StepUse] = []  # begun since the handler last got the outcome of its latest use
         self._has_stopped = False
 
     def is_noting(self) -> bool:
@@ -39,6 +39,9 @@ class RunEvents:
         overdue = only_rival if only_rival and self._is_overdue(only_rival) else None
         if overdue:
             self._timed_out = {overdue.id: overdue}
+            if self._past.beginning(overdue.id) and self._past.beginning(use.id):
+                self.replayed_timeout = self.replayed_timeout or overdue.name
+        self._unanswered.append(use)
         if self.is_noting() and not self._past.beginning(use.id):
             is_loose = use.is_loose and not (overdue and overdue.is_loose)
             self._unsent.append(RunEvent("begin", use.id, self._age(), use.outer[-1].id if use.outer else None, is_loose))
@@ -50,6 +53,10 @@ class RunEvents:
         if self.is_noting() and not self._past.closing(use.id):
             self._unsent.append(RunEvent(kind, use.id, self._age(), counts=counts))
             self.has_decided |= kind == "cancel" or (has_rival and (kind == "fail" or use.is_wait))
+        if kind == "cancel" and use.kind == "step" and self._past.closed_as(use.id, "cancel") and self._is_late():
+            self.replayed_timeout = self.replayed_timeout or use.name
+        if kind != "cancel" and not self._has_stopped and self._unanswered[-1:] == [use]:
+            self._unanswered.clear()
         self._past.close(use.id, has_ended=kind == "end")
         self._happen(kind, use)
 
@@ -64,6 +71,9 @@ class RunEvents:
 
     def timed_out_ids(self) -> list[str]:
         """Returns the uses that the last native time-out has hit, if their events would hold them in a replay."""
+        left = self._unanswered
+        if left and left[-1].kind == "step" and not any(use.id in self._timed_out for use in left):
+            return []  # the handler has acted on that time-out, and a later step is late now
         return list(dict.fromkeys([*self._timed_out, *self._past.cancelled_inside(self._timed_out)]))
 
     def send(self) -> None:
@@ -79,8 +89,12 @@ class RunEvents:
         await self._host.save(withdraw)
 
     def _is_overdue(self, use: StepUse) -> bool:
+        """Returns whether a native time-out that cancels nothing may have hit a lone step."""
         has_just_begun = use.kind == "step" and (self.last_kind, self._last_use) == ("begin", use)
-        return has_just_begun and time.monotonic() - self.last_time >= _TIMER_SECONDS
+        return has_just_begun and self._is_late()
+
+    def _is_late(self) -> bool:
+        return self._host.clock.now() - self.last_time >= LATE_SECONDS
 
     def _happen(self, kind: EventKind, use: StepUse) -> None:
         if kind != "cancel":
@@ -89,7 +103,7 @@ class RunEvents:
             self._cancelled[use.id] = use
             if use.kind == "step":
                 self._timed_out = self._cancelled
-        self.last_kind, self._last_use, self.last_time = kind, use, time.monotonic()
+        self.last_kind, self._last_use, self.last_time = kind, use, self._host.clock.now()
 
     def _age(self) -> int:
-        return int((time.monotonic() - self._start) * 1000)
+        return int((self._host.clock.now() - self._start) * 1000)

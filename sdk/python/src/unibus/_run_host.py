@@ -6,6 +6,7 @@ from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
 from typing import Literal, Protocol
 
+from ._clock import Clock
 from ._data import Content
 from ._run_past import RunEvent, RunPast
 from ._uses import Ended, StepUse
@@ -26,6 +27,7 @@ class RunHost(Protocol):
 
     past: RunPast
     """Gains the names that the run stores."""
+    clock: Clock
 
     def is_stopping(self) -> bool:
         """Returns whether the worker has cancelled the handler."""
@@ -38,6 +40,9 @@ class RunHost(Protocol):
         """Raises `JobSleep` if the look itself has parked the job."""
 
     def note(self, events: list[RunEvent]) -> None: ...
+
+    def note_hold(self, is_held: bool) -> None:
+        """Reports that a hold begins or ends, during which the time limit stands still."""
 
     async def save(self, withdraw: list[str]) -> None: ...
 

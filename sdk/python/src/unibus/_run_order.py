@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import asyncio
 import logging
-import time
+import math
 from collections.abc import Awaitable, Callable
 from typing import Protocol
 
 from ._errors import CallError, JobSleep, PermanentError
 from ._open_uses import OpenUses, Uses
 from ._run_events import RunEvents
+from ._run_holds import LEAST_HOLD_SECONDS
 from ._run_host import RunHost, WatchAnswer
 from ._run_pace import RunPace
 from ._run_past import RunEvent
@@ -23,10 +24,15 @@ _log = logging.getLogger("unibus")
 
 _PATIENCE_SECONDS = 5.0
 _THREAD_SECONDS = 0.02  # for a thread to react to an outcome
+_HELD_BY_PENDING_HEAD = (
+    "in job %s of %r, the outcome of %r waits for %r, which is open again although the job has acted on it: "
+    "answer that question again, or cancel the job"
+)
 
 
 class OrderedRun(Protocol):
     service: str
+    job: str
     names: StepNames
     failures: StepFailures
     is_blocking: bool
@@ -45,9 +51,10 @@ class RunOrder:
         self._run = run
         self._host = host
         self._past = host.past
+        self._clock = host.clock
         self._events = events
         self._uses = OpenUses(host.past)
-        self._pace = RunPace(self.advance)
+        self._pace = RunPace(self.advance, host.clock)
         self._watch = RunWatch(host, self._on_watch, self._fail)
         self._begun = 0
         self._request: asyncio.Task[None] | None = None  # a save or the parking, during which nothing else happens
@@ -59,11 +66,14 @@ class RunOrder:
         self._has_changed = False  # since the run last rested
         self._has_dropped_wait = False  # which a race that has outlived the handler takes for its winner
         self._may_park = False
+        self._is_held = False
+        self._has_warned_of_pending_head = False
         self._idle_from = 0.0
 
     def begin(self, use: StepUse) -> None:
         self._begun += 1
         use.number, use.id = self._begun, self._past.next_id(use.stored)
+        use.begun_at = self._clock.now()
         self._uses.add(use)
         self._events.begin(use, self._uses.only_rival(use))
         self._follows_failure = False
@@ -117,7 +127,7 @@ class RunOrder:
         self._events.close("end" if isinstance(outcome, Ended) else "fail", use, has_rival=has_rival)
         self._follows_failure = isinstance(outcome, Ended) and isinstance(outcome.value, PermanentError)
         if has_rival and self._run.is_blocking:
-            self._idle_from = time.monotonic() + _THREAD_SECONDS
+            self._idle_from = self._clock.now() + _THREAD_SECONDS
         if use.task:
             use.is_abandoned = True
         else:
@@ -126,7 +136,7 @@ class RunOrder:
 
     def rest(self) -> None:
         is_idle = bool(self._uses.pending) and not self._uses.is_busy()
-        if is_idle and (left := self._idle_from - time.monotonic()) > 0:
+        if is_idle and (left := self._idle_from - self._clock.now()) > 0:
             self._pace.after(left)
             return
         self._has_changed = False
@@ -135,6 +145,7 @@ class RunOrder:
     async def finish(self, seconds: float) -> None:
         """Takes the end of the handler, and gives its steps some time. It yields only if something is under way."""
         self.has_ended = True
+        self._note_hold(False)
         if not self.asleep:
             self._events.stop()
             self._cancelled_waits.clear()
@@ -144,7 +155,7 @@ class RunOrder:
             if self._uses.all and seconds and not self.asleep:
                 self._drained = asyncio.Future()
                 self._change(pause=True)
-                await asyncio.wait([self._drained], timeout=seconds)
+                await self._clock.wait(self._drained, seconds)
                 if not self._drained.done():
                     _log.warning("steps of %r have not finished within %d s, so their values are lost", self._run.service, seconds)
         finally:
@@ -174,8 +185,12 @@ class RunOrder:
         uses = self._uses
         stored, ended = uses.first_stored(), uses.first_ended()
         self._start_all(uses.due)
-        if self._events.is_noting() and (head := uses.head()):
-            self._follow(head)
+        head = uses.head() if self._events.is_noting() else None
+        missed = next(self._past.missed_by(head.id), None) if head else None
+        self._note_hold(bool(head and missed and self._hold(head, missed)))
+        if head:
+            if not missed:
+                self._follow(head)
         elif stored:
             self.hand_over(stored)
         elif uses.new_looks or uses.new_questions or uses.looking:
@@ -188,26 +203,63 @@ class RunOrder:
             self._start_all(uses.new_steps)
             self.rest()
 
+    def _hold(self, head: StepUse, missed: RunEvent) -> bool:
+        """Waits for the events that the head misses. Returns false if that hold has ended now."""
+        seconds = self._past.hold_of(head.id, (use.id for use in self._uses), is_step=head.kind == "step")
+        end = -math.inf if seconds is None else max(head.begun_at + seconds, self._events.last_time + LEAST_HOLD_SECONDS)
+        if end <= self._clock.now():
+            self._past.release(head.id)
+            self._change()
+            return False
+        if self._has_lost_patience(missed, wake_at=end):
+            message = "a replay of %r has waited in vain for the %s of %r: if its code has changed, a race may get another winner"
+            _log.warning(message, self._run.service, missed.kind, missed.use.partition(" ")[2])
+            self._skip([event.use for event in self._past.missed_by(head.id)])
+            return False
+        return True
+
+    def _note_hold(self, is_held: bool) -> None:
+        if is_held != self._is_held:
+            self._is_held = is_held
+            self._host.note_hold(is_held)
+
     def _follow(self, head: StepUse) -> None:
-        if missed := next(self._past.missed_by(head.id), None):
-            if self._has_lost_patience(missed):
-                message = "a replay of %r has waited in vain for the %s of %r: if its code has changed, a race may get another winner"
-                _log.warning(message, self._run.service, missed.kind, missed.use.partition(" ")[2])
-                self._skip([event.use for event in self._past.missed_by(head.id)])
-        elif head.outcome is not None:
+        if head.outcome is not None:
             self.hand_over(head)
         elif head.stored in self._uses.pending:
-            self.rest()
+            self._follow_pending(head)
         elif head.kind == "step" and not self._uses.is_stored(head):
             failure = self._past.closing(head.id)
             if self._uses.inside(head) or (failure and self._has_lost_patience(failure)):
                 self._skip([head.id])
 
-    def _has_lost_patience(self, event: RunEvent) -> bool:
-        left = self._events.last_time + event.age_ms / 1000 + _PATIENCE_SECONDS - time.monotonic()
-        if left > 0:
-            self._pace.after(left)
-        return left <= 0
+    def _follow_pending(self, head: StepUse) -> None:
+        """Keeps a wait that has lost its outcome, such as a changed question, from blocking its rivals where that is safe."""
+        if not (head.is_wait and self._uses.count_rivals(head)):
+            self.rest()
+            return
+        later = self._past.events_after_closing(head.id)
+        if all(map(self._past.only_listens, later)):
+            self._skip([head.id, *(event.use for event in later)])
+            return
+        self._start_all({name: use for name, use in self._uses.new_looks.items() if use.is_wait})
+        self._start_next_question()
+        self._warn_of_held_outcome(head)
+        if not self._uses.looking:
+            self.rest()
+
+    def _warn_of_held_outcome(self, head: StepUse) -> None:
+        held = (use for use in self._uses if use.outcome is not None and not (use.is_abandoned or use in head.outer))
+        if not self._has_warned_of_pending_head and (rival := next((use for use in held if not self._past.closing(use.id)), None)):
+            self._has_warned_of_pending_head = True
+            _log.warning(_HELD_BY_PENDING_HEAD, self._run.job, self._run.service, rival.stored, head.stored)
+
+    def _has_lost_patience(self, event: RunEvent, wake_at: float = math.inf) -> bool:
+        """Sets an alarm if there is time left."""
+        now, end = self._clock.now(), self._events.last_time + event.age_ms / 1000 + _PATIENCE_SECONDS
+        if now < end:
+            self._pace.after(min(end, wake_at) - now)
+        return now >= end
 
     def _skip(self, ids: list[str]) -> None:
         by_id = {use.id: use for use in self._uses}
@@ -226,6 +278,10 @@ class RunOrder:
             self._send(self._save)
             return
         self._start_all(uses.new_looks)
+        self._start_next_question()
+
+    def _start_next_question(self) -> None:
+        uses = self._uses
         if uses.new_questions and not any(use.kind == "question" for use in uses.looking.values()):
             self._start(next(iter(uses.new_questions.values())))
 
@@ -327,11 +383,13 @@ class RunOrder:
 
         waits = list(self._uses.pending.values())
         self.asleep = True
+        self._note_hold(False)
         self._events.send()
         self._send(park)
 
     def _wind_down(self) -> None:
         """Ends the uses in any order, since the job has parked, the run has failed or the handler has ended."""
+        self._note_hold(False)
         self._wake_savers(len(self._saved))
         if self.asleep or self._run.failures.fatal:
             self._events.stop()

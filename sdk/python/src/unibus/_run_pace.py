@@ -5,6 +5,8 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable
 
+from ._clock import Alarm, Clock
+
 _TURNS = 8  # of the event loop: each level of nested tasks takes one to begin, and two to pass on its end
 
 
@@ -16,11 +18,12 @@ async def let_tasks_react() -> None:
 class RunPace:
     """Calls a function once after any number of changes."""
 
-    def __init__(self, advance: Callable[[], None]) -> None:
+    def __init__(self, advance: Callable[[], None], clock: Clock) -> None:
         self._advance = advance
+        self._clock = clock
         self._turns = 0
         self._loop: asyncio.AbstractEventLoop | None = None  # a test may call one fake on several loops in turn
-        self._alarm: asyncio.TimerHandle | None = None
+        self._alarm: Alarm | None = None
 
     @property
     def is_due(self) -> bool:
@@ -35,7 +38,7 @@ class RunPace:
 
     def after(self, seconds: float) -> None:
         """Sets an alarm, which lasts until the next call of the function."""
-        self._alarm = asyncio.get_running_loop().call_later(seconds, self.soon)
+        self._alarm = self._clock.call_later(seconds, self.soon)
 
     def _turn(self) -> None:
         self._loop = None

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import bisect
+import math
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
+from ._run_holds import RunHolds
 from ._uses import stored_name
 
 EventKind = Literal["begin", "end", "fail", "cancel", "keep", "skip"]
@@ -36,6 +38,7 @@ class RunPast:
         self._inner: dict[str, list[str]] = {}
         self._taken: set[str] = set()  # the ids that are void, or that this run has used
         self._awaited: list[int] = []
+        self._holds = RunHolds((event.age_ms for event in events), self._begins, self._closings)
         if events:
             self._read()
 
@@ -89,15 +92,38 @@ class RunPast:
 
     def missed_by(self, id: str) -> Iterator[RunEvent]:
         """Yields the events in the span of an open use that have not happened again."""
-        if id in self._begins:
+        return (self._events[place] for place in self._missed_places(id))
+
+    def hold_of(self, id: str, open_ids: Iterable[str], *, is_step: bool) -> float | None:
+        """Returns how long a use that misses events is held from its beginning, or nothing if its batch is no longer held."""
+        if self.closed_as(id, "cancel"):
+            return math.inf
+        return self._holds.seconds_of(id, list(self._missed_places(id)), open_ids, is_step=is_step, is_stored=self._is_stored(id))
+
+    def release(self, id: str) -> None:
+        """Ends the hold of a use, which then misses nothing."""
+        self._holds.release(id)
+
+    def _missed_places(self, id: str) -> Iterator[int]:
+        if id in self._begins and not self._holds.is_released(id):
             first = bisect.bisect_right(self._awaited, self._begins[id])
             last = bisect.bisect_left(self._awaited, self._closings.get(id, len(self._events)))
             inside = self._inside([id]) if first < last else ()
             for index in range(first, last):
-                if (event := self._events[self._awaited[index]]).use not in inside:
-                    yield event
-        if cancel := self.closed_as(id, "cancel"):
-            yield cancel
+                if self._events[place := self._awaited[index]].use not in inside:
+                    yield place
+        if self.closed_as(id, "cancel"):
+            yield self._closings[id]
+
+    def events_after_closing(self, id: str) -> list[RunEvent]:
+        """Leaves out the events of void and skipped ids."""
+        places = (*self._begins.values(), *self._closings.values(), *self._keeps.values())
+        return [self._events[place] for place in sorted(places) if place > self._closings[id]]
+
+    def only_listens(self, event: RunEvent) -> bool:
+        """Returns whether an event begins or ends a question or a wait for a signal, by which a job does not act."""
+        is_listener = event.use.partition(" ")[2].startswith(("ask ", "signal ")) and not self._is_stored(event.use)
+        return is_listener and event.kind in ("begin", "end")
 
     def begin(self, id: str) -> None:
         self._taken.add(id)
@@ -106,6 +132,7 @@ class RunPast:
     def close(self, id: str, *, has_ended: bool = False) -> None:
         tries = [id]
         if has_ended and self.closed_as(id, "fail"):
+            self.release(id)
             while (later := _next_try(tries[-1])) in self._begins:
                 tries.append(later)
         for each in (*tries, *self._inside(tries)):

@@ -7,7 +7,7 @@ import contextvars
 import logging
 import math
 import time
-from collections.abc import AsyncGenerator, AsyncIterable, AsyncIterator, Awaitable, Callable, Generator, Mapping
+from collections.abc import AsyncGenerator, AsyncIterable, AsyncIterator, Awaitable, Callable, Coroutine, Generator, Mapping
 from types import MappingProxyType, TracebackType
 from typing import Any
 
@@ -16,9 +16,9 @@ from ._data import ABSENT, Content, Instance, Payload
 from ._errors import CallError, GatewayError, PermanentError, RetryAfterError, UnibusError
 from ._exchange import Exchange
 from ._exits import EXITS, blame_caller, exiting_handler, is_orderly, watch_stops
-from ._failures import chosen_error, describe, handler_task, is_cancelling, is_refused_at_exit, is_wrong_argument, shortened
+from ._failures import chosen_error, describe, handler_task, is_cancelling, is_refused_at_exit, is_wrong_argument, with_advice
 from ._gateway import Gateway
-from ._handler_slot import HandlerSlot, current_slot
+from ._handler_slot import Ending, HandlerSlot, current_slot
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
 from ._slots import SlotWatch
 from ._step_threads import StepThreads
@@ -114,8 +114,9 @@ async def _reply(handler: Callable[..., object], call: IncomingCall, input: obje
     return None
 
 
-def _handler_error(error: CallError) -> Json:
-    fields = {"code": error.code, "message": shortened(str(error.message)), "permanent": isinstance(error, PermanentError)}
+def _handler_error(error: CallError, advice: str) -> Json:
+    is_permanent = isinstance(error, PermanentError)  # its message is data, which a parent may compare
+    fields = {"code": error.code, "message": with_advice(str(error.message), "" if is_permanent else advice), "permanent": is_permanent}
     return {**fields, "retry_after_ms": _wire.millis(max(error.delay, 0))} if isinstance(error, RetryAfterError) else fields
 
 
@@ -229,10 +230,20 @@ class Service:
         job = item["id"] if self._watch else None
         incoming = self._gateway.adopt(item["stream"], is_job=job is not None)
         slot = HandlerSlot(self._gateway, self._exchange, incoming, job, self._threads)
-        slot.task = self._context.run(handler_task, self._serve(slot, item), name=f"unibus {self.name} {incoming.id}")
+        self._start(slot, self._serve(slot, item))
         incoming.on_error = lambda error: self._on_cancelled(slot, error)
         self._slots.add(slot)
+
+    def _start(self, slot: HandlerSlot, work: Coroutine[Any, Any, None]) -> None:
+        slot.task = self._context.run(handler_task, work, name=f"unibus {self.name} {slot.incoming.id}")
         slot.task.add_done_callback(lambda _: self._on_done(slot))
+
+    def _replace_handler(self, slot: HandlerSlot, item: Json, ending: Ending) -> None:
+        async def end() -> Json:
+            await ending()
+            return {}
+
+        self._start(slot, self._report(slot, item, end))
 
     def _on_cancelled(self, slot: HandlerSlot, error: UnibusError) -> None:
         slot.stop()
@@ -241,7 +252,7 @@ class Service:
             self._exchange.is_held = len(self._uncounted) >= self._concurrency
 
     def _on_done(self, slot: HandlerSlot) -> None:
-        if slot.freed.done():
+        if slot.freed.done() or not slot.task.done():  # another task may have replaced the handler's
             return
         slot.on_work_ended = lambda: self._on_done(slot)
         if not slot.is_working:
@@ -250,7 +261,7 @@ class Service:
     def _free(self, slot: HandlerSlot) -> None:
         self._give_up(slot)
         self._gateway.release(slot.incoming)
-        slot.on_work_ended = slot.incoming.on_error = None
+        slot.on_work_ended = slot.on_handler_given_up = slot.incoming.on_error = None
         for slots in self._slots, self._started, self._uncounted:
             slots.discard(slot)
         slot.freed.set_result(None)
@@ -282,16 +293,21 @@ class Service:
             await asyncio.wait([each.freed for each in self._started], return_when=asyncio.FIRST_COMPLETED)
 
     async def _serve(self, slot: HandlerSlot, item: Json) -> None:
-        incoming = slot.incoming
         current_slot.set(slot)
         if self._uncounted and self._must_wait(slot):
             await self._await_place(slot)
         self._started.add(slot)
         if self._watch:
             self._watch.enter()
+            slot.on_handler_given_up = lambda ending: self._replace_handler(slot, item, ending)
+        await self._report(slot, item, lambda: self._handle(self._gateway, slot.incoming, item))
+
+    async def _report(self, slot: HandlerSlot, item: Json, work: Callable[[], Awaitable[Json]]) -> None:
+        """Ends a call or job with the result or the error of its work."""
+        incoming = slot.incoming
         try:
             try:
-                outcome = await self._handle(self._gateway, incoming, item)
+                outcome = await work()
                 await self._finish_with_result(slot, outcome)
             except Exception as error:
                 if (chosen := chosen_error(error)) is None:
@@ -300,19 +316,21 @@ class Service:
                     if chosen.code == "invalid-value" and "caller" in item:  # a call needs no code that prevents a retry
                         raise
                     _log.warning("the handler of %r has failed: %s", self.name, chosen)
-                await self._finish(slot, {"error": _handler_error(chosen)})
+                if isinstance(chosen, PermanentError) and slot.advice:
+                    _log.warning("job %s of %r has failed for good. %s", slot.job, self.name, slot.advice)
+                await self._finish(slot, {"error": _handler_error(chosen, slot.advice)})
         except EXITS as error:
             if slot.job and is_orderly(error):
                 slot.withdraw_service()
             raise
         except (Exception, asyncio.CancelledError) as error:
-            if isinstance(error, asyncio.CancelledError) and (incoming.error or is_cancelling()):
+            if isinstance(error, asyncio.CancelledError) and (incoming.error or slot.is_given_up or is_cancelling()):
                 raise
             if slot.job and self._exchange.cancelled and is_refused_at_exit(error):
                 _log.warning("job %s is handed back, since it needs a thread while Python exits: close the bus before the exit", slot.job)
                 return
             try:
-                told = {"message": shortened(describe(error, self._error_details)), "permanent": is_wrong_argument(error)}
+                told = {"message": with_advice(describe(error, self._error_details), slot.advice), "permanent": is_wrong_argument(error)}
                 await self._finish(slot, {"error": told})
             except UnibusError:
                 pass  # the other side has gone

@@ -7,9 +7,9 @@ import contextlib
 import contextvars
 import gc
 import logging
-import time
 from typing import Any
 
+from ._clock import Clock
 from ._errors import JobSleep
 from ._failures import members_of
 from ._uses import StepUse
@@ -49,17 +49,18 @@ def has_branches(waits: list[StepUse]) -> bool:
 class BranchPause:
     """Gives a branch some time to begin a use, for the hosts that cannot let a run idle. That use cancels the pause."""
 
-    def __init__(self, seconds: float) -> None:
+    def __init__(self, seconds: float, clock: Clock) -> None:
         self._seconds = seconds
+        self._clock = clock
 
     async def wait(self, waits: list[StepUse]) -> None:
-        end = time.monotonic() + self._seconds
-        await asyncio.sleep(_THREAD_SECONDS if any(use.is_loose for use in waits) else _POLL_SECONDS)
+        end = self._clock.now() + self._seconds
+        await self._clock.sleep(_THREAD_SECONDS if any(use.is_loose for use in waits) else _POLL_SECONDS)
         while _has_other_tasks(waits):
-            if time.monotonic() > end:
+            if self._clock.now() > end:
                 self._seconds = 2 * _POLL_SECONDS  # they may only await other tasks, and must not delay each wait
                 return
-            await asyncio.sleep(_POLL_SECONDS)
+            await self._clock.sleep(_POLL_SECONDS)
 
 
 def _has_other_tasks(waits: list[StepUse]) -> bool:

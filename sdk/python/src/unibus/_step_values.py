@@ -55,6 +55,9 @@ class Steps(Protocol):
     def log_late(self, name: str) -> None:
         """Reports a use that begins after the parking, unless that has caused it."""
 
+    async def pace_refusal(self, *, begins_use: bool) -> None:
+        """Counts a call of the job if the run is about to refuse it, and pauses after too many of them."""
+
     async def step(self, name: str, body: StepBody, options: StepOptions) -> object: ...
 
     async def wait(self, name: str, kind: UseKind, look: Callable[[str], Awaitable[Ended[_T] | None]]) -> _T:

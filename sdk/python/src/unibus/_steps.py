@@ -6,17 +6,19 @@ import asyncio
 import functools
 import logging
 import sys
-import time
 from collections.abc import Awaitable, Callable
 from typing import TypeVar, cast
 
+from ._clock import Alarm, Clock
 from ._cut_pairs import CutPairs
 from ._data import Content
 from ._errors import CallError, JobSleep, PermanentError, RetryAfterError
+from ._exchange import running_loop
 from ._exits import EXITS, interruption_of
 from ._failures import chosen_error
-from ._handler_slot import current_slot
+from ._handler_slot import HandlerSlot, current_slot
 from ._kept_retries import KeptRetries, replayed_retry
+from ._refusals import PAUSE_SECONDS, Refusals, disown
 from ._run_events import RunEvents
 from ._run_host import RunHost
 from ._run_order import RunOrder
@@ -41,6 +43,10 @@ _WAIT_AFTER_FAILURE = (
 
 _T = TypeVar("_T")
 _BLOCKED_SECONDS = 0.5
+_REPLAYED_TIMEOUT = (
+    "A native time-out of an earlier run counts as the outcome of the step '{}'. "
+    "Put the time-out inside the step's work, where it is an ordinary failure that each attempt tries again."
+)
 
 _advised: set[str] = set()
 
@@ -59,8 +65,9 @@ def _log_unused(service: str, name: str) -> None:
 class StepRun:
     """The uses of one run. It lives on the event loop."""
 
-    def __init__(self, service: str, host: RunHost, *, advises: bool = True) -> None:
+    def __init__(self, service: str, job: str, host: RunHost, *, owner: HandlerSlot | None = None, advises: bool = True) -> None:
         self.service = service
+        self.job = job
         self.host = host
         self.names = StepNames()
         self.failures = StepFailures(service)
@@ -69,18 +76,28 @@ class StepRun:
         self.asks_in_turn = True
         self.expects_replay = True
         self._advises = advises
+        self._clock = host.clock
+        self._owner = owner  # the slot of the job, which a fake lacks
+        self._refusals = Refusals(service, job)
         self._slot = current_slot.get()
-        self._start = time.monotonic()
+        self._start = self._clock.now()
         self._has_uses = False  # most handlers have none, and need no order
         self._repeatable: dict[str, StepUse] = {}  # the steps that threw and that a replay would run again, by their stored names
         self._handler: asyncio.Task[object] | None = None
-        self._stopper: asyncio.TimerHandle | None = None
+        self._stopper: Alarm | None = None
         self._late_from = 0.0
+        self._late_names: set[str] = set()
         self._is_over = False
+        self._is_given_up = False
 
     @property
     def asleep(self) -> bool:
         return self._has_uses and self._order.asleep
+
+    @functools.cached_property
+    def given_up(self) -> asyncio.Future[None]:
+        """Is done once the attempt must end without its handler, by `end_without_handler`."""
+        return asyncio.Future()
 
     @functools.cached_property
     def _events(self) -> RunEvents:
@@ -97,12 +114,48 @@ class StepRun:
     def enter(self) -> None:
         """Marks the current task as the handler's."""
         self._handler = asyncio.current_task()
-        self._start = time.monotonic()
+        self._start = self._clock.now()
         self.failures.has_handler = True
         current_run.set(self)
 
     def emitting_step(self) -> StepUse | None:
         return next((use for use in reversed(enclosing_steps.get()) if self.names.holds(use)), None)
+
+    def count_refusal(self, *, begins_use: bool) -> bool:
+        """Counts a call if the run is about to refuse it, and returns whether it must pause. Any thread may call it."""
+        is_refused = self.asleep or self.host.is_stopping() or (begins_use and (self.failures.fatal or self._is_caller_cut_off()))
+        return bool(is_refused) and self._refusals.count()
+
+    async def pace_refusal(self, *, begins_use: bool) -> None:
+        if not self.count_refusal(begins_use=begins_use):
+            return
+        if running_loop() is None:  # Python closes the coroutine, and stops trying at its next suspension
+            await asyncio.sleep(0)
+        disown([asyncio.current_task(), *(task for step in enclosing_steps.get() for task in (step.task, step.caller))])
+        self.give_up_handler()
+        await self._clock.sleep(PAUSE_SECONDS)
+
+    def give_up_handler(self) -> None:
+        """Lets the attempt end and its slot become free, if the run is over and only its handler or a step's work goes on."""
+        if self._is_over:
+            if self._owner:
+                self._owner.give_up_work()
+        elif (handler := self._handler) and (self.asleep or self.failures.fatal or self.host.is_stopping()):
+            self._handler, self._is_given_up = None, True
+            self.given_up.set_result(None)
+            disown([handler])
+            handler.cancel()
+            if self._owner:
+                self._owner.give_up_handler(self.end_without_handler)
+
+    async def end_without_handler(self) -> None:
+        """Ends the run as if its handler had let the first refusal pass."""
+        await self._finish(0)
+        if self.host.is_stopping():
+            raise asyncio.CancelledError
+        if (fatal := self.failures.fatal) and not self.asleep:
+            await self.prepare_retry(fatal)
+            raise fatal
 
     async def step(self, name: str, body: StepBody, options: StepOptions, *, is_loose: bool = False) -> object:
         async def perform(use: StepUse) -> Ended[object]:
@@ -140,17 +193,17 @@ class StepRun:
         return True
 
     async def call_within(self, step: StepUse, work: Callable[[], object], seconds: float) -> Ended[object] | None:
-        end = time.monotonic() + seconds
+        end = self._clock.now() + seconds
         task = asyncio.create_task(_call_in_task(step, work), name=f"unibus {step.stored}")
         task.add_done_callback(lambda _: task.cancelled() or task.exception())
         try:
-            await asyncio.wait([task], timeout=seconds)
+            await self._clock.wait(task, seconds)
         except asyncio.CancelledError:
             task.cancel()
             await asyncio.wait([task])
             raise
         if task.done():
-            if time.monotonic() > end + _BLOCKED_SECONDS:
+            if self._clock.now() > end + _BLOCKED_SECONDS:
                 _log.warning("the step %r has outlasted its timeout while the event loop was blocked: use asyncio.to_thread", step.stored)
             if isinstance(outcome := task.result(), BaseException):
                 raise outcome
@@ -185,25 +238,34 @@ class StepRun:
 
     def on_parked(self, waits: int) -> None:
         if waits > 1:  # `asyncio.wait` shows a parked wait as the winner of a race, so the handler goes on to its next use
-            self._late_from = time.monotonic() + _REACTION_SECONDS
+            self._late_from = self._clock.now() + _REACTION_SECONDS
         if self._handler and not (self.is_blocking or self._order.has_ended):
-            self._stopper = asyncio.get_running_loop().call_later(_PARKED_SECONDS, self._stop_handler, self._handler)
+            self._stopper = self._clock.call_later(_PARKED_SECONDS, functools.partial(self._stop_handler, self._handler))
 
     def log_late(self, name: str) -> None:
         is_undo = not isinstance(sys.exc_info()[1], Exception | None)  # as in a `finally` that the parking has caused
-        if not is_undo and time.monotonic() >= self._late_from and (self._advises or not self._is_over):
+        if not is_undo and self._clock.now() >= self._late_from and name not in self._late_names and (self._advises or not self._is_over):
+            self._late_names.add(name)
             message = "a job of %r already waits, so %r cannot begin: if the wait depends on it, await it before the wait"
             _log.error(message, self.service, name)
 
     async def finish(self, *, cancelled: bool) -> None:
         """Takes the end of the handler. It does not yield if no use is open, since the next handler may hold the loop for long."""
+        if self._is_given_up:
+            raise asyncio.CancelledError  # the attempt has ended without this handler
+        await self._finish(0 if cancelled else FINISH_SECONDS)
+
+    async def _finish(self, seconds: float) -> None:
+        self._handler = None
         if self._stopper:
             self._stopper.cancel()
         try:
             if self._has_uses:
-                await self._order.finish(0 if cancelled else FINISH_SECONDS)
+                await self._order.finish(seconds)
+                if self._owner and (step := self._events.replayed_timeout):
+                    self._owner.advice = _REPLAYED_TIMEOUT.format(step)
         finally:
-            self._is_over, self._handler = True, None
+            self._is_over = True
 
     async def prepare_retry(self, error: Exception) -> None:
         """Stores what the next attempt needs after the handler has ended with an error."""
@@ -239,7 +301,7 @@ class StepRun:
             await asyncio.sleep(0)  # a handler that tries again and again must not hold the loop
         self._check_running()
         while earlier := self.names.overlapping(use):
-            await _await_cancelled(earlier, use.name)
+            await _await_cancelled(earlier, use.name, self._clock)
             self._check_running()
         if use.is_wait and (timed := next((step for step in use.outer if step.has_timeout), None)):
             raise PermanentError("step-overlap", f"{use.name!r} waits inside the step {timed.name!r}, which has a timeout: wait outside it")
@@ -280,17 +342,21 @@ class StepRun:
             raise expect(JobSleep())
         if self.failures.fatal:
             raise self.failures.fatal
-        is_cut_off = any(step.is_sealed for step in enclosing_steps.get())
-        if self._is_over or is_cut_off or (self._order.has_ended and not self.emitting_step()):
+        if self._is_caller_cut_off():
             raise asyncio.CancelledError
+
+    def _is_caller_cut_off(self) -> bool:
+        if self._is_over or any(step.is_sealed for step in enclosing_steps.get()):
+            return True
+        return self._has_uses and self._order.has_ended and not self.emitting_step()
 
     async def _await_loose_question(self, name: str) -> None:
         """Waits for a question that an earlier run has withdrawn, since no replay waits for other threads."""
-        past, end = self.host.past, time.monotonic() + _THREAD_SECONDS
+        past, end = self.host.past, self._clock.now() + _THREAD_SECONDS
         id = past.next_id(self.names.next_stored(name))
         if (beginning := past.beginning(id)) and beginning.loose and past.closed_as(id, "cancel"):
-            while name not in self.names.holders and time.monotonic() < end:  # noqa: ASYNC110 - too rare for an event at each use
-                await asyncio.sleep(0.005)
+            while name not in self.names.holders and self._clock.now() < end:  # too rare for an event at each use
+                await self._clock.sleep(0.005)
 
     def warn_of_unused_step(self) -> None:
         if self._advises and self.expects_replay and not self.asleep and (name := self.host.past.unused_step()):
@@ -312,12 +378,12 @@ async def _call_in_task(step: StepUse, work: Callable[[], object]) -> Ended[obje
         return error
 
 
-async def _await_cancelled(earlier: StepUse, name: str) -> None:
+async def _await_cancelled(earlier: StepUse, name: str, clock: Clock) -> None:
     """Waits for the end of a use that stands in the way of a name. Raises unless that use has been cancelled."""
     await let_tasks_react()  # the cancel may be on its way
     gone = next((use for use in (earlier, *reversed(earlier.outer)) if use.is_abandoned and (use is earlier or use.task)), None)
     if gone is None:
         raise PermanentError("step-overlap", f"two steps named {name!r} overlap, so a replay could swap them: give each its own name")
     if task := gone.task:
-        await asyncio.wait([task], timeout=FINISH_SECONDS)
+        await clock.wait(task, FINISH_SECONDS)
         task.cancel()

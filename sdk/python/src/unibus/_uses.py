@@ -56,6 +56,7 @@ class StepUse:
     id: str = ""
     number: int = 0
     """Counts the beginnings of its run."""
+    begun_at: float = 0.0
     outer: tuple[StepUse, ...] = ()
     """The steps around it, the innermost last. They may have closed."""
     inner: dict[str, int] = field(default_factory=dict)

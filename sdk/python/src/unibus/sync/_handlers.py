@@ -251,7 +251,7 @@ class _ThreadHandler(ScopedHandler):
             await asyncio.wait([ended])
         except CancelledError:
             cancellation.request()
-            await _keep_slot(ended)
+            await _keep_slot(ended, incoming)
             if outcome.done() and isinstance(error := outcome.exception(), Exception) and not isinstance(error, UnibusError):
                 _log.error("the handler of %r has failed after its cancellation", given.service, exc_info=error)
             raise
@@ -292,10 +292,12 @@ class _ThreadHandler(ScopedHandler):
         return None
 
 
-async def _keep_slot(thread_ended: asyncio.Future[Any]) -> None:
-    """Keeps a cancelled task, and so its slot, until its thread or its gateway has ended."""
+async def _keep_slot(thread_ended: asyncio.Future[Any], incoming: _services.IncomingCall | _attempts.IncomingJob) -> None:
+    """Keeps a cancelled task, and so its slot, until its thread or its gateway has ended, or its run has given the handler up."""
     slot = current_slot.get()
     ends = [thread_ended, slot.gateway.ended] if slot else [thread_ended]
+    if isinstance(incoming, _attempts.IncomingJob) and isinstance(run := incoming._attempt.run, StepRun):
+        ends.append(run.given_up)
     while not any(end.done() for end in ends):
         with contextlib.suppress(CancelledError):
             await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED)

@@ -9,11 +9,13 @@ import functools
 import logging
 import queue
 import threading
+import time
 from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any, TypeVar
 
 from .._data import Content
 from .._errors import PermanentError
+from .._refusals import PAUSE_SECONDS
 from .._step_values import StepBody, StepOptions, call_work
 from .._steps import StepRun
 from .._uses import Ended, StepUse, UseKind, stored_name
@@ -93,6 +95,12 @@ class BlockingSteps(_HandlerBound[StepRun]):
     def emitting_step(self) -> StepUse | None:
         """A thread outside all steps, such as that of a callback for tokens, emits for the step of the handler's thread."""
         return self._twin.emitting_step() or next(iter(self._own[-1:]), None)
+
+    async def pace_refusal(self, *, begins_use: bool) -> None:
+        if self._twin.count_refusal(begins_use=begins_use):
+            with contextlib.suppress(RuntimeError):  # the loop is closed
+                self._home.loop.call_soon_threadsafe(self._twin.give_up_handler)
+            time.sleep(PAUSE_SECONDS)  # noqa: ASYNC251 - this is the caller's own thread
 
     async def step(self, name: str, body: StepBody, options: StepOptions) -> object:
         step = _ThreadStep(functools.partial(self._twin.step, name, options=options, is_loose=self._is_loose()), self._home.loop)

@@ -8,6 +8,7 @@ from collections import deque
 from collections.abc import Mapping
 from pathlib import Path
 from types import MappingProxyType
+from typing import Any
 
 from .. import _wire, in_thread
 from .._attempts import IncomingJob, ValueJobHandler, attach, run_handler
@@ -27,6 +28,7 @@ from ._contents import ENDPOINT, content_of, make_file_if_large, small_content
 from ._conversation import FakeConversation, FakeTurns
 from ._flows import FakeFlows
 from ._host import FakeHost
+from ._real_clock import REAL_CLOCK
 from ._steps import FakeSteps
 
 _BRANCH_SECONDS = 1.0
@@ -73,7 +75,10 @@ class FakeCall(IncomingCall):
 
 
 class _FakeAttempt:
-    def __init__(self, steps: Mapping[str, object], submitter: str, children: Mapping[str, object], conversation: FakeTurns) -> None:
+    def __init__(
+        self, job: str, steps: Mapping[str, object], submitter: str, children: Mapping[str, object], conversation: FakeTurns
+    ) -> None:
+        self.job = job
         self.flows = FakeFlows(submitter, children, FakeSteps(steps))
         self.conversation = conversation
         self.turns = conversation.host
@@ -84,7 +89,7 @@ class _FakeAttempt:
         self.reports: list[str] = []
         self.emitted: list[Content] = []
         self.reply: Payload = ""
-        self._pause = BranchPause(_BRANCH_SECONDS)
+        self._pause = BranchPause(_BRANCH_SECONDS, REAL_CLOCK)
         self.begin_run([])
 
     @property
@@ -94,7 +99,7 @@ class _FakeAttempt:
         return own if isinstance(own, StepRun) and isinstance(own.host, FakeHost) and own.host.flows is self.flows else self._latest
 
     def begin_run(self, events: list[RunEvent]) -> None:
-        self._latest = StepRun("test", FakeHost(self.flows, events, self._pause, self.cancellation), advises=False)
+        self._latest = StepRun("test", self.job, FakeHost(self.flows, events, self._pause, self.cancellation), advises=False)
 
     def cancellation(self) -> str | None:
         return self.code
@@ -110,6 +115,21 @@ class _FakeAttempt:
 
     async def emit(self, content: Payload | None, step: StepUse | None) -> None:
         self.emitted.append(small_content("a part of output", content))
+
+
+async def _outcome_of(handler: asyncio.Task[JobPayload | None], run: StepRun) -> JobPayload | None:
+    """Awaits a handler, unless its run gives it up."""
+    ends: list[asyncio.Future[Any]] = [handler, run.given_up]
+    while not any(end.done() for end in ends):
+        try:
+            await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED)
+        except asyncio.CancelledError:
+            if not handler.cancel():
+                raise
+    if run.given_up.done():
+        await run.end_without_handler()
+        return None
+    return handler.result()
 
 
 class FakeJob(IncomingJob):
@@ -154,7 +174,10 @@ class FakeJob(IncomingJob):
             submitter_name=name,
             headers={key.lower(): value for key, value in (headers or {}).items()},
         )
-        attach(self, _FakeAttempt(steps or {}, self.submitter, children or {}, conversation._turns if conversation else FakeTurns(None)))
+        attach(
+            self,
+            _FakeAttempt(self.id, steps or {}, self.submitter, children or {}, conversation._turns if conversation else FakeTurns(None)),
+        )
         make_file_if_large(self)
 
     @property
@@ -232,7 +255,7 @@ class FakeJob(IncomingJob):
             attempt.reply = ""
             attempt.task = handler_task(run_handler(handler, self, input=input), name="unibus test")
             try:
-                result = await attempt.task
+                result = await _outcome_of(attempt.task, attempt.run)
                 if not (attempt.run.asleep or attempt.code):
                     return content_of(attempt.reply if result is None else result)
             except asyncio.CancelledError:

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-import asyncio
-import time
 from collections.abc import Callable
 
+from .._clock import Clock
 from .._data import Content
 from .._run_host import Look, WatchAnswer, WatchState
 from .._run_past import RunEvent, RunPast
 from .._side_tasks import BranchPause, has_branches
 from .._uses import Ended, StepUse
 from ._flows import FakeFlows
+from ._real_clock import REAL_CLOCK
 
 _POLL_SECONDS = 0.01
 _ENDLESS_SECONDS = 2.0  # for a branch to provide what no wait can do without
@@ -25,8 +25,9 @@ class FakeHost:
 
     def __init__(self, flows: FakeFlows, events: list[RunEvent], pause: BranchPause, cancellation: Callable[[], str | None]) -> None:
         self.past = RunPast(flows.steps.values, list(events))
+        self.clock: Clock = REAL_CLOCK
         self.flows = flows
-        self._clock = flows.clock
+        self._virtual = flows.clock
         self._events = events
         self._pause = pause
         self._cancellation = cancellation
@@ -48,6 +49,9 @@ class FakeHost:
     def note(self, events: list[RunEvent]) -> None:
         self._events += events
 
+    def note_hold(self, is_held: bool) -> None:
+        pass
+
     async def save(self, withdraw: list[str]) -> None:
         for name in withdraw:
             self.flows.withdraw(name)
@@ -62,41 +66,41 @@ class FakeHost:
             await self._await_branches(waits)
         if (name := self._next(waits)) is None:
             return self._refuse(names)
-        return self._end(name) if self._clock.waits[name].has_parked else WatchAnswer(park=True)
+        return self._end(name) if self._virtual.waits[name].has_parked else WatchAnswer(park=True)
 
     async def park(self, waits: list[StepUse]) -> None:
         if name := self._next(waits):
-            self._clock.waits[name].has_parked = True
-        if name := self._clock.first(_names(waits)):
+            self._virtual.waits[name].has_parked = True
+        if name := self._virtual.first(_names(waits)):
             self._end(name)
 
     def _next(self, waits: list[StepUse]) -> str | None:
         """Returns the wait that would end first, or else a new question, since a replay may change that."""
-        new = (use.stored for use in waits if use.kind == "question" and not self._clock.waits[use.stored].has_parked)
-        return self._clock.first(_names(waits)) or next(new, None)
+        new = (use.stored for use in waits if use.kind == "question" and not self._virtual.waits[use.stored].has_parked)
+        return self._virtual.first(_names(waits)) or next(new, None)
 
     async def _await_branches(self, waits: list[StepUse]) -> None:
-        end = time.monotonic() + _ENDLESS_SECONDS
+        end = self.clock.now() + _ENDLESS_SECONDS
         await self._pause.wait(waits)
-        while self._next(waits) is None and time.monotonic() < end:  # noqa: ASYNC110 - any thread may provide it
-            await asyncio.sleep(_POLL_SECONDS)
+        while self._next(waits) is None and self.clock.now() < end:  # any thread may provide it
+            await self.clock.sleep(_POLL_SECONDS)
 
     async def _first_beside_work(self, names: list[str]) -> str:
-        start = time.monotonic()
+        start = self.clock.now()
         while True:
-            await asyncio.sleep(_POLL_SECONDS)
-            if name := self._clock.first(names):
-                wait = self._clock.waits[name]
-                seconds = wait.due - self._clock.now if wait.due is not None and wait.provided() is None else 0
-                if time.monotonic() - start >= min(max(seconds, _LEAST_SECONDS), _MOST_SECONDS):
+            await self.clock.sleep(_POLL_SECONDS)
+            if name := self._virtual.first(names):
+                wait = self._virtual.waits[name]
+                seconds = wait.due - self._virtual.now if wait.due is not None and wait.provided() is None else 0
+                if self.clock.now() - start >= min(max(seconds, _LEAST_SECONDS), _MOST_SECONDS):
                     return name
 
     def _end(self, name: str) -> WatchAnswer:
-        self._clock.end(self._clock.waits[name])
+        self._virtual.end(self._virtual.waits[name])
         return WatchAnswer([name])
 
     def _refuse(self, names: list[str]) -> WatchAnswer:
-        wait = self._clock.waits[names[0]]
+        wait = self._virtual.waits[names[0]]
         if len(names) > 1:
             raise wait.endless()  # fails the run, since a race would take the error of one wait for its winner
         wait.is_refused = True

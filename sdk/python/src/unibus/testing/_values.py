@@ -19,6 +19,7 @@ from .._wire import Json
 from ..sync._link import _thread
 from ..sync._waits import wait_on
 from ._contents import ENDPOINT, small_content
+from ._real_clock import REAL_CLOCK
 
 
 class _Watch(Gateway):
@@ -29,6 +30,7 @@ class _Watch(Gateway):
         self.prefix = prefix
         self.exchange = Exchange(self.home, 1)
         self.exchange.opened = True
+        self.exchange.clock = REAL_CLOCK
 
     def acknowledge(self, exchange: Exchange, seq: int, confirmed: int | None = None) -> None:
         pass

@@ -1,0 +1,68 @@
+"""Bounds the time for which a replay holds a use that misses events: rule 4a of docs/internals/job-runs.md."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable, Mapping, Sequence
+
+LATE_SECONDS = 0.05
+"""What happens after this long without an event may follow a timer or a pause."""
+LEAST_HOLD_SECONDS = 0.1
+_SHORT_HOLD_SECONDS = 1.0
+_UNTIL_PATIENCE_ENDS = math.inf
+
+
+class RunHolds:
+    """Knows the events of earlier runs by their places, and shares the places of beginnings and closings with `RunPast`."""
+
+    def __init__(self, ages_ms: Iterable[int], begins: Mapping[str, int], closings: Mapping[str, int]) -> None:
+        self._begins = begins
+        self._closings = closings
+        self._times_ms = _on_one_clock(ages_ms)
+        self._released: set[str] = set()
+        self._batch_end = -1  # the uses that began before this place have left their noted order
+
+    def is_released(self, id: str) -> bool:
+        return id in self._released
+
+    def seconds_of(self, id: str, missed: Sequence[int], open_ids: Iterable[str], *, is_step: bool, is_stored: bool) -> float | None:
+        """Returns how long a use without a noted cancel is held from its beginning, or nothing if its batch is no longer held."""
+        is_in_order = all(self._begins.get(other, math.inf) < missed[0] for other in open_ids)
+        first_took = self._first_took(id, is_stored) if is_step else _UNTIL_PATIENCE_ENDS
+        if self._has_late_beginning(missed):
+            return _UNTIL_PATIENCE_ENDS if is_in_order else first_took
+        if self._begins[id] < self._batch_end and (is_step or not is_in_order):
+            return None
+        return first_took if is_in_order else min(first_took, _SHORT_HOLD_SECONDS)
+
+    def release(self, id: str) -> None:
+        """Ends the hold of a use, and marks the batch of those that overlap it. Nothing is skipped, so outcomes keep their order."""
+        self._released.add(id)
+        end = self._closings.get(id, len(self._times_ms))
+        if end > self._batch_end:
+            for other, begin in self._begins.items():  # in the order of their places
+                if begin < end:
+                    end = max(end, self._closings.get(other, 0))
+            self._batch_end = end
+
+    def _first_took(self, step: str, is_stored: bool) -> float:
+        if step in self._closings:
+            return (self._times_ms[self._closings[step]] - self._times_ms[self._begins[step]]) / 1000
+        return _UNTIL_PATIENCE_ENDS if is_stored else _SHORT_HOLD_SECONDS
+
+    def _has_late_beginning(self, places: Iterable[int]) -> bool:
+        times = self._times_ms
+        late = {place for place in places if times[place] - (times[place - 1] if place else 0) >= LATE_SECONDS * 1000}
+        return bool(late) and not late.isdisjoint(self._begins.values())
+
+
+def _on_one_clock(ages_ms: Iterable[int]) -> list[int]:
+    """Joins the times of all runs. An age below the one before it belongs to the next run."""
+    times = []
+    run_start = last_age = 0
+    for age in ages_ms:
+        if age < last_age:
+            run_start += last_age
+        times.append(run_start + age)
+        last_age = age
+    return times
