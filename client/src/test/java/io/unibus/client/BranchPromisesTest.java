@@ -30,6 +30,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -243,6 +245,128 @@ final class BranchPromisesTest {
 
         assertThat(job.await(LONG).attempt()).isEqualTo(2);
         assertThat(effects).containsExactly("log", "card");
+    }
+
+    /** Refunds after a native time-out, and parks. */
+    private void refundLateStock(IncomingJob run, boolean cancels) throws Exception {
+        FutureTask<String> stock = fork(() -> run.step("stock", effect("stock", LONG.multipliedBy(10))));
+        try {
+            get(stock, MINUTE);
+        } catch (TimeoutException e) {
+            stock.cancel(cancels);
+            act(run, "refund");
+        }
+        run.sleep("survey", MINUTE);
+    }
+
+    @Test
+    void holdDoesNotCountTowardsTheTimeLimit() {
+        scene.work(world.bob, run -> {
+            refundLateStock(run, true);
+            run.step("report", effect("report", MINUTE));
+        });
+
+        scene.submit(JOB.attempts(1).timeLimit(MINUTE.plus(PARKED))).await(LONG);
+
+        assertThat(effects).containsExactly("refund", "report");
+    }
+
+    @Test
+    void timeLimitGoesOnAfterAHold() {
+        scene.work(world.bob, run -> {
+            refundLateStock(run, true);
+            run.step("report", effect("report", MINUTE.multipliedBy(2)));
+        });
+
+        assertFails("time-limit", scene.submit(JOB.attempts(1).timeLimit(MINUTE.plus(PARKED))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, false", "true, true"})
+    void failureAfterAReplayedTimeOutNamesTheStepUnlessItIsPermanent(boolean cancels, boolean isPermanent) {
+        JobHandle job = start(run -> {
+            FutureTask<String> stock = fork(() -> run.step("stock", effect("stock", MINUTE)));
+            try {
+                get(stock, MOMENT);
+            } catch (TimeoutException e) {
+                stock.cancel(cancels);
+                act(run, "alert");
+            }
+            throw isPermanent && run.attempt() == 2
+                    ? JobFailureException.permanent("late", "no stock")
+                    : JobFailureException.retryAfter(MOMENT, "late", "no stock");
+        });
+        assertFails("late", job);
+
+        assertThat(job.details().errors().get(0).text()).isEqualTo("no stock");
+        assertThat(job.details().errors().get(1).text())
+                .matches(
+                        isPermanent
+                                ? "no stock"
+                                : "no stock\nA native time-out .* the step 'stock'. Put the time-out inside .*");
+    }
+
+    @Test
+    void storedStepIsHeldOnlyForAsLongAsItFirstTook() {
+        List<Duration> durations = new ArrayList<>();
+        JobHandle job = start(run -> {
+            long start = world.time.nanos();
+            FutureTask<String> pooled = fork(() -> run.step("pooled", effect("pooled", Duration.ofMillis(300))));
+            if (!effects.isEmpty()) { // as when a pool deals its tasks out in another way
+                get(pooled, LONG);
+                durations.add(Duration.ofNanos(world.time.nanos() - start));
+            }
+            act(run, "own");
+            get(pooled, LONG);
+        });
+
+        job.await(LONG);
+        assertThat(durations).singleElement().matches(time -> time.toMillis() >= 300 && time.toMillis() < 500);
+        assertThat(effects).containsExactly("own", "pooled");
+    }
+
+    /** Starts three approvals that race against a signal, answers two, and rewords the first. */
+    private JobHandle rewordAnsweredQuestion(boolean actsOnAnswer) {
+        AtomicReference<String> text = new AtomicReference<>("Publish?");
+        Function<IncomingJob, Callable<String>> approvals = run -> () -> {
+            run.ask(JobQuestion.of("sales", text.get()));
+            if (actsOnAnswer) {
+                act(run, "notify");
+            }
+            run.ask(question("finance"));
+            return asking(run, question("legal")).call();
+        };
+        JobHandle job = start(run -> run.reply(run.first(
+                "race",
+                List.of(approvals.apply(run), () -> run.waitForSignal("stop").name()))));
+        for (int i = 0; i < 2; i++) {
+            job.answer("yes");
+            world.time.pass(MINUTE);
+        }
+        text.set("Publish it?");
+        return job;
+    }
+
+    @Test
+    void changedQuestionHoldsNoRivalIfNothingRestsOnItsAnswer() {
+        JobHandle job = rewordAnsweredQuestion(false);
+
+        job.signal("stop", "");
+
+        assertThat(job.await(MINUTE).text()).isEqualTo("stop");
+    }
+
+    @Test
+    void changedQuestionOnWhichTheJobHasActedMustBeAnsweredFirst() {
+        JobHandle job = rewordAnsweredQuestion(true);
+        job.signal("stop", "");
+        world.time.pass(LONG);
+        assertThat(job.question().orElseThrow().text()).isEqualTo("Publish it?");
+
+        job.answer("yes");
+
+        assertThat(job.await(MINUTE).text()).isEqualTo("stop");
+        assertThat(effects).containsExactly("notify");
     }
 
     @Test

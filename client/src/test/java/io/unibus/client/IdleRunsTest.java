@@ -13,10 +13,13 @@ import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobRequest;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,10 +56,9 @@ final class IdleRunsTest {
     }
 
     @Test
-    void shortWaitsShareOneSlotWithoutAReplay() {
-        work(ONE_SLOT, job -> {
+    void shortWaitsShareTwoSlotsWithoutAReplay() {
+        work(ONE_SLOT.concurrency(2), job -> {
             for (int i = 0; i < 3; i++) {
-                occupySlot(Duration.ofMillis(30));
                 job.sleep("nap " + i, Duration.ofMillis(500));
             }
         });
@@ -65,6 +67,109 @@ final class IdleRunsTest {
 
         assertThat(jobs).allMatch(job -> job.details().phase() == JobPhase.DONE);
         assertThat(runs).hasSize(20);
+    }
+
+    @Test
+    void handlerIsReplayedIfAnotherJobHasUsedTheOnlySlot() {
+        AtomicReference<String> scratch = new AtomicReference<>("");
+        work(ONE_SLOT, job -> {
+            scratch.set(job.text());
+            occupySlot(Duration.ofMillis(30));
+            job.sleep("nap", MOMENT);
+            job.reply(job.step("print", scratch::get));
+        });
+        List<String> texts = List.of("a", "b", "c", "d", "e");
+        List<JobHandle> jobs =
+                scene.jobs(world.alice).submitAll(texts.stream().map(JOB::text).toList());
+
+        assertThat(jobs).map(job -> job.await(LONG).text()).isEqualTo(texts);
+    }
+
+    @Test
+    void handlerThatHadTheOnlySlotToItselfIsNotReplayed() {
+        work(ONE_SLOT, job -> job.sleep("nap", MOMENT));
+
+        scene.submit(JOB).await(LONG);
+        scene.submit(JOB).await(LONG);
+
+        assertThat(runs).hasSize(2);
+    }
+
+    @Test
+    void handlerThatHasCaughtTheErrorOfAStepGoesOnWithoutAReplay() {
+        List<String> charges = new ArrayList<>();
+        work(ONE_SLOT, job -> {
+            try {
+                job.step("card", () -> {
+                    charges.add(job.id());
+                    throw new IOException("declined");
+                });
+            } catch (IOException e) {
+                job.sleep("settle", MOMENT);
+            }
+        });
+
+        scene.jobs(world.alice).submitAll(Collections.nCopies(3, JOB)).forEach(job -> job.await(LONG));
+
+        assertThat(charges).hasSize(3).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void serviceThatParksAtOnceHasNoMoreHandlersThanSlots() {
+        List<Integer> living = new ArrayList<>();
+        List<Duration> lives = new ArrayList<>();
+        work(ONE_SLOT.concurrency(2).parkAtOnce(true), job -> {
+            living.add(++working);
+            long start = world.time.nanos();
+            try {
+                job.sleep("nap", MOMENT);
+            } finally {
+                working--;
+                lives.add(Duration.ofNanos(world.time.nanos() - start));
+            }
+        });
+
+        scene.jobs(world.alice).submitAll(Collections.nCopies(20, JOB)).forEach(job -> job.await(LONG));
+
+        assertThat(Collections.max(living)).isEqualTo(2);
+        assertThat(Collections.max(lives)).isLessThan(Duration.ofMillis(200));
+        assertThat(runs).hasSize(40).allMatch(run -> run.attempt() == 1);
+    }
+
+    @Test
+    void loopThatCatchesEachExceptionEndsWithItsRun() {
+        AtomicInteger caught = new AtomicInteger();
+        work(ONE_SLOT.parkAtOnce(true), job -> {
+            while (caught.get() < 10_000) {
+                try {
+                    job.sleep("nap", MOMENT);
+                    return;
+                } catch (RuntimeException e) {
+                    caught.incrementAndGet();
+                }
+            }
+        });
+
+        assertThat(scene.submit(JOB).await(LONG).attempt()).isEqualTo(1);
+        assertThat(caught).hasValue(2_001);
+    }
+
+    @Test
+    void handlerThatCatchesEvenTheErrorLosesItsSlot() {
+        work(ONE_SLOT.parkAtOnce(true), job -> {
+            int errors = 0;
+            while (errors < 2) {
+                try {
+                    job.sleep("nap", MOMENT);
+                    return;
+                } catch (Throwable e) {
+                    errors += e instanceof Error ? 1 : 0;
+                }
+            }
+            boolean unused = world.bob.process().await(() -> false, LONG.multipliedBy(2));
+        });
+
+        assertThat(scene.submit(JOB).await(LONG).attempt()).isEqualTo(1);
     }
 
     @Test

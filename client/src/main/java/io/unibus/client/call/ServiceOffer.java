@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The name and options of a service. Immutable: each option returns a new offer.
@@ -29,35 +30,40 @@ public final class ServiceOffer {
         }
     }
 
-    private final String name;
-    private final String description;
-    private final int concurrency;
-    private final Set<Endpoint> allowed;
-    private final Optional<StartRate> rateLimit;
-    private final OptionalLong bufferLimit;
-    private final boolean dropsOldResults;
-    private final boolean hasErrorDetails;
-    private final int inlineLimit;
+    /** The values of an offer. They change only before the offer that holds them is made. */
+    private static final class Options {
+        String description = "";
+        int concurrency = DEFAULT_CONCURRENCY;
+        Set<Endpoint> allowed = Set.of();
+        Optional<StartRate> rateLimit = Optional.empty();
+        OptionalLong bufferLimit = OptionalLong.empty();
+        boolean dropsOldResults;
+        boolean hasErrorDetails;
+        boolean parksAtOnce;
+        int inlineLimit = JobRecord.MAX_CONTENT_BYTES;
+    }
 
-    private ServiceOffer(
-            String name,
-            String description,
-            int concurrency,
-            Set<Endpoint> allowed,
-            Optional<StartRate> rateLimit,
-            OptionalLong bufferLimit,
-            boolean dropsOldResults,
-            boolean hasErrorDetails,
-            long inlineLimit) {
-        this.name = MessageLimits.requireService(name);
-        this.description = MessageLimits.requireDescription(description);
-        this.concurrency = MessageLimits.requireCapacity(concurrency);
-        this.allowed = allowed;
-        this.rateLimit = rateLimit;
-        this.bufferLimit = bufferLimit;
-        this.dropsOldResults = dropsOldResults;
-        this.hasErrorDetails = hasErrorDetails;
-        this.inlineLimit = QueueLimits.requireInlineLimit(inlineLimit, JobRecord.MAX_CONTENT_BYTES);
+    private final String name;
+    private final Options options;
+
+    private ServiceOffer(String name, Options options) {
+        this.name = name;
+        this.options = options;
+    }
+
+    private ServiceOffer with(Consumer<Options> change) {
+        Options next = new Options();
+        next.description = options.description;
+        next.concurrency = options.concurrency;
+        next.allowed = options.allowed;
+        next.rateLimit = options.rateLimit;
+        next.bufferLimit = options.bufferLimit;
+        next.dropsOldResults = options.dropsOldResults;
+        next.hasErrorDetails = options.hasErrorDetails;
+        next.parksAtOnce = options.parksAtOnce;
+        next.inlineLimit = options.inlineLimit;
+        change.accept(next);
+        return new ServiceOffer(name, next);
     }
 
     /**
@@ -67,44 +73,20 @@ public final class ServiceOffer {
      * @throws MalformedException when it has another form, as do the options when their value is out of range
      */
     public static ServiceOffer named(String name) {
-        return new ServiceOffer(
-                name,
-                "",
-                DEFAULT_CONCURRENCY,
-                Set.of(),
-                Optional.empty(),
-                OptionalLong.empty(),
-                false,
-                false,
-                JobRecord.MAX_CONTENT_BYTES);
+        return new ServiceOffer(MessageLimits.requireService(name), new Options());
     }
 
     /** Sets what members see beside the name, at most 256 characters. */
     public ServiceOffer description(String text) {
-        return new ServiceOffer(
-                name,
-                text,
-                concurrency,
-                allowed,
-                rateLimit,
-                bufferLimit,
-                dropsOldResults,
-                hasErrorDetails,
-                inlineLimit);
+        return with(next -> next.description = MessageLimits.requireDescription(text));
     }
 
-    /** Sets the number of handlers that run at once, from 1 to 1,024. A further call goes to another worker, or is {@code busy}. */
+    /**
+     * Sets the number of handlers that run at once, from 1 to 1,024. A further call goes to another worker, or is {@code busy}. The
+     * handler of a job does not count while it waits, unless the offer has {@link #parkAtOnce}.
+     */
     public ServiceOffer concurrency(int handlers) {
-        return new ServiceOffer(
-                name,
-                description,
-                handlers,
-                allowed,
-                rateLimit,
-                bufferLimit,
-                dropsOldResults,
-                hasErrorDetails,
-                inlineLimit);
+        return with(next -> next.concurrency = MessageLimits.requireCapacity(handlers));
     }
 
     /**
@@ -117,16 +99,7 @@ public final class ServiceOffer {
             throw new IllegalArgumentException(
                     "name at least one caller, or leave out allow(...) to serve all members");
         }
-        return new ServiceOffer(
-                name,
-                description,
-                concurrency,
-                Set.copyOf(List.of(callers)),
-                rateLimit,
-                bufferLimit,
-                dropsOldResults,
-                hasErrorDetails,
-                inlineLimit);
+        return with(next -> next.allowed = Set.copyOf(List.of(callers)));
     }
 
     /**
@@ -134,20 +107,25 @@ public final class ServiceOffer {
      * limit. It needs a queue, and is not for calls.
      */
     public ServiceOffer rateLimit(int starts, Duration period) {
-        return new ServiceOffer(
-                name,
-                description,
-                concurrency,
-                allowed,
-                Optional.of(new StartRate(starts, period)),
-                bufferLimit,
-                dropsOldResults,
-                hasErrorDetails,
-                inlineLimit);
+        return with(next -> next.rateLimit = Optional.of(new StartRate(starts, period)));
     }
 
     public Optional<StartRate> rateLimit() {
-        return rateLimit;
+        return options.rateLimit;
+    }
+
+    /**
+     * Makes a job park as soon as its handler only waits, so that {@link #concurrency(int)} bounds the handlers that are alive. Choose
+     * it for handlers that hold a lock, a connection or much memory across a wait, or that run under a watchdog. Each wait then replays
+     * the handler, so a step whose error it catches needs {@code StepOption.KEEP_FAILURE}. A branch that pauses outside steps is cut
+     * short. It affects only the jobs of a queue.
+     */
+    public ServiceOffer parkAtOnce(boolean parks) {
+        return with(next -> next.parksAtOnce = parks);
+    }
+
+    public boolean parksAtOnce() {
+        return options.parksAtOnce;
     }
 
     /**
@@ -155,12 +133,11 @@ public final class ServiceOffer {
      * waits for space. It affects only the jobs of a queue.
      */
     public ServiceOffer dropOldResults(boolean drops) {
-        return new ServiceOffer(
-                name, description, concurrency, allowed, rateLimit, bufferLimit, drops, hasErrorDetails, inlineLimit);
+        return with(next -> next.dropsOldResults = drops);
     }
 
     public boolean dropsOldResults() {
-        return dropsOldResults;
+        return options.dropsOldResults;
     }
 
     /**
@@ -168,20 +145,11 @@ public final class ServiceOffer {
      * is 896 KiB. It has no effect on calls, or in a room that is no queue.
      */
     public ServiceOffer inlineLimit(long bytes) {
-        return new ServiceOffer(
-                name,
-                description,
-                concurrency,
-                allowed,
-                rateLimit,
-                bufferLimit,
-                dropsOldResults,
-                hasErrorDetails,
-                bytes);
+        return with(next -> next.inlineLimit = QueueLimits.requireInlineLimit(bytes, JobRecord.MAX_CONTENT_BYTES));
     }
 
     public long inlineLimit() {
-        return inlineLimit;
+        return options.inlineLimit;
     }
 
     /**
@@ -189,12 +157,11 @@ public final class ServiceOffer {
      * class is stored. It is not for calls.
      */
     public ServiceOffer errorDetails(boolean stores) {
-        return new ServiceOffer(
-                name, description, concurrency, allowed, rateLimit, bufferLimit, dropsOldResults, stores, inlineLimit);
+        return with(next -> next.hasErrorDetails = stores);
     }
 
     public boolean hasErrorDetails() {
-        return hasErrorDetails;
+        return options.hasErrorDetails;
     }
 
     /**
@@ -208,25 +175,16 @@ public final class ServiceOffer {
             throw new IllegalArgumentException(
                     "the buffer limit must be at least 4 MiB, or single calls would exceed it");
         }
-        return new ServiceOffer(
-                name,
-                description,
-                concurrency,
-                allowed,
-                rateLimit,
-                OptionalLong.of(bytes),
-                dropsOldResults,
-                hasErrorDetails,
-                inlineLimit);
+        return with(next -> next.bufferLimit = OptionalLong.of(bytes));
     }
 
     public OptionalLong bufferLimit() {
-        return bufferLimit;
+        return options.bufferLimit;
     }
 
     /** Returns the members that are served; empty if all are. */
     public Set<Endpoint> allowed() {
-        return allowed;
+        return options.allowed;
     }
 
     public String name() {
@@ -234,16 +192,16 @@ public final class ServiceOffer {
     }
 
     public String description() {
-        return description;
+        return options.description;
     }
 
     public int concurrency() {
-        return concurrency;
+        return options.concurrency;
     }
 
     /** Returns whether a member is served. */
     public boolean allows(Endpoint caller) {
-        return allowed.isEmpty() || allowed.contains(caller);
+        return options.allowed.isEmpty() || options.allowed.contains(caller);
     }
 
     @Override

@@ -102,7 +102,8 @@ final class JobParams {
             throw GatewayException.invalidParams("a rate limit needs both rate_starts and rate_period_ms");
         }
         ServiceOffer offer = Params.offer(params)
-                .dropOldResults(params.bool("drop_old_results").orElse(false));
+                .dropOldResults(params.bool("drop_old_results").orElse(false))
+                .parkAtOnce(params.bool("park_at_once").orElse(false));
         offer = params.integer("inline_limit").map(offer::inlineLimit).orElse(offer);
         return starts.isPresent() ? offer.rateLimit(starts.get(), period.orElseThrow()) : offer;
     }

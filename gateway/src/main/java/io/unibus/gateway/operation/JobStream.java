@@ -46,14 +46,15 @@ final class JobStream implements PartSink {
      * @param service the request of {@code work}
      * @param starts is present if the program reports the start of each handler
      */
-    JobStream(OpenRequest service, IncomingJob job, ServiceSlot slot, Optional<StartWatch> starts) {
+    JobStream(
+            OpenRequest service, IncomingJob job, ServiceSlot slot, Optional<StartWatch> starts, boolean parksAtOnce) {
         this.slot = slot;
         this.starts = starts;
         this.job = job;
         this.service = service;
         this.run = job instanceof RunHost.Provider provider
-                ? Optional.of(
-                        new ProgramRun(provider.host(), slot, service.gateway().threads()))
+                ? Optional.of(new ProgramRun(
+                        provider.host(), slot, parksAtOnce, service.gateway().threads()))
                 : Optional.empty();
         this.stream = service.session().incoming(this);
     }

@@ -3,6 +3,7 @@ package io.unibus.gateway.operation;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.internal.run.RunHost;
 import io.unibus.gateway.service.ServiceSlot;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -14,12 +15,14 @@ final class ProgramRun {
 
     private final RunHost host;
     private final ServiceSlot slot;
+    private final boolean parksAtOnce;
     private final Executor threads;
 
     @GuardedBy("this")
     private CompletableFuture<RunHost.Wake> answer = new CompletableFuture<>();
 
-    ProgramRun(RunHost host, ServiceSlot slot, Executor threads) {
+    ProgramRun(RunHost host, ServiceSlot slot, boolean parksAtOnce, Executor threads) {
+        this.parksAtOnce = parksAtOnce;
         this.host = host;
         this.slot = slot;
         this.threads = threads;
@@ -33,7 +36,9 @@ final class ProgramRun {
         endWatch();
         CompletableFuture<RunHost.Wake> next = new CompletableFuture<>();
         answer = next;
-        if (state != RunHost.State.RESUMING) { // first, or the next job could find no seat
+        if (parksAtOnce) {
+            host.keepSlot(Duration.ZERO);
+        } else if (state != RunHost.State.RESUMING) { // first, or the next job could find no seat
             slot.setLent(state == RunHost.State.IDLE);
         }
         if (state == RunHost.State.IDLE) {
@@ -42,7 +47,7 @@ final class ProgramRun {
         var unused = host.watch(waits, state)
                 .thenAcceptAsync(
                         wake -> {
-                            pass(wake, next);
+                            pass(wake, state, next);
                             if (!next.isDone()) {
                                 CompletableFuture.delayedExecutor(SEAT_SECONDS, TimeUnit.SECONDS, threads)
                                         .execute(() -> giveWay(next));
@@ -52,13 +57,22 @@ final class ProgramRun {
         return next;
     }
 
-    private synchronized void pass(RunHost.Wake wake, CompletableFuture<RunHost.Wake> to) {
-        if (!to.isDone() && (wake.asksToPark() || slot.reclaim(() -> threads.execute(() -> pass(wake, to))))) {
-            to.complete(wake);
+    private synchronized void pass(RunHost.Wake wake, RunHost.State state, CompletableFuture<RunHost.Wake> to) {
+        if (!to.isDone() && (wake.asksToPark() || slot.reclaim(() -> threads.execute(() -> pass(wake, state, to))))) {
+            if (!wake.asksToPark() && needsReplay(state)) {
+                giveWay(to);
+            } else {
+                to.complete(wake);
+            }
         }
     }
 
-    /** Lets the job go on at the program that has the free slot. */
+    /** Applies the client's rule for a service with one slot to one program, since the client sees only the sum of their slots. */
+    private boolean needsReplay(RunHost.State state) {
+        return state == RunHost.State.IDLE && slot.hasSharedOnlySlot() && !host.hasFailedStep();
+    }
+
+    /** Lets the job go on in a replay, at any program that has a free slot. */
     private synchronized void giveWay(CompletableFuture<RunHost.Wake> to) {
         if (!to.isDone()) {
             host.drain();

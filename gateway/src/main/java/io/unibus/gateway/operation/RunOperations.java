@@ -33,12 +33,10 @@ final class RunOperations {
 
     static void note(OpenRequest request, JsonMap params) {
         Params.requireArray(params, "events");
-        WorkOperations.streamOf(request, params)
-                .programRun()
-                .host()
-                .note(params.array("events").stream()
-                        .map(RunOperations::eventOf)
-                        .toList());
+        Optional<Boolean> isHeld = params.bool("held");
+        RunHost host = WorkOperations.streamOf(request, params).programRun().host();
+        host.note(params.array("events").stream().map(RunOperations::eventOf).toList());
+        isHeld.ifPresent(host::setHeld);
         request.succeed(Json.object());
     }
 

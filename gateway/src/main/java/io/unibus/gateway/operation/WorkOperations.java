@@ -47,10 +47,11 @@ final class WorkOperations {
         ProgramOffer<IncomingJob> own = new ProgramOffer<>(
                 offer,
                 request.gateway().program(),
-                (terms, handler) -> jobs.work(terms, handler::accept),
+                // Programs that share a service may differ in that option, so each job gets it from its own program.
+                (terms, handler) -> jobs.work(terms.parkAtOnce(false), handler::accept),
                 (job, slot) -> running.run(() -> {
                     Item item = JobViews.incoming(job, takesFiles);
-                    return new JobStream(request, job, slot, starts).run(item, timeout);
+                    return new JobStream(request, job, slot, starts, offer.parksAtOnce()).run(item, timeout);
                 }),
                 reason -> IncomingStream.refuse(request, reason));
         IncomingStream.offer(

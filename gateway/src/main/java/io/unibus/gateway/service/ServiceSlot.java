@@ -14,6 +14,9 @@ public interface ServiceSlot {
     /** Takes a lent slot back if the program has a free one. Otherwise returns false, and runs an action when it may have one. */
     boolean reclaim(Runnable onFree);
 
+    /** Returns whether the program has only one slot, and other work has had it since this work began. */
+    boolean hasSharedOnlySlot();
+
     /** Sets the action for the end of the program's offer, or runs it here if that has come. */
     void onWithdrawal(Runnable action);
 }

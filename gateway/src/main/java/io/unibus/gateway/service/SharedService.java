@@ -71,6 +71,10 @@ final class SharedService<T> {
 
         final Map<ServiceSlot, Runnable> withdrawals = new HashMap<>();
 
+        /** The work that has last begun or gone on here. */
+        @Nullable
+        SeatSlot last;
+
         Runnable unwatch = () -> {};
         boolean isWithdrawn;
         int blocked;
@@ -98,6 +102,14 @@ final class SharedService<T> {
             return slots() - running.size() - claims.size();
         }
 
+        void enter(SeatSlot slot) {
+            running.add(slot);
+            if (last != null && !last.equals(slot)) {
+                last.isDisplaced = true;
+            }
+            last = slot;
+        }
+
         boolean mayResume() {
             return running.size() + blocked < offer.terms().concurrency();
         }
@@ -105,6 +117,7 @@ final class SharedService<T> {
 
     private final class SeatSlot implements ServiceSlot {
         private final Seat seat;
+        private volatile boolean isDisplaced;
 
         SeatSlot(Seat seat) {
             this.seat = seat;
@@ -125,8 +138,10 @@ final class SharedService<T> {
         public void setLent(boolean isLent) {
             change(() -> {
                 seat.claims.remove(this);
-                if ((isLent ? seat.running : seat.lent).remove(this)) {
-                    (isLent ? seat.lent : seat.running).add(this);
+                if (isLent && seat.running.remove(this)) {
+                    seat.lent.add(this);
+                } else if (!isLent && seat.lent.remove(this)) {
+                    seat.enter(this);
                 }
             });
         }
@@ -141,6 +156,11 @@ final class SharedService<T> {
                 setLent(false);
                 return true;
             }
+        }
+
+        @Override
+        public boolean hasSharedOnlySlot() {
+            return isDisplaced && seat.offer.terms().concurrency() == 1;
         }
 
         @Override
@@ -364,8 +384,8 @@ final class SharedService<T> {
 
     @GuardedBy("this")
     private ServiceSlot take(Seat seat) {
-        ServiceSlot slot = new SeatSlot(seat);
-        seat.running.add(slot);
+        SeatSlot slot = new SeatSlot(seat);
+        seat.enter(slot);
 
         seats.remove(seat);
         seats.add(seat);

@@ -592,6 +592,7 @@ paths:
       - $ref: "#/components/parameters/rate_period_ms"
       - $ref: "#/components/parameters/confirms_end"
       - $ref: "#/components/parameters/takes_files"
+      - $ref: "#/components/parameters/park_at_once"
       responses:
         "200":
           description: Events.
@@ -1848,6 +1849,12 @@ components:
         type: integer
         format: int64
       description: The period of `rate_starts`.
+    park_at_once:
+      name: park_at_once
+      in: query
+      schema:
+        type: boolean
+      description: "Makes a job park as soon as its handler only waits, so that the handler lends no slot."
     name:
       name: name
       in: path
@@ -3497,6 +3504,9 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/RunEvent"
+        held:
+          type: boolean
+          description: "Stops the time limit while a replay holds an outcome back, or lets it go on."
     RunPage:
       type: object
       required:

@@ -269,8 +269,11 @@ final class GatewayApiIT {
         String job = QUEUE + "," + idOf(alice.ask("jobs.submit", service + path));
         alice.ask("jobs.content", job + ",'takes_files':true");
         String stream = "'stream':"
-                + alice.item(alice.open(
-                                "work", service + ",'takes_files':true,'drop_old_results':true,'inline_limit':65536"))
+                + alice.item(
+                                alice.open(
+                                        "work",
+                                        service
+                                                + ",'takes_files':true,'drop_old_results':true,'inline_limit':65536,'park_at_once':true"))
                         .get("stream")
                         .orElseThrow();
         alice.ask("reply", stream + ",'text':'replaced'");
@@ -363,6 +366,7 @@ final class GatewayApiIT {
         String event = "{'kind':'begin','use':'1 a','age_ms':0,'outer':'1 b','loose':true,'counts':'61 1','error':'e'}";
         alice.ask("runs.past", stream);
         alice.ask("runs.note", stream + ",'events':[" + event + "]");
+        alice.ask("runs.note", stream + ",'events':[],'held':false");
         assertThat(alice.ask("steps.store", stream + ",'name':'s','text':'','ordered':true")
                         .texts("steps"))
                 .containsExactly("s");

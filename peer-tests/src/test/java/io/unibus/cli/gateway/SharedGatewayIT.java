@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Speaks with Alice's gateway as several programs. The test stands in for the system's view of their processes. Bob uses the library. */
@@ -149,6 +150,58 @@ final class SharedGatewayIT {
                                         .mapToInt(ServiceInfo::capacity)
                                         .sum()
                                 == slots);
+    }
+
+    private static void pollSignal(PipeProgram program, Json run) throws Exception {
+        program.ask("signals.wait", "'stream':" + run + ",'name':'signal go','signal':'go','pending':true");
+    }
+
+    /** Lets a run wait for the signal that it has polled, and returns its watch. */
+    private static Json idle(PipeProgram program, Json run) throws Exception {
+        return program.begin("runs.watch", "'stream':" + run + ",'waits':['signal go'],'state':'idle'");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"end, true", "fail, false"})
+    void programWithOneSlotReplaysARunWhoseSlotWasUsedUnlessAStepHasFailed(String closing, boolean parks)
+            throws Exception {
+        first.ask("rooms.upgrade", target);
+        Json single = offer(first, "work", 1);
+        JobHandle job = submit();
+        Json waiting = take(first, single);
+        first.ask("runs.note", "'stream':" + waiting + ",'events':[{'kind':'" + closing + "','use':'1 a','age_ms':0}]");
+        first.begin("runs.watch", "'stream':" + waiting + ",'state':'idle'");
+        JobHandle other = submit();
+        first.ask("finish", "'stream':" + take(first, single));
+        other.await(HangLimit.DURATION);
+        offer(second, "work", 4);
+        awaitSlots(5);
+
+        pollSignal(first, waiting);
+        job.signal("go", "");
+
+        assertThat(first.result(idle(first, waiting)).bool("park")).contains(parks);
+    }
+
+    @Test
+    void onlyTheProgramThatParksAtOnceKeepsItsSlot() throws Exception {
+        first.ask("rooms.upgrade", target);
+        Json lending = offer(first, "work", 1);
+        submit();
+        Json idleRun = take(first, lending);
+        Json keeping = second.open("work", target + ",'concurrency':1,'park_at_once':true");
+        awaitSlots(2);
+        submit();
+        Json parking = take(second, keeping);
+
+        pollSignal(second, parking);
+        assertThat(second.result(idle(second, parking)).bool("park")).contains(true);
+        submit();
+        pollSignal(first, idleRun);
+        idle(first, idleRun);
+
+        take(first, lending);
+        assertThat(second.of(keeping)).isEmpty();
     }
 
     @ParameterizedTest

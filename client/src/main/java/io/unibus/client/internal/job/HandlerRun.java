@@ -67,16 +67,21 @@ public final class HandlerRun {
                 return Optional.of(new Replied(result));
             }
         }
-        if (thrown instanceof JobFailureException chosen) {
-            return Optional.of(new Threw(chosen.code(), shortened(chosen.getMessage()), thrown));
-        }
-        if (!HandlerErrors.isChosen(thrown)) {
+        if (!(thrown instanceof JobFailureException) && !HandlerErrors.isChosen(thrown)) {
             onHandlerFailed.accept(thrown);
+        }
+        return Optional.of(failureOf(thrown, withDetails));
+    }
+
+    /** Returns the outcome of a handler that has thrown this. */
+    public static Threw failureOf(Throwable thrown, boolean withDetails) {
+        if (thrown instanceof JobFailureException chosen) {
+            return new Threw(chosen.code(), shortened(chosen.getMessage()), thrown);
         }
         CallException error = HandlerErrors.errorFor(thrown);
         String text =
                 withDetails && !HandlerErrors.isChosen(thrown) ? HandlerErrors.detailsOf(thrown) : error.getMessage();
-        return Optional.of(new Threw(error.code(), shortened(text), thrown));
+        return new Threw(error.code(), shortened(text), thrown);
     }
 
     private static String shortened(@Nullable String message) {

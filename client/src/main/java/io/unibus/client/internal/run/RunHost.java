@@ -71,8 +71,22 @@ public interface RunHost {
     /** @param inTurn whether its time-out counts from the end of the earlier questions */
     Optional<Ended<Optional<JobAnswer>>> ask(String name, JobQuestion question, boolean inTurn);
 
-    /** Lets the run keep its slot and park soon, since it takes too much memory to be idle. */
-    default void keepSlot() {}
+    /** Lets the run keep its slot while it waits, and park when it has been idle for a time. */
+    default void keepSlot(Duration idleTime) {}
+
+    /** Returns whether a step has failed without a kept failure, in this run or an earlier one. A replay would run it again. */
+    default boolean hasFailedStep() {
+        return false;
+    }
+
+    /** Stops the time limit while a replay holds an outcome back, or lets it go on. Never blocks. */
+    default void setHeld(boolean isHeld) {}
+
+    /** Notes that the run has met the native time-out of a step again, which a failure of the attempt then names. Never blocks. */
+    default void noteReplayedTimeOut(String step) {}
+
+    /** Frees the slot of a handler that does not end. An attempt that has no outcome yet fails with an error. */
+    default void abandon(RuntimeException error) {}
 
     /** Lets the run park whenever it is idle, with its job due at once. */
     default void drain() {}

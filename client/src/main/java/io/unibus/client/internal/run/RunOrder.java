@@ -24,14 +24,10 @@ import java.util.function.Predicate;
 
 /**
  * Decides when the uses of one run start, and when the handler gets their outcomes. Each use works on the thread that has begun it, and
- * waits here for its turns. Thread-safe.
+ * waits here for its turns. The rules have the numbers of {@code docs/internals/job-runs.md}. Thread-safe.
  */
 final class RunOrder {
     private static final Duration FINISH_TIME = Duration.ofSeconds(60);
-    private static final long PATIENCE_MILLIS = 5_000;
-
-    /** The patience among threads, to which a pool may deal the steps out differently in each run. */
-    private static final long THREAD_PATIENCE_MILLIS = 1_000;
 
     private record Watch(List<String> waits, RunHost.State state, CompletableFuture<RunHost.Wake> wake) {}
 
@@ -39,6 +35,7 @@ final class RunOrder {
     private final RunHost host;
     private final StepFailures failures;
     private final RunThreads threads;
+    private final RefusalLimit refusals;
     private final Thread handler = Thread.currentThread();
     private final CompletableFuture<Boolean> parked = new CompletableFuture<>();
     private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
@@ -65,6 +62,9 @@ final class RunOrder {
     private final RunPace pace;
 
     @GuardedBy("this")
+    private final RunHolds holds;
+
+    @GuardedBy("this")
     private Optional<Watch> watch = Optional.empty();
 
     /** The error that fails the whole run, whoever catches it. */
@@ -83,6 +83,13 @@ final class RunOrder {
     @GuardedBy("this")
     private boolean isEnded;
 
+    /** True while rule 4a holds the head. */
+    @GuardedBy("this")
+    private boolean isHeld;
+
+    @GuardedBy("this")
+    private boolean hasWarnedOfChangedWait;
+
     RunOrder(IncomingJob job, RunHost host, StepFailures failures) {
         this.failures = failures;
         this.job = job;
@@ -90,6 +97,8 @@ final class RunOrder {
         this.threads = host.threads();
         this.events = new RunRecorder(host, past, open);
         this.pace = new RunPace(threads, events, this::advance);
+        this.holds = new RunHolds(past, open, events, pace);
+        this.refusals = new RefusalLimit(job);
     }
 
     /** Reads the past, unless that is done. */
@@ -107,6 +116,32 @@ final class RunOrder {
     }
 
     StepUse begin(String name, Kind kind, List<StepUse> outer) {
+        try {
+            return add(name, kind, outer);
+        } catch (RuntimeException e) {
+            if (isOver(outer)) {
+                refusals.count(e, () -> abandonHandler(e));
+            }
+            throw e;
+        }
+    }
+
+    /** Returns whether nothing can ever begin again inside these steps. */
+    private synchronized boolean isOver(List<StepUse> outer) {
+        return isEnded || hasStopped() || outer.stream().anyMatch(step -> step.isSealed);
+    }
+
+    private synchronized boolean hasStopped() {
+        return isParking || fatal.isPresent() || job.isCancelled();
+    }
+
+    private void abandonHandler(RuntimeException refusal) {
+        if (hasStopped()) {
+            host.abandon(refusal);
+        }
+    }
+
+    private StepUse add(String name, Kind kind, List<StepUse> outer) {
         load();
         synchronized (this) {
             if (!isParking) {
@@ -140,7 +175,7 @@ final class RunOrder {
         }
     }
 
-    /** Waits until a use may start, may look again, or may return its outcome. An interrupt cancels it. */
+    /** Blocks until this step or wait may start, poll again or return. An interrupt cancels it. */
     void awaitTurn(StepUse use) {
         try {
             if (!use.turn.isDone()) {
@@ -243,7 +278,7 @@ final class RunOrder {
 
     @GuardedBy("this")
     private void changed() {
-        if (isWatched(RunHost.State.IDLE) && !isParking) {
+        if (isWatched(RunHost.State.IDLE) && !isParking) { // rule 1
             watch(RunHost.State.RESUMING);
         }
         advance();
@@ -251,79 +286,107 @@ final class RunOrder {
 
     /** Applies the rules until the run must wait. */
     private synchronized void advance() {
+        boolean wasHeld = isHeld;
+        isHeld = false;
         if (isEnded || fatal.isPresent() || job.isCancelled()) {
             windDown();
-            return;
+        } else {
+            boolean goesOn = true;
+            while (goesOn && !isSaving && !isParking && (watch.isEmpty() || isWatched(RunHost.State.BUSY))) {
+                goesOn = applyRule();
+            }
         }
-        boolean goesOn = true;
-        while (goesOn && !isSaving && !isParking && (watch.isEmpty() || isWatched(RunHost.State.BUSY))) {
-            goesOn = applyRule();
+        if (isHeld != wasHeld) {
+            host.setHeld(isHeld);
         }
     }
 
-    /** Applies the first rule that fits, and returns whether another may follow at once. */
+    /** Applies the first of the rules 2 to 9 that fits, and returns whether another may follow at once. */
     @GuardedBy("this")
     private boolean applyRule() {
-        // Right after an interrupt, the handler may be about to fail, which withdraws nothing.
+        // Rule 2. Right after an interrupt, the handler may be about to fail, which withdraws nothing.
         if (!withdrawn.isEmpty()
                 && (!events.follows(RunEvent.Kind.CANCEL) || open.all().anyMatch(step -> step.isSealed))) {
             save();
             return false;
         }
         RunPast known = past;
-        open.in(State.NEW).filter(known::repeats).forEach(use -> use.release(State.STARTED));
+        open.in(State.NEW).filter(known::repeats).forEach(use -> use.release(State.STARTED)); // rule 3
         if (pace.awaitsBranch(open)) {
             return false;
         }
         Optional<StepUse> head = past.headOf(open);
-        if (head.isPresent()) {
-            return serveHead(head.get());
+        if (head.isPresent()) { // rule 4
+            return followHead(head.get());
         }
         Optional<StepUse> stored =
                 open.all().filter(known::isStored).min(Comparator.comparingInt(use -> known.indexOf(use.stored)));
-        if (stored.isPresent()) {
+        if (stored.isPresent()) { // rule 5
             return stored.get().state == State.DONE && handOver(stored.get());
         }
-        if (!start(use -> use.kind != Kind.STEP) || open.all().anyMatch(StepUse::isLooking)) {
+        if (!start(use -> use.kind != Kind.STEP) || open.all().anyMatch(StepUse::isLooking)) { // rule 6
             return false;
         }
         Optional<StepUse> first = open.in(State.DONE).min(Comparator.comparingLong(use -> use.time));
-        if (first.isPresent()) {
+        if (first.isPresent()) { // rule 7
             return handOver(first.get());
         }
-        if (start(use -> use.kind == Kind.STEP)) {
-            rest();
+        if (start(use -> use.kind == Kind.STEP)) { // rule 8
+            rest(); // rule 9
         }
         return false;
     }
 
     @GuardedBy("this")
-    private boolean serveHead(StepUse head) {
+    private boolean followHead(StepUse head) {
         List<RunEvent> missed = past.missedBy(head);
-        if (!missed.isEmpty()) {
-            RunEvent first = missed.get(0);
-            if (!pace.isQuietFor(
-                    pace.usesThreads() && !past.mayFollowTimer(first)
-                            ? THREAD_PATIENCE_MILLIS
-                            : first.age() + PATIENCE_MILLIS)) {
-                return false;
-            }
-            StepLog.changed(job.id(), RunEvent.nameIn(first.use()));
-            missed.stream().map(RunEvent::use).distinct().forEach(this::skip);
-            return true;
+        if (!missed.isEmpty()) { // rule 4a
+            return hold(head, missed);
         }
-        if (head.state == State.DONE) {
+        if (head.state == State.DONE) { // rule 4b
             return handOver(head);
         }
-        if (head.state == State.PENDING) {
-            rest();
-        } else if (head.kind == Kind.STEP
+        if (head.kind == Kind.STEP // rule 4c
                 && !past.isStored(head)
                 && (!open.inside(head).isEmpty()
-                        || pace.isQuietFor(past.closingOf(head.id).orElseThrow().age() + PATIENCE_MILLIS))) {
+                        || holds.hasTimedOut(past.closingOf(head.id).orElseThrow()))) {
             skip(head.id);
             return true;
         }
+        return head.state == State.PENDING && waitAgain(head); // rule 4d
+    }
+
+    @GuardedBy("this")
+    private boolean hold(StepUse head, List<RunEvent> missed) {
+        RunHolds.Verdict verdict = holds.judge(head, missed);
+        if (verdict == RunHolds.Verdict.TIMED_OUT) {
+            StepLog.changed(job.id(), RunEvent.nameIn(missed.get(0).use()));
+            missed.stream().map(RunEvent::use).distinct().forEach(this::skip);
+        }
+        isHeld = verdict == RunHolds.Verdict.HOLD;
+        return !isHeld;
+    }
+
+    /** Reopens the races of a wait that is pending again, unless the job may have acted on its outcome. Its rivals then only poll. */
+    @GuardedBy("this")
+    private boolean waitAgain(StepUse head) {
+        RunPast known = past;
+        if (head.kind.isWait() && !open.rivalsOf(head).isEmpty()) {
+            List<String> reopened = past.idsToReopen(head.id);
+            if (!reopened.isEmpty()) {
+                reopened.forEach(this::skip);
+                return true;
+            }
+            boolean unused = start(use -> use.kind.isWait() && !known.isClosedBy(use.id, RunEvent.Kind.CANCEL));
+            Optional<StepUse> held = open.in(State.DONE)
+                    .filter(use -> use.kind.isWait() && known.closingOf(use.id).isEmpty())
+                    .findFirst();
+            if (held.isPresent() && !hasWarnedOfChangedWait) {
+                hasWarnedOfChangedWait = true;
+                StepLog.heldByChangedWait(job.id(), held.get().name, head.name);
+            }
+        }
+        rest();
         return false;
     }
 
@@ -505,7 +568,7 @@ final class RunOrder {
     Optional<StepUse> questionNamed(String name) {
         load();
         for (long waited = 0;
-                waited < PATIENCE_MILLIS && isExpected(name);
+                waited < RunHolds.TIMEOUT_MILLIS && isExpected(name);
                 waited += threads.turn().toMillis()) {
             boolean unused = threads.await(new CompletableFuture<>(), threads.turn());
         }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -21,6 +22,12 @@ final class RunPast {
     /** The quiet after which a beginning may be the effect of a timer. */
     static final long TIMER_MILLIS = 50;
 
+    /** The length of a hold that only its time-out ends. */
+    static final long ENDLESS = Integer.MAX_VALUE;
+
+    /** The longest hold for prompt events in a replay that has left its order. */
+    private static final long SHORT_HOLD_MILLIS = 1_000;
+
     /** The events of one id. */
     private static final class Span {
         final RunEvent beginning;
@@ -33,6 +40,12 @@ final class RunPast {
         /** The milliseconds between the event before it and its beginning. */
         long quiet;
 
+        /** The milliseconds from its beginning to its closing. */
+        long duration = ENDLESS;
+
+        /** True once its hold has ended, so that it misses nothing. */
+        boolean isReleased;
+
         Span(RunEvent beginning, int from) {
             this.beginning = beginning;
             this.from = from;
@@ -40,7 +53,9 @@ final class RunPast {
     }
 
     private final Map<String, Integer> steps = new HashMap<>();
-    private final Map<String, Span> spans = new HashMap<>();
+
+    /** The events by their ids, in the order of their beginnings. */
+    private final Map<String, Span> spans = new LinkedHashMap<>();
 
     /** The steps with noted uses inside. */
     private final Set<String> outers = new HashSet<>();
@@ -54,7 +69,11 @@ final class RunPast {
     /** The beginnings and closings that have not happened again, by their places. */
     private final NavigableMap<Integer, Span> awaited = new TreeMap<>();
 
+    /** The uses that began before this place overlap with one whose hold has ended, so they have left their order too. */
+    private int batchEnd = -1;
+
     void load(List<String> stored, List<RunEvent> events) {
+        long[] times = timesOf(events);
         addSteps(0, stored);
         for (int place = 0; place < events.size(); place++) {
             add(events.get(place), place);
@@ -63,6 +82,7 @@ final class RunPast {
             span.quiet = span.from == 0
                     ? 0
                     : span.beginning.age() - events.get(span.from - 1).age();
+            span.duration = span.to == NONE ? ENDLESS : times[span.to] - times[span.from];
             String outer = span.beginning.outer();
             while (!outer.isEmpty() && span.outer.add(outer)) {
                 outer = spanOf(outer).map(next -> next.beginning.outer()).orElse("");
@@ -84,6 +104,17 @@ final class RunPast {
                 span.closing.ifPresent(closing -> awaited.put(span.to, span));
             }
         }
+    }
+
+    /** Returns the times of events on one clock. An age that falls belongs to the next run. */
+    private static long[] timesOf(List<RunEvent> events) {
+        long[] times = new long[events.size()];
+        for (int place = 1; place < times.length; place++) {
+            long before = events.get(place - 1).age();
+            long age = events.get(place).age();
+            times[place] = times[place - 1] + (age < before ? age : age - before);
+        }
+        return times;
     }
 
     private void add(RunEvent event, int place) {
@@ -178,12 +209,17 @@ final class RunPast {
     private void giveUpInner(RunEvent closing) {
         String id = closing.use();
         if (closing.kind() == Kind.END && isClosedBy(id, Kind.FAIL)) {
+            release(id);
             awaited.values()
                     .removeIf(span -> Stream.concat(Stream.of(span.beginning.use()), span.outer.stream())
                             .anyMatch(other -> RunEvent.nameIn(other).equals(RunEvent.nameIn(id))));
         } else if (outers.contains(id)) {
             awaited.values().removeIf(span -> span.outer.contains(id));
         }
+    }
+
+    boolean hasBegun(String id) {
+        return spans.containsKey(id);
     }
 
     Optional<RunEvent> closingOf(String id) {
@@ -225,7 +261,7 @@ final class RunPast {
     /** Returns what happened while a use was open, and has not happened again. */
     List<RunEvent> missedBy(StepUse use) {
         List<RunEvent> missed = new ArrayList<>();
-        spanOf(use.id).ifPresent(own -> {
+        spanOf(use.id).filter(own -> !own.isReleased).ifPresent(own -> {
             awaited.subMap(own.from, own.to).forEach((place, span) -> {
                 if (!span.outer.contains(use.id)) {
                     missed.add(place == span.from ? span.beginning : span.closing.orElseThrow());
@@ -234,6 +270,69 @@ final class RunPast {
             own.closing.filter(closing -> closing.kind() == Kind.CANCEL).ifPresent(missed::add);
         });
         return missed;
+    }
+
+    /** Returns for how many milliseconds from its beginning the head is held, by the table of rule 4a. */
+    long holdOf(StepUse head, List<RunEvent> missed, OpenUses open) {
+        if (isClosedBy(head.id, Kind.CANCEL)) {
+            return ENDLESS;
+        }
+        Span own = spanOf(head.id).orElseThrow();
+        boolean isStep = head.kind == StepUse.Kind.STEP;
+        boolean isInOrder = haveAllBegunBefore(missed.get(0), open);
+        long duration = !isStep ? ENDLESS : own.to == NONE && !isStored(head) ? SHORT_HOLD_MILLIS : own.duration;
+        if (missed.stream().anyMatch(event -> event.kind() == Kind.BEGIN && mayFollowTimer(event))) {
+            return isInOrder ? ENDLESS : duration;
+        }
+        if (own.from < batchEnd && (isStep || !isInOrder)) {
+            return 0;
+        }
+        return isInOrder ? duration : Math.min(duration, SHORT_HOLD_MILLIS);
+    }
+
+    private boolean haveAllBegunBefore(RunEvent event, OpenUses open) {
+        Span span = spanOf(event.use()).orElseThrow();
+        int place = event.kind() == Kind.BEGIN ? span.from : span.to;
+        return open.all()
+                .allMatch(use -> spanOf(use.id).filter(own -> own.from < place).isPresent());
+    }
+
+    /** Ends the hold of a use, and extends the batch by all that overlap with it. Nothing is skipped, so outcomes keep their order. */
+    void release(String id) {
+        Span own = spanOf(id).orElseThrow();
+        own.isReleased = true;
+        if (own.to > batchEnd) {
+            batchEnd = own.to;
+            for (Span span : spans.values()) {
+                if (span.from < batchEnd && span.to != NONE) {
+                    batchEnd = Math.max(batchEnd, span.to);
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns the id of a wait and those of all later events, if nothing rests on its noted outcome. That is so if only questions and
+     * waits for signals have followed, and none was cancelled. Otherwise returns nothing.
+     */
+    List<String> idsToReopen(String id) {
+        int place = spanOf(id).orElseThrow().to;
+        List<String> later = spans.values().stream()
+                .filter(span -> span.from > place || (span.to > place && span.to != NONE))
+                .map(span -> span.beginning.use())
+                .toList();
+        return later.stream().allMatch(this::onlyWaits)
+                ? Stream.concat(Stream.of(id), later.stream()).toList()
+                : List.of();
+    }
+
+    private boolean onlyWaits(String id) {
+        String name = RunEvent.nameIn(id);
+        boolean isNoStep =
+                indexOf(name) == NONE || steps.keySet().stream().anyMatch(step -> StepNames.storesQuestion(step, name));
+        return StepNames.isOfQuestionOrSignal(name)
+                && isNoStep
+                && (closingOf(id).isEmpty() || isClosedBy(id, Kind.END));
     }
 
     boolean mayFollowTimer(RunEvent event) {

@@ -64,12 +64,16 @@ final class RunRecorder {
     }
 
     void begin(StepUse use, Thread handler) {
+        use.begunAt = age();
         List<StepUse> rivals = open.rivalsOf(use);
         boolean followsTimer = rivals.size() == 1 && hasRunAlone(rivals.get(0));
         boolean isLoose = !use.thread.equals(handler)
                 && !(followsTimer && !rivals.get(0).thread.equals(handler));
         if (followsTimer && !isLoose) {
             timedOut = List.of(rivals.get(0).id);
+            if (past.hasBegun(rivals.get(0).id) && past.hasBegun(use.id)) {
+                host.noteReplayedTimeOut(rivals.get(0).stored);
+            }
         }
         if (!use.kind.isWait()) {
             caught.stream().filter(retry -> !retry.step.name.equals(use.name)).forEach(this::keep);
@@ -120,6 +124,12 @@ final class RunRecorder {
         cancels.add(use.id);
         if (use.kind == StepUse.Kind.STEP) {
             timedOut = cancels;
+            boolean hasLostRace = use.outer.stream().anyMatch(step -> step.isSealed);
+            if (past.isClosedBy(use.id, Kind.CANCEL)
+                    && !hasLostRace
+                    && age() - ageOfLastEvent() >= RunPast.TIMER_MILLIS) {
+                host.noteReplayedTimeOut(use.stored);
+            }
         }
         note(new RunEvent(Kind.CANCEL, use.id, age(), "", false, open.innerCounts(use), ""), true);
     }

@@ -35,6 +35,8 @@ public final class RunSteps {
     /** The errors that no handler may catch, since a replay may not repeat them. Both the fallback and the work would then run. */
     private static final Set<String> FATAL = Set.of("child-changed", "question-changed", "invalid-question");
 
+    private static final Duration PROCESS_IDLE_TIME = Duration.ofMillis(250);
+
     private final IncomingJob job;
     private final RunHost host;
     private final RunOrder order;
@@ -74,10 +76,10 @@ public final class RunSteps {
         this.branches = new StepBranches(order, host.threads());
     }
 
-    /** Returns a run whose handler may be another process. That is too large to be idle, and cancels nothing by interrupts. */
+    /** Returns a run for a child process. It keeps its slot while it waits, since an idle process is expensive. Interrupts cancel nothing. */
     public static RunSteps forProcess(IncomingJob job) {
         RunHost host = job instanceof RunHost.Provider provider ? provider.host() : new DeferringHost(job);
-        host.keepSlot();
+        host.keepSlot(PROCESS_IDLE_TIME);
         return new RunSteps(job, host, /* interruptsCancel= */ false);
     }
 
@@ -102,6 +104,8 @@ public final class RunSteps {
             if (job.attempt() == 1) {
                 order.warnOfUnusedStep();
             }
+        } catch (RefusalLimit.EndedRunError e) {
+            throw e.refusal();
         } finally {
             finish();
         }
@@ -340,20 +344,23 @@ public final class RunSteps {
 
     /** Implements {@link IncomingJob#waitForSignal(SignalWait)}. */
     public Optional<JobSignal> waitForSignal(SignalWait wait) {
-        return await("signal " + wait.name(), Kind.WAIT, stored -> host.signal(stored, wait));
+        return await(StepNames.ofSignal(wait.name()), Kind.WAIT, stored -> host.signal(stored, wait));
     }
 
     /** Implements {@link IncomingJob#ask}. */
     public Optional<JobAnswer> ask(JobQuestion question) {
         return await(
-                "ask " + question.name(), Kind.QUESTION, stored -> host.ask(stored, question, !order.mixesWaits()));
+                StepNames.ofQuestion(question.name()),
+                Kind.QUESTION,
+                stored -> host.ask(stored, question, !order.mixesWaits()));
     }
 
     /** Implements {@link IncomingJob#withdraw}. */
     public boolean withdraw(String name) {
         JobFailureException error = JobFailureException.permanent(
                 "question-withdrawn", "the handler has withdrawn the question '" + name + "'");
-        Optional<StepUse> question = order.questionNamed("ask " + name).filter(use -> order.cancel(use, error));
+        Optional<StepUse> question =
+                order.questionNamed(StepNames.ofQuestion(name)).filter(use -> order.cancel(use, error));
         question.ifPresent(use -> order.save(List.of(use.stored)));
         return question.isPresent();
     }

@@ -35,7 +35,8 @@ final class StepLog {
         warnOnce(
                 service,
                 "the handler of {0} waits after its step \"{1}\" has failed, so a replay runs that step again: to get the same"
-                        + " error instead, give it StepOption.KEEP_FAILURE, or --keep-failure in a script",
+                        + " error instead, give it StepOption.KEEP_FAILURE and catch CallException, which then replaces the class of"
+                        + " your own exception. A script passes --keep-failure",
                 service,
                 name);
     }
@@ -54,6 +55,25 @@ final class StepLog {
                 "job {0} does not use \"{1}\" as its earlier run did, so a race may get another winner: keep the branches of open jobs as they are",
                 job,
                 name);
+    }
+
+    static void endlessLoop(String job, String service) {
+        log.log(
+                Level.WARNING,
+                "the handler of {0} goes on calling steps and waits after its run of job {1} has ended, so they now throw an Error:"
+                        + " let JobSleepException pass, and leave the loop when isCancelled() is true",
+                service,
+                job);
+    }
+
+    static void heldByChangedWait(String job, String name, String head) {
+        log.log(
+                Level.WARNING,
+                "job {0} gets the outcome of \"{1}\" only when \"{2}\" has ended again, since it has acted on the earlier outcome of"
+                        + " that: answer the question again, or cancel the job",
+                job,
+                name,
+                head);
     }
 
     static void unused(String service, String name) {

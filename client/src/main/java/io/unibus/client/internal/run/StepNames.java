@@ -16,9 +16,30 @@ import java.util.stream.Collectors;
 public final class StepNames {
     private static final Pattern DERIVED = Pattern.compile(" ↻[0-9]+\\z");
     private static final Pattern FAILURE = Pattern.compile("(?s)(.*) ↻0?failed");
+    private static final Pattern QUESTION_ID = Pattern.compile(" ↻[0-9a-f]{32}");
     private static final int MAX_LENGTH = 256;
+    private static final String QUESTION_PREFIX = "ask ";
+    private static final String SIGNAL_PREFIX = "signal ";
 
     private StepNames() {}
+
+    static String ofQuestion(String name) {
+        return QUESTION_PREFIX + name;
+    }
+
+    static String ofSignal(String name) {
+        return SIGNAL_PREFIX + name;
+    }
+
+    static boolean isOfQuestionOrSignal(String stored) {
+        return stored.startsWith(QUESTION_PREFIX) || stored.startsWith(SIGNAL_PREFIX);
+    }
+
+    /** Returns whether a step holds the question with a stored name. That name itself then holds only the answer. */
+    static boolean storesQuestion(String step, String stored) {
+        return step.startsWith(stored)
+                && QUESTION_ID.matcher(step.substring(stored.length())).matches();
+    }
 
     /** Returns the name for a use, which counts from 1. */
     static String stored(String name, int use) {

@@ -49,6 +49,9 @@ final class StepUse {
 
     State state = State.NEW;
 
+    /** The age of the run at its beginning. */
+    long begunAt;
+
     /** Completes when its thread may go on. */
     CompletableFuture<Boolean> turn = new CompletableFuture<>();
 

@@ -4,6 +4,7 @@ import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.question.StoredQuestion;
 import io.unibus.client.internal.run.RunHost;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +39,16 @@ final class AttemptWatch {
     boolean wasLastIdle;
 
     boolean needsSpace;
-    boolean keepsSlot;
     boolean isDraining;
+
+    /** The time for which it may be idle in its slot; empty if it lends the slot. */
+    Optional<Duration> idleTimeInSlot = Optional.empty();
+
+    /** True once another job has had a slot of its service since it began. */
+    boolean isDisplaced;
+
+    /** True if its events or those of earlier runs have a {@code fail}. It needs no lock. */
+    volatile boolean hasFailedStep;
 
     /** The use that has begun last, if it did so on another thread and outside all known steps. It needs no lock. */
     volatile String lastLooseUse = "";
@@ -95,7 +104,7 @@ final class AttemptWatch {
     }
 
     boolean lendsSlot() {
-        return state != RunHost.State.BUSY && mayLend && !keepsSlot;
+        return state != RunHost.State.BUSY && mayLend && idleTimeInSlot.isEmpty();
     }
 
     /** Returns whether the steps that seem to work may only have handed a wait to another thread. */

@@ -5,10 +5,12 @@ import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.run.RunHost;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +24,6 @@ final class IdleRuns {
     private static final long IDLE_TIME = Duration.ofSeconds(5).toNanos();
 
     private static final long CROWDED_IDLE_TIME = Duration.ofSeconds(2).toNanos();
-    private static final long IDLE_TIME_IN_SLOT = Duration.ofMillis(250).toNanos();
 
     /** The time after which a run that could go on leaves that to any worker with a free slot. */
     private static final long SLOT_TIME = Duration.ofSeconds(1).toNanos();
@@ -63,6 +64,9 @@ final class IdleRuns {
     /** The services in which a run waits for a slot. */
     private final Set<String> full = new HashSet<>();
 
+    /** For each service, the attempt that has last got one of its slots. */
+    private final Map<String, QueueAttempt> lastInSlot = new HashMap<>();
+
     private boolean isCrowded;
     private long passAt;
 
@@ -86,6 +90,14 @@ final class IdleRuns {
         }
         log.live().wake();
         return attempt.watch.replace(waits, state, clock.now());
+    }
+
+    /** Notes that a handler begins, or goes on after a wait. */
+    void enterSlot(QueueAttempt attempt) {
+        QueueAttempt before = lastInSlot.put(attempt.job.terms().service(), attempt);
+        if (before != null && !before.equals(attempt)) {
+            before.watch.isDisplaced = true;
+        }
     }
 
     /** Returns whether a service must take no job now. */
@@ -115,6 +127,7 @@ final class IdleRuns {
 
     private void pass() {
         urgent.clear();
+        lastInSlot.values().removeIf(attempt -> attempt.decided().isDone());
         watched.removeIf(attempt -> attempt.decided().isDone()
                 || (!attempt.watch.isOpen() && attempt.watch.askedToParkAt == LeaseClock.NEVER));
         LongSummaryStatistics idle = watched.stream()
@@ -163,11 +176,12 @@ final class IdleRuns {
             return parkAt(
                     isIdle ? endOfIdling(watch, job, millis) : endOfWork(attempt), watch, now, /* cutsShort= */ false);
         }
-        if (isIdle && attempt.offer().rateLimit().isPresent()) { // the ledger counts only takes
+        if (isIdle && needsReplay(attempt)) {
             return parkAt(now, watch, now, /* cutsShort= */ true);
         }
         String service = attempt.job.terms().service();
         if (!watch.lendsSlot() || (!full.contains(service) && freeSlots.applyAsInt(attempt) > 0)) {
+            enterSlot(attempt);
             attempt.resume(ready);
             return LeaseClock.NEVER;
         }
@@ -175,6 +189,16 @@ final class IdleRuns {
         urgent.add(attempt);
         watch.readyAt = Math.min(watch.readyAt, now);
         return parkAt(watch.readyAt + (isIdle ? SLOT_TIME : RESUME_TIME), watch, now, /* cutsShort= */ true);
+    }
+
+    /**
+     * Returns whether an idle run may go on only in a replay. A rate limit counts only takes. With one slot, a handler may share its
+     * set-up with other jobs, such as a scratch file. But a replay would repeat a failed step, which could then meet its fallback.
+     */
+    private static boolean needsReplay(QueueAttempt attempt) {
+        AttemptWatch watch = attempt.watch;
+        return attempt.offer().rateLimit().isPresent()
+                || (attempt.offer().concurrency() == 1 && watch.isDisplaced && !watch.hasFailedStep);
     }
 
     /** Returns when a busy run parks. One that may really be waiting does so before its time limit would fail it. */
@@ -188,9 +212,9 @@ final class IdleRuns {
         if (watch.needsSpace) { // other parents go by its label
             return watch.since;
         }
-        if (watch.keepsSlot
+        if (watch.idleTimeInSlot.isPresent()
                 && job.filter(held -> watch.unreachedQuestions(held).isEmpty()).isPresent()) {
-            return watch.since + IDLE_TIME_IN_SLOT;
+            return watch.since + watch.idleTimeInSlot.get().toNanos();
         }
         if (surplus <= 0) {
             return watch.since + IDLE_TIME;

@@ -35,6 +35,9 @@ final class QueueAttempt {
 
     private static final Duration HAND_BACK_GRACE = Duration.ofMillis(500);
 
+    /** The longest that a hold stops the time limit. A program that hangs cannot report the end of its hold. */
+    private static final long LONGEST_HOLD = Duration.ofHours(1).toNanos();
+
     /** The job as it was taken. Only its final values may be read without the lock. */
     final LedgerJob job;
 
@@ -72,6 +75,10 @@ final class QueueAttempt {
     /** True if a wait has ended beside a step, after which the time limit starts anew. */
     @GuardedBy("live")
     private boolean hasWaitedBesideStep;
+
+    /** The time at which the time limit goes on although a replay is still held; {@link LeaseClock#NEVER} unless one is. */
+    @GuardedBy("live")
+    private long holdEndsAt = LeaseClock.NEVER;
 
     private volatile long contentBytes;
     private volatile Supplier<ServiceOffer> offer;
@@ -193,6 +200,28 @@ final class QueueAttempt {
         }
     }
 
+    /** Stops the time limit while a replay holds an outcome back, or lets it go on. */
+    void setHeld(boolean isHeld) {
+        synchronized (live) {
+            if (timeLimit == 0 || isHeld == (holdEndsAt != LeaseClock.NEVER)) {
+                return;
+            }
+            if (isHeld) {
+                space.pauseLimit();
+            } else {
+                space.resumeLimit();
+            }
+            holdEndsAt = isHeld ? clock.now() + LONGEST_HOLD : LeaseClock.NEVER;
+            live.wake();
+        }
+    }
+
+    void noteReplayedTimeOut(String step) {
+        synchronized (live) {
+            failures.noteReplayedTimeOut(step);
+        }
+    }
+
     long endOfTimeLimit() {
         synchronized (live) {
             return space.extend(limitAt);
@@ -243,6 +272,9 @@ final class QueueAttempt {
     /** Follows the ledger and the clock, and returns whether the attempt is over. */
     boolean review() {
         synchronized (live) {
+            if (clock.isDue(holdEndsAt)) {
+                setHeld(false);
+            }
             if (clock.isDue(space.extend(limitAt))) {
                 limitAt = LeaseClock.NEVER;
                 CallException late = new CallException("time-limit", "the attempt has passed the job's time limit");
@@ -452,6 +484,16 @@ final class QueueAttempt {
                     : OptionalLong.of(log.host().runtime().millis());
         }
         decided.complete(true);
+    }
+
+    /** Treats a handler that does not end as if it had thrown an error. */
+    void abandon(RuntimeException error) {
+        synchronized (live) {
+            if (isRunning) {
+                run.discard(new CallException(CallException.ENDED, "the worker has given the handler up"));
+                returned(Optional.of(HandlerRun.failureOf(error, /* withDetails= */ false)));
+            }
+        }
     }
 
     /** Takes the end of the handler; empty if it was cancelled. */

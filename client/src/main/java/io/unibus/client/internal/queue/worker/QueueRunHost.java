@@ -74,6 +74,7 @@ final class QueueRunHost implements RunHost {
     public List<RunEvent> past() {
         List<RunEvent> events = past.orElseGet(decisions::pastEvents);
         past = Optional.of(events);
+        noteFailures(events);
         return events;
     }
 
@@ -99,6 +100,7 @@ final class QueueRunHost implements RunHost {
 
     @Override
     public void note(List<RunEvent> events) {
+        noteFailures(events);
         for (RunEvent event : events) {
             decisions.note(event);
             if (event.kind() == RunEvent.Kind.BEGIN) {
@@ -109,6 +111,17 @@ final class QueueRunHost implements RunHost {
                 signals.cancelled(RunEvent.nameIn(event.use()));
             }
         }
+    }
+
+    private void noteFailures(List<RunEvent> events) {
+        if (events.stream().anyMatch(event -> event.kind() == RunEvent.Kind.FAIL)) {
+            attempt.watch.hasFailedStep = true;
+        }
+    }
+
+    @Override
+    public boolean hasFailedStep() {
+        return attempt.watch.hasFailedStep;
     }
 
     @Override
@@ -262,10 +275,28 @@ final class QueueRunHost implements RunHost {
     }
 
     @Override
-    public void keepSlot() {
+    public void keepSlot(Duration idleTime) {
         synchronized (log.live()) {
-            attempt.watch.keepsSlot = true;
+            AttemptWatch watch = attempt.watch;
+            watch.idleTimeInSlot = watch.idleTimeInSlot
+                    .filter(time -> time.compareTo(idleTime) < 0)
+                    .or(() -> Optional.of(idleTime));
         }
+    }
+
+    @Override
+    public void setHeld(boolean isHeld) {
+        attempt.setHeld(isHeld);
+    }
+
+    @Override
+    public void noteReplayedTimeOut(String step) {
+        attempt.noteReplayedTimeOut(step);
+    }
+
+    @Override
+    public void abandon(RuntimeException error) {
+        attempt.abandon(error);
     }
 
     @Override

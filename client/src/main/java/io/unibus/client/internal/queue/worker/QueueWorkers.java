@@ -248,6 +248,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
                         .ifPresentOrElse(
                                 service -> {
                                     attempt.runUnder(() -> service.offer);
+                                    idle.enterSlot(attempt);
                                     QueuedJob.start(log, attempt, service.offer, service.handler, service.stores);
                                 },
                                 () -> {

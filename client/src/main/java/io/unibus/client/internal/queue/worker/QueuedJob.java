@@ -106,6 +106,9 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob {
         }
         attempt.started(record, attempt.job.origin().flatMap(spawn -> found).flatMap(FrameCache.SignedRecord::note));
         QueuedJob job = new QueuedJob(log, attempt, record, stores);
+        if (offer.parksAtOnce()) {
+            job.host.keepSlot(Duration.ZERO);
+        }
         return attempt.run.run(
                 same -> job.steps.run(again -> job.handleWith(handler)),
                 job,
