@@ -132,7 +132,7 @@ final class FakeHost implements RunHost {
         for (RunEvent event : noted) {
             events.add(event);
             if (event.kind() == RunEvent.Kind.CANCEL) {
-                signals.cancel(RunEvent.nameIn(event.use()));
+                signals.cancel(RunEvent.nameIn(event.operation()));
             }
         }
     }
@@ -172,7 +172,7 @@ final class FakeHost implements RunHost {
         fallAsleep.accept(awaitsChildren ? Optional.empty() : waits.passUntilFirstOf(names));
     }
 
-    /** Returns the outcome of a look, or else ends the attempt for that wait alone. */
+    /** Returns the outcome of a poll, or else ends the attempt for that wait alone. */
     <T> T orLeave(String name, Optional<Ended<T>> outcome) {
         if (outcome.isEmpty()) {
             park(List.of(name));
@@ -192,7 +192,7 @@ final class FakeHost implements RunHost {
             throw new MalformedException(
                     "step", "a step of this job has the name of this sleep: give each a name of its own");
         }
-        return look(name, isNew, Optional.ofNullable(sleeps.get(name)), () -> false, "its sleep", () -> true);
+        return poll(name, isNew, Optional.ofNullable(sleeps.get(name)), () -> false, "its sleep", () -> true);
     }
 
     @Override
@@ -210,7 +210,7 @@ final class FakeHost implements RunHost {
         List<String> open = children.open(names);
         String awaited =
                 "its child '" + open.stream().findFirst().orElse("") + "': give its service a childHandler that ends";
-        return look(
+        return poll(
                 name,
                 !open.isEmpty() && children.hasNew(),
                 timeout,
@@ -226,7 +226,7 @@ final class FakeHost implements RunHost {
         countAsStep(name);
         FakeSignals stored = signals;
         String awaited = "the signal '" + wait.name() + "': call signal() with a sender that it accepts";
-        return look(
+        return poll(
                 name,
                 isNew,
                 wait.timeout(),
@@ -244,7 +244,7 @@ final class FakeHost implements RunHost {
             countAsStep(name + " ↻question " + stored.asked().size());
         }
         String awaited = "the answer to '" + question.name() + "': call answer()";
-        return look(
+        return poll(
                 name,
                 isNew,
                 question.timeout(),
@@ -254,14 +254,14 @@ final class FakeHost implements RunHost {
                         name, question, job.submitter(), job.submitterName().orElseThrow()));
     }
 
-    private synchronized <T> Optional<Ended<T>> look(
+    private synchronized <T> Optional<Ended<T>> poll(
             String name,
             boolean isNew,
             Optional<Duration> timeout,
             BooleanSupplier isProvided,
             String awaited,
             Supplier<T> outcome) {
-        return waits.look(name, isNew, timeout, isProvided, awaited).map(time -> new Ended<>(outcome.get(), time));
+        return waits.poll(name, isNew, timeout, isProvided, awaited).map(time -> new Ended<>(outcome.get(), time));
     }
 
     /** Applies the limit of steps to a wait, which also ends a handler that repeats a wait after each time-out. */

@@ -25,7 +25,7 @@ final class FakeQuestions {
     private final List<JobQuestion> asked = new ArrayList<>();
     private final Map<String, Deque<Prepared>> prepared = new HashMap<>();
 
-    // These are by the stored name of a use.
+    // These are by the stored name of an operation.
     private final Map<String, JobQuestion> current = new HashMap<>();
     private final Map<String, Integer> changes = new HashMap<>();
     private final Map<String, Optional<JobAnswer>> outcomes = new HashMap<>();
@@ -52,53 +52,55 @@ final class FakeQuestions {
     }
 
     /** Stores a question if it is new or has changed, and returns whether it has done so. */
-    boolean store(String use, JobQuestion question) {
-        JobQuestion last = current.get(use);
+    boolean store(String operation, JobQuestion question) {
+        JobQuestion last = current.get(operation);
         if (last != null) {
-            if (last.isSameAs(question) || Optional.<JobAnswer>empty().equals(outcomes.get(use))) {
+            if (last.isSameAs(question) || Optional.<JobAnswer>empty().equals(outcomes.get(operation))) {
                 return false;
             }
-            if (!outcomes.containsKey(use)) {
+            if (!outcomes.containsKey(operation)) {
                 preparedFor(last.name()).poll(); // it has answered the old question
             }
-            if (changes.merge(use, 1, Integer::sum) >= MAX_CHANGES) {
-                changes.remove(use);
-                current.remove(use);
+            if (changes.merge(operation, 1, Integer::sum) >= MAX_CHANGES) {
+                changes.remove(operation);
+                current.remove(operation);
                 throw JobFailureException.permanent(
                         "question-changed",
                         "the question '" + question.name()
                                 + "' has changed three times in a row: make its text in a step");
             }
         }
-        outcomes.getOrDefault(use, Optional.empty())
-                .filter(answer -> actions.getAsInt() > actionsAtOutcome.getOrDefault(use, 0))
-                .ifPresent(answer -> actedOn.putIfAbsent(use, answer.text()));
-        requireNoReversal(use, question, earlier -> question.match(earlier).isPresent());
-        outcomes.remove(use);
-        current.put(use, question);
+        outcomes.getOrDefault(operation, Optional.empty())
+                .filter(answer -> actions.getAsInt() > actionsAtOutcome.getOrDefault(operation, 0))
+                .ifPresent(answer -> actedOn.putIfAbsent(operation, answer.text()));
+        requireNoReversal(
+                operation, question, earlier -> question.match(earlier).isPresent());
+        outcomes.remove(operation);
+        current.put(operation, question);
         asked.add(question);
         return true;
     }
 
     /** Returns the outcome of a stored question. It is final, unless it is empty and the question has no time-out. */
-    Optional<JobAnswer> outcome(String use, JobQuestion question, Endpoint owner, MemberName ownerName) {
-        if (!outcomes.containsKey(use)) {
+    Optional<JobAnswer> outcome(String operation, JobQuestion question, Endpoint owner, MemberName ownerName) {
+        if (!outcomes.containsKey(operation)) {
             Optional<JobAnswer> answer = Optional.ofNullable(
                             preparedFor(question.name()).poll())
                     .map(given -> signed(given, question, owner, ownerName));
             if (answer.isPresent() || question.timeout().isPresent()) {
-                outcomes.put(use, answer);
-                actionsAtOutcome.put(use, actions.getAsInt());
-                changes.remove(use);
+                outcomes.put(operation, answer);
+                actionsAtOutcome.put(operation, actions.getAsInt());
+                changes.remove(operation);
             }
         }
-        Optional<JobAnswer> outcome = outcomes.getOrDefault(use, Optional.empty());
-        requireNoReversal(use, question, earlier -> question.match(earlier).equals(outcome.map(JobAnswer::text)));
+        Optional<JobAnswer> outcome = outcomes.getOrDefault(operation, Optional.empty());
+        requireNoReversal(
+                operation, question, earlier -> question.match(earlier).equals(outcome.map(JobAnswer::text)));
         return outcome;
     }
 
-    private void requireNoReversal(String use, JobQuestion question, Predicate<String> isConfirmed) {
-        String earlier = actedOn.get(use);
+    private void requireNoReversal(String operation, JobQuestion question, Predicate<String> isConfirmed) {
+        String earlier = actedOn.get(operation);
         if (earlier != null && !isConfirmed.test(earlier)) {
             throw JobFailureException.permanent(
                     "question-changed",
@@ -107,9 +109,9 @@ final class FakeQuestions {
         }
     }
 
-    boolean hasAnswer(String use, JobQuestion question) {
-        return outcomes.containsKey(use)
-                ? outcomes.get(use).isPresent()
+    boolean hasAnswer(String operation, JobQuestion question) {
+        return outcomes.containsKey(operation)
+                ? outcomes.get(operation).isPresent()
                 : !preparedFor(question.name()).isEmpty();
     }
 

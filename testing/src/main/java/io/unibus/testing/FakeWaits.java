@@ -19,7 +19,7 @@ final class FakeWaits {
     private long now;
 
     /** Returns the time at which a wait has ended. A new one is pending, so that the test sees a replay. */
-    Optional<Long> look(
+    Optional<Long> poll(
             String name, boolean isNew, Optional<Duration> timeout, BooleanSupplier isProvided, String awaited) {
         Wait old = waits.get(name);
         long begun = isNew || old == null ? now : old.begun();

@@ -65,18 +65,18 @@ final class RunOperations {
                         .with("park", wake.asksToPark()));
     }
 
-    /** Answers a request for a wait or a spawn: with a look if it has {@code pending}, and otherwise with a call that may end the attempt. */
+    /** Answers a request for a wait or a spawn: with a poll if it has {@code pending}, and otherwise with a call that may end the attempt. */
     static <T> JsonMap await(
             JobStream stream,
             JsonMap params,
-            Function<RunHost, Optional<RunHost.Ended<T>>> look,
+            Function<RunHost, Optional<RunHost.Ended<T>>> poll,
             Function<IncomingJob, T> call,
             Function<T, JsonMap> view) {
         try {
             return Json.object()
                     .with("asleep", false)
                     .withAll(stream.use(job -> params.bool("pending").orElse(false)
-                            ? look.apply(stream.programRun().host())
+                            ? poll.apply(stream.programRun().host())
                                     .map(ended -> view.apply(ended.value()).with("ended_ms", ended.time()))
                                     .orElseGet(() -> Json.object().with("pending", true))
                             : view.apply(call.apply(job))));
@@ -106,7 +106,7 @@ final class RunOperations {
     private static JsonMap viewOf(RunEvent event) {
         JsonMap view = Json.object()
                 .with("kind", wordFor(event.kind()))
-                .with("use", event.use())
+                .with("use", event.operation())
                 .with("age_ms", event.age())
                 .withOptional("outer", unlessEmpty(event.outer()))
                 .withOptional("counts", unlessEmpty(event.counts()))

@@ -9,19 +9,19 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Waits for a program to start the handlers of one service, and notices when it is stuck. Thread-safe. */
 final class StartWatch {
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private static final int LOOKS = 30;
-    private static final int LOOKS_WITH_DOWNLOAD = 20 * LOOKS;
+    private static final int POLLS = 30;
+    private static final int POLLS_WITH_DOWNLOAD = 20 * POLLS;
 
-    private final long lookNanos;
+    private final long pollNanos;
     private final AtomicLong signsOfLife = new AtomicLong();
 
     /** The signs of life at which the program was found stuck. Until there is another, further jobs hardly wait. */
     private volatile long stuckAt = -1;
 
-    StartWatch(Duration patience) {
-        this.lookNanos = patience.toNanos() / LOOKS;
+    StartWatch(Duration timeout) {
+        this.pollNanos = timeout.toNanos() / POLLS;
     }
 
     /** Notes that the program has started or ended a handler. */
@@ -32,17 +32,17 @@ final class StartWatch {
     /** Returns false if the program has given no sign of life for too long, and true at the event. */
     boolean await(CompletableFuture<?> event, boolean needsDownload) throws InterruptedException, ExecutionException {
         long seen = signsOfLife.get();
-        int quietLooks = 0;
+        int quietPolls = 0;
         do {
             try {
-                event.get(lookNanos, TimeUnit.NANOSECONDS);
+                event.get(pollNanos, TimeUnit.NANOSECONDS);
                 return true;
             } catch (TimeoutException e) {
                 long now = signsOfLife.get();
-                quietLooks = now == seen ? quietLooks + 1 : 0;
+                quietPolls = now == seen ? quietPolls + 1 : 0;
                 seen = now;
             }
-        } while (seen != stuckAt && quietLooks < (needsDownload ? LOOKS_WITH_DOWNLOAD : LOOKS));
+        } while (seen != stuckAt && quietPolls < (needsDownload ? POLLS_WITH_DOWNLOAD : POLLS));
         stuckAt = seen;
         return false;
     }

@@ -41,7 +41,7 @@ final class WorkOperations {
         Duration unconfirmed = jobs.isQueue() ? UNCONFIRMED_STOP : Duration.ZERO;
         Duration timeout = confirmsEnd ? Params.LONGEST : unconfirmed;
         Optional<StartWatch> starts = params.bool("confirms_start").orElse(false) && jobs.isQueue()
-                ? Optional.of(new StartWatch(StartWatch.PATIENCE))
+                ? Optional.of(new StartWatch(StartWatch.TIMEOUT))
                 : Optional.empty();
         RunningWork running = request.gateway().jobs();
         ProgramOffer<IncomingJob> own = new ProgramOffer<>(

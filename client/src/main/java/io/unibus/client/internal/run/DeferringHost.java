@@ -57,13 +57,13 @@ final class DeferringHost implements RunHost {
         throw new IllegalStateException("this host never asks a run to park");
     }
 
-    private <T> Optional<Ended<T>> look(String name, Supplier<T> wait) {
+    private <T> Optional<Ended<T>> poll(String name, Supplier<T> wait) {
         return due.remove(name) ? Optional.of(new Ended<>(wait.get(), 0)) : Optional.empty();
     }
 
     @Override
     public Optional<Ended<Boolean>> sleep(String name, Duration duration) {
-        return look(name, () -> {
+        return poll(name, () -> {
             job.storeSleep(name, duration);
             return true;
         });
@@ -71,21 +71,21 @@ final class DeferringHost implements RunHost {
 
     @Override
     public Optional<Ended<List<ChildJob>>> spawn(String name, Map<String, JobRequest> children) {
-        return look(name, () -> job.storeChildren(children));
+        return poll(name, () -> job.storeChildren(children));
     }
 
     @Override
     public Optional<Ended<List<ChildOutcome>>> join(String name, List<String> children, Optional<Duration> timeout) {
-        return look(name, () -> job.storeJoin(name, children, timeout));
+        return poll(name, () -> job.storeJoin(name, children, timeout));
     }
 
     @Override
     public Optional<Ended<Optional<JobSignal>>> signal(String name, SignalWait wait) {
-        return look(name, () -> job.storeSignalWait(name, wait));
+        return poll(name, () -> job.storeSignalWait(name, wait));
     }
 
     @Override
     public Optional<Ended<Optional<JobAnswer>>> ask(String name, JobQuestion question, boolean inTurn) {
-        return look(name, () -> job.storeQuestion(name, question));
+        return poll(name, () -> job.storeQuestion(name, question));
     }
 }

@@ -10,14 +10,15 @@ import java.util.stream.Stream;
 /**
  * Something that a handler has done or seen. Texts that do not apply are empty.
  *
- * @param use the number of the try, a space and the stored name
+ * @param operation the number of the try, a space and the stored name
  * @param age of the run, in milliseconds
- * @param outer the id of the innermost step around a use that begins
- * @param isLoose whether a replay does not wait for a use that begins
+ * @param outer the id of the innermost step around an operation that begins
+ * @param isLoose whether a replay does not wait for an operation that begins
  * @param counts those of the names inside a step that a replay does not run
  * @param error the delay, the code and the message of a kept error, each on a line
  */
-public record RunEvent(Kind kind, String use, long age, String outer, boolean isLoose, String counts, String error) {
+public record RunEvent(
+        Kind kind, String operation, long age, String outer, boolean isLoose, String counts, String error) {
     /** The kinds of events. Notes store their codes. */
     public enum Kind {
         BEGIN(0),
@@ -40,20 +41,20 @@ public record RunEvent(Kind kind, String use, long age, String outer, boolean is
     /** Returns empty for a kind of a later release. */
     public static Optional<RunEvent> read(BinaryInput in) {
         int code = in.count();
-        String use = in.text();
+        String operation = in.text();
         long age = in.number();
         String outer = in.text();
         boolean isLoose = in.flag();
         String counts = in.text();
         String error = in.text();
         return Optional.ofNullable(KINDS.get(code))
-                .map(kind -> new RunEvent(kind, use, age, outer, isLoose, counts, error));
+                .map(kind -> new RunEvent(kind, operation, age, outer, isLoose, counts, error));
     }
 
     public byte[] toBytes() {
         return new BinaryOutput()
                 .number(kind.code)
-                .text(use)
+                .text(operation)
                 .number(age)
                 .text(outer)
                 .flag(isLoose)
@@ -62,8 +63,8 @@ public record RunEvent(Kind kind, String use, long age, String outer, boolean is
                 .toBytes();
     }
 
-    /** Returns the stored name in the id of a use. */
-    public static String nameIn(String use) {
-        return use.substring(use.indexOf(' ') + 1);
+    /** Returns the stored name in the id of an operation. */
+    public static String nameIn(String operation) {
+        return operation.substring(operation.indexOf(' ') + 1);
     }
 }

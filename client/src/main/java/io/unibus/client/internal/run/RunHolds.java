@@ -22,11 +22,11 @@ final class RunHolds {
     }
 
     private final RunPast past;
-    private final OpenUses open;
+    private final OpenOperations open;
     private final RunRecorder events;
     private final RunPace pace;
 
-    RunHolds(RunPast past, OpenUses open, RunRecorder events, RunPace pace) {
+    RunHolds(RunPast past, OpenOperations open, RunRecorder events, RunPace pace) {
         this.past = past;
         this.open = open;
         this.events = events;
@@ -34,7 +34,7 @@ final class RunHolds {
     }
 
     /** Judges the hold of a head that misses events. If it goes on, the alarm of the run rings when it may end. */
-    Verdict judge(StepUse head, List<RunEvent> missed) {
+    Verdict judge(RunOperation head, List<RunEvent> missed) {
         if (hasReachedBound(head, past.holdOf(head, missed, open))) {
             past.release(head.id);
             return Verdict.RELEASED;
@@ -46,7 +46,7 @@ final class RunHolds {
                 : Verdict.HOLD;
     }
 
-    private boolean hasReachedBound(StepUse head, long hold) {
+    private boolean hasReachedBound(RunOperation head, long hold) {
         long rest = head.begunAt + hold - events.ageOfLastEvent();
         return hold == 0 || (hold != RunPast.ENDLESS && pace.isQuietFor(Math.max(LEAST_HOLD_MILLIS, rest)));
     }

@@ -34,7 +34,7 @@ public interface RunHost {
         public static final Wake PARK = new Wake(List.of(), true);
     }
 
-    /** The outcome of a look, with the time at which its wait ended. A look without one is pending. */
+    /** The outcome of a poll, with the time at which its wait ended. A poll without one is pending. */
     record Ended<T>(T value, long time) {}
 
     /** Returns the events of earlier runs. */
@@ -43,7 +43,7 @@ public interface RunHost {
     /** Returns the names of the job's steps from an index on, in the order in which they were stored. */
     List<String> steps(int from);
 
-    /** Returns the outcome in a step; empty if there is none that holds without a look. */
+    /** Returns the outcome in a step; empty if there is none that holds without a poll. */
     default Optional<PastStep> outcomeIn(String step) {
         return Optional.empty();
     }

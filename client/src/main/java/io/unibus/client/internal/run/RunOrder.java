@@ -4,8 +4,8 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
-import io.unibus.client.internal.run.StepUse.Kind;
-import io.unibus.client.internal.run.StepUse.State;
+import io.unibus.client.internal.run.RunOperation.Kind;
+import io.unibus.client.internal.run.RunOperation.State;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
@@ -23,7 +23,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Decides when the uses of one run start, and when the handler gets their outcomes. Each use works on the thread that has begun it, and
+ * Decides when the operations of one run start, and when the handler gets their outcomes. Each works on the thread that has begun it, and
  * waits here for its turns. The rules have the numbers of {@code docs/internals/job-runs.md}. Thread-safe.
  */
 final class RunOrder {
@@ -42,7 +42,7 @@ final class RunOrder {
     private volatile boolean isLoaded;
 
     @GuardedBy("this")
-    private final OpenUses open = new OpenUses();
+    private final OpenOperations open = new OpenOperations();
 
     @GuardedBy("this")
     private final RunPast past = new RunPast();
@@ -115,7 +115,7 @@ final class RunOrder {
         }
     }
 
-    StepUse begin(String name, Kind kind, List<StepUse> outer) {
+    RunOperation begin(String name, Kind kind, List<RunOperation> outer) {
         try {
             return add(name, kind, outer);
         } catch (RuntimeException e) {
@@ -127,7 +127,7 @@ final class RunOrder {
     }
 
     /** Returns whether nothing can ever begin again inside these steps. */
-    private synchronized boolean isOver(List<StepUse> outer) {
+    private synchronized boolean isOver(List<RunOperation> outer) {
         return isEnded || hasStopped() || outer.stream().anyMatch(step -> step.isSealed);
     }
 
@@ -141,18 +141,18 @@ final class RunOrder {
         }
     }
 
-    private StepUse add(String name, Kind kind, List<StepUse> outer) {
+    private RunOperation add(String name, Kind kind, List<RunOperation> outer) {
         load();
         synchronized (this) {
             if (!isParking) {
                 requireRunning(outer);
-                StepUse use = open.add(job.service(), name, kind, outer);
-                use.id = past.takeId(use.stored);
-                pace.begin(use);
+                RunOperation operation = open.add(job.service(), name, kind, outer);
+                operation.id = past.takeId(operation.stored);
+                pace.begin(operation);
                 mixesWaits |= kind.isWait() && open.all().anyMatch(other -> other.kind.isWait() && other.kind != kind);
-                events.begin(use, handler);
+                events.begin(operation, handler);
                 changed();
-                return use;
+                return operation;
             }
             if (sleepers.add(Thread.currentThread())) {
                 StepLog.late(job.id(), name);
@@ -165,7 +165,7 @@ final class RunOrder {
     }
 
     @GuardedBy("this")
-    private void requireRunning(List<StepUse> outer) {
+    private void requireRunning(List<RunOperation> outer) {
         requireSound();
         if (job.isCancelled() || (isEnded && outer.isEmpty())) {
             throw ended();
@@ -176,103 +176,105 @@ final class RunOrder {
     }
 
     /** Blocks until this step or wait may start, poll again or return. An interrupt cancels it. */
-    void awaitTurn(StepUse use) {
+    void awaitTurn(RunOperation operation) {
         try {
-            if (!use.turn.isDone()) {
-                boolean unused = threads.await(use.turn, BoundedWaits.FOR_EVER);
+            if (!operation.turn.isDone()) {
+                boolean unused = threads.await(operation.turn, BoundedWaits.FOR_EVER);
             }
         } catch (ClientException e) {
-            cancel(use, job.isCancelled() ? ended() : e);
+            cancel(operation, job.isCancelled() ? ended() : e);
         }
-        if (use.refusal.orElse(null) instanceof JobSleepException) {
+        if (operation.refusal.orElse(null) instanceof JobSleepException) {
             awaitParked();
         }
-        if (use.refusal.isPresent()) {
-            throw use.refusal.get();
+        if (operation.refusal.isPresent()) {
+            throw operation.refusal.get();
         }
     }
 
-    synchronized void pending(StepUse use) {
-        if (use.isWithdrawn) { // during the look that has stored it
-            withdrawn.add(use.stored);
+    synchronized void pending(RunOperation operation) {
+        if (operation.isWithdrawn) { // during the poll that has stored it
+            withdrawn.add(operation.stored);
             changed();
         }
-        pause(use, State.PENDING);
+        pause(operation, State.PENDING);
     }
 
-    synchronized void done(StepUse use, long time, Optional<Throwable> failure) {
-        use.time = time;
-        use.failure = failure;
+    synchronized void done(RunOperation operation, long time, Optional<Throwable> failure) {
+        operation.time = time;
+        operation.failure = failure;
         if (failure.orElse(null) instanceof JobSleepException && !isParking) { // the job itself has ended the attempt
             parked.complete(true);
             fallAsleep();
         }
-        pause(use, State.DONE);
+        pause(operation, State.DONE);
     }
 
     @GuardedBy("this")
-    private void pause(StepUse use, State state) {
-        if (use.state != State.CLOSED) {
-            use.state = state;
-            use.turn = new CompletableFuture<>();
+    private void pause(RunOperation operation, State state) {
+        if (operation.state != State.CLOSED) {
+            operation.state = state;
+            operation.turn = new CompletableFuture<>();
             changed();
         }
     }
 
-    /** Closes a use, and those inside it, with an error for its thread. Returns false if it is closed already. */
-    synchronized boolean cancel(StepUse use, RuntimeException error) {
-        boolean wasOpen = drop(use, error, error instanceof JobFailureException);
+    /** Closes an operation, and those inside it, with an error for its thread. Returns false if it is closed already. */
+    synchronized boolean cancel(RunOperation operation, RuntimeException error) {
+        boolean wasOpen = drop(operation, error, error instanceof JobFailureException);
         changed();
         return wasOpen;
     }
 
-    /** Cancels the uses inside a step, and refuses further ones. After its success, that is never a part of a failure. */
-    synchronized void seal(StepUse step, boolean hasSucceeded) {
+    /** Cancels the operations inside a step, and refuses further ones. After its success, that is never a part of a failure. */
+    synchronized void seal(RunOperation step, boolean hasSucceeded) {
         dropInner(step, hasSucceeded);
         changed();
     }
 
     @GuardedBy("this")
-    private void dropInner(StepUse step, boolean isExplicit) {
+    private void dropInner(RunOperation step, boolean isExplicit) {
         step.isSealed = true;
-        for (StepUse inner : open.inside(step)) {
+        for (RunOperation inner : open.inside(step)) {
             boolean unused = drop(inner, lost(), isExplicit);
         }
     }
 
     @GuardedBy("this")
-    private boolean drop(StepUse use, RuntimeException error, boolean isExplicit) {
-        if (use.state == State.CLOSED) {
+    private boolean drop(RunOperation operation, RuntimeException error, boolean isExplicit) {
+        if (operation.state == State.CLOSED) {
             return false;
         }
-        dropInner(use, isExplicit);
+        dropInner(operation, isExplicit);
         boolean isChosen = !job.isCancelled() && !isEnded && (isExplicit || !events.follows(RunEvent.Kind.FAIL));
         if (isChosen) {
-            if (use.thread.equals(handler) && past.isClosedBy(use.id, RunEvent.Kind.END)) {
+            if (operation.thread.equals(handler) && past.isClosedBy(operation.id, RunEvent.Kind.END)) {
                 fatal = Optional.of(
                         fatal.orElse(
                                 new CallException(
                                         "replay-diverged",
-                                        "'" + use.name
+                                        "'" + operation.name
                                                 + "' was cancelled, although an earlier run got its outcome: let a sleep of the job decide races")));
             }
-            open.skipInner(use, past.closingOf(use.id).map(RunEvent::counts).orElse(""));
-            events.cancel(use);
-            if (use.kind == Kind.QUESTION) {
-                use.isWithdrawn = true;
-                withdrawn.add(use.stored);
+            open.skipInner(
+                    operation,
+                    past.closingOf(operation.id).map(RunEvent::counts).orElse(""));
+            events.cancel(operation);
+            if (operation.kind == Kind.QUESTION) {
+                operation.isWithdrawn = true;
+                withdrawn.add(operation.stored);
             }
         }
-        refuse(use, error, isChosen && use.kind.isWait());
+        refuse(operation, error, isChosen && operation.kind.isWait());
         return true;
     }
 
     @GuardedBy("this")
-    private void refuse(StepUse use, RuntimeException error, boolean isCounted) {
-        if (use.state != State.CLOSED) {
-            open.remove(use, isCounted);
-            use.refusal = Optional.of(error);
-            use.release(State.CLOSED);
+    private void refuse(RunOperation operation, RuntimeException error, boolean isCounted) {
+        if (operation.state != State.CLOSED) {
+            open.remove(operation, isCounted);
+            operation.refusal = Optional.of(error);
+            operation.release(State.CLOSED);
         }
     }
 
@@ -311,34 +313,36 @@ final class RunOrder {
             return false;
         }
         RunPast known = past;
-        open.in(State.NEW).filter(known::repeats).forEach(use -> use.release(State.STARTED)); // rule 3
+        open.in(State.NEW).filter(known::repeats).forEach(operation -> operation.release(State.STARTED)); // rule 3
         if (pace.awaitsBranch(open)) {
             return false;
         }
-        Optional<StepUse> head = past.headOf(open);
+        Optional<RunOperation> head = past.headOf(open);
         if (head.isPresent()) { // rule 4
             return followHead(head.get());
         }
-        Optional<StepUse> stored =
-                open.all().filter(known::isStored).min(Comparator.comparingInt(use -> known.indexOf(use.stored)));
+        Optional<RunOperation> stored = open.all()
+                .filter(known::isStored)
+                .min(Comparator.comparingInt(operation -> known.indexOf(operation.stored)));
         if (stored.isPresent()) { // rule 5
             return stored.get().state == State.DONE && handOver(stored.get());
         }
-        if (!start(use -> use.kind != Kind.STEP) || open.all().anyMatch(StepUse::isLooking)) { // rule 6
+        if (!start(operation -> operation.kind != Kind.STEP)
+                || open.all().anyMatch(RunOperation::isPolling)) { // rule 6
             return false;
         }
-        Optional<StepUse> first = open.in(State.DONE).min(Comparator.comparingLong(use -> use.time));
+        Optional<RunOperation> first = open.in(State.DONE).min(Comparator.comparingLong(operation -> operation.time));
         if (first.isPresent()) { // rule 7
             return handOver(first.get());
         }
-        if (start(use -> use.kind == Kind.STEP)) { // rule 8
+        if (start(operation -> operation.kind == Kind.STEP)) { // rule 8
             rest(); // rule 9
         }
         return false;
     }
 
     @GuardedBy("this")
-    private boolean followHead(StepUse head) {
+    private boolean followHead(RunOperation head) {
         List<RunEvent> missed = past.missedBy(head);
         if (!missed.isEmpty()) { // rule 4a
             return hold(head, missed);
@@ -357,11 +361,11 @@ final class RunOrder {
     }
 
     @GuardedBy("this")
-    private boolean hold(StepUse head, List<RunEvent> missed) {
+    private boolean hold(RunOperation head, List<RunEvent> missed) {
         RunHolds.Verdict verdict = holds.judge(head, missed);
         if (verdict == RunHolds.Verdict.TIMED_OUT) {
-            StepLog.changed(job.id(), RunEvent.nameIn(missed.get(0).use()));
-            missed.stream().map(RunEvent::use).distinct().forEach(this::skip);
+            StepLog.changed(job.id(), RunEvent.nameIn(missed.get(0).operation()));
+            missed.stream().map(RunEvent::operation).distinct().forEach(this::skip);
         }
         isHeld = verdict == RunHolds.Verdict.HOLD;
         return !isHeld;
@@ -369,7 +373,7 @@ final class RunOrder {
 
     /** Reopens the races of a wait that is pending again, unless the job may have acted on its outcome. Its rivals then only poll. */
     @GuardedBy("this")
-    private boolean waitAgain(StepUse head) {
+    private boolean waitAgain(RunOperation head) {
         RunPast known = past;
         if (head.kind.isWait() && !open.rivalsOf(head).isEmpty()) {
             List<String> reopened = past.idsToReopen(head.id);
@@ -377,9 +381,11 @@ final class RunOrder {
                 reopened.forEach(this::skip);
                 return true;
             }
-            boolean unused = start(use -> use.kind.isWait() && !known.isClosedBy(use.id, RunEvent.Kind.CANCEL));
-            Optional<StepUse> held = open.in(State.DONE)
-                    .filter(use -> use.kind.isWait() && known.closingOf(use.id).isEmpty())
+            boolean unused = start(
+                    operation -> operation.kind.isWait() && !known.isClosedBy(operation.id, RunEvent.Kind.CANCEL));
+            Optional<RunOperation> held = open.in(State.DONE)
+                    .filter(operation -> operation.kind.isWait()
+                            && known.closingOf(operation.id).isEmpty())
                     .findFirst();
             if (held.isPresent() && !hasWarnedOfChangedWait) {
                 hasWarnedOfChangedWait = true;
@@ -392,21 +398,23 @@ final class RunOrder {
 
     private synchronized void skip(String id) {
         events.skip(id);
-        for (StepUse use : open.all().filter(one -> one.id.equals(id)).toList()) {
-            events.begin(use, handler);
+        for (RunOperation operation :
+                open.all().filter(one -> one.id.equals(id)).toList()) {
+            events.begin(operation, handler);
         }
     }
 
-    /** Starts new uses, and returns false if a decision must be saved first. */
+    /** Starts new operations, and returns false if a decision must be saved first. */
     @GuardedBy("this")
-    private boolean start(Predicate<StepUse> chosen) {
-        for (StepUse use : open.in(State.NEW).filter(chosen).toList()) {
-            if (!use.kind.isWait() && events.hasUnsavedDecision()) {
+    private boolean start(Predicate<RunOperation> chosen) {
+        for (RunOperation operation : open.in(State.NEW).filter(chosen).toList()) {
+            if (!operation.kind.isWait() && events.hasUnsavedDecision()) {
                 save();
                 return false;
             }
-            if (use.kind != Kind.QUESTION || open.in(State.STARTED).noneMatch(other -> other.kind == Kind.QUESTION)) {
-                use.release(State.STARTED);
+            if (operation.kind != Kind.QUESTION
+                    || open.in(State.STARTED).noneMatch(other -> other.kind == Kind.QUESTION)) {
+                operation.release(State.STARTED);
             }
         }
         return true;
@@ -414,10 +422,10 @@ final class RunOrder {
 
     @GuardedBy("this")
     @CanIgnoreReturnValue
-    private boolean handOver(StepUse use) {
-        events.handOver(use);
-        open.remove(use, use.failure.isEmpty());
-        use.release(State.CLOSED);
+    private boolean handOver(RunOperation operation) {
+        events.handOver(operation);
+        open.remove(operation, operation.failure.isEmpty());
+        operation.release(State.CLOSED);
         return true;
     }
 
@@ -432,7 +440,7 @@ final class RunOrder {
 
     @GuardedBy("this")
     private List<String> pendingNames() {
-        return open.in(State.PENDING).map(use -> use.stored).toList();
+        return open.in(State.PENDING).map(operation -> operation.stored).toList();
     }
 
     @GuardedBy("this")
@@ -457,8 +465,8 @@ final class RunOrder {
             watch = Optional.empty();
             if (!wake.asksToPark() || isEnded) {
                 open.in(State.PENDING)
-                        .filter(use -> wake.ready().contains(use.stored))
-                        .forEach(use -> use.release(State.STARTED));
+                        .filter(operation -> wake.ready().contains(operation.stored))
+                        .forEach(operation -> operation.release(State.STARTED));
                 advance();
                 return;
             }
@@ -480,9 +488,9 @@ final class RunOrder {
     @GuardedBy("this")
     private void fallAsleep() {
         isParking = true;
-        for (StepUse use : open.all().toList()) {
-            sleepers.add(use.thread);
-            refuse(use, asleep(use.name), false);
+        for (RunOperation operation : open.all().toList()) {
+            sleepers.add(operation.thread);
+            refuse(operation, asleep(operation.name), false);
         }
     }
 
@@ -558,21 +566,21 @@ final class RunOrder {
     }
 
     /** Returns the kept error with a delay that a step gets in place of its work. */
-    synchronized Optional<JobFailureException> keptRetryOf(StepUse step) {
+    synchronized Optional<JobFailureException> keptRetryOf(RunOperation step) {
         Optional<RunEvent> keep = past.keepOf(step.id);
         open.skipInner(step, keep.map(RunEvent::counts).orElse(""));
         return keep.map(event -> StepFailures.retryOf(event.error()));
     }
 
     /** Returns the open question of a name. If an earlier run has withdrawn it, its thread gets the time to begin it. */
-    Optional<StepUse> questionNamed(String name) {
+    Optional<RunOperation> questionNamed(String name) {
         load();
         for (long waited = 0;
                 waited < RunHolds.TIMEOUT_MILLIS && isExpected(name);
                 waited += threads.turn().toMillis()) {
             boolean unused = threads.await(new CompletableFuture<>(), threads.turn());
         }
-        return query(uses -> uses.named(name)).filter(use -> use.kind == Kind.QUESTION);
+        return query(operations -> operations.named(name)).filter(operation -> operation.kind == Kind.QUESTION);
     }
 
     private synchronized boolean isExpected(String name) {
@@ -586,11 +594,11 @@ final class RunOrder {
         }
     }
 
-    synchronized <T> T query(Function<OpenUses, T> query) {
+    synchronized <T> T query(Function<OpenOperations, T> query) {
         return query.apply(open);
     }
 
-    synchronized void skipInner(StepUse step, String note) {
+    synchronized void skipInner(RunOperation step, String note) {
         open.skipInner(step, note);
     }
 
@@ -603,7 +611,7 @@ final class RunOrder {
         return events.skipCausesOf(thrown);
     }
 
-    /** Refuses all further uses, and returns the first error that has caused this. */
+    /** Refuses all further operations, and returns the first error that has caused this. */
     synchronized RuntimeException fail(RuntimeException error) {
         fatal = Optional.of(fatal.orElse(error));
         advance();
@@ -617,7 +625,7 @@ final class RunOrder {
     }
 
     /** @param around the steps within which the caller runs, for which it must not wait */
-    void finish(List<StepUse> around) {
+    void finish(List<RunOperation> around) {
         boolean hasParked;
         synchronized (this) {
             around.forEach(step -> step.endsRun = true);
@@ -636,20 +644,20 @@ final class RunOrder {
     /** Lets the steps of a run that is over finish in any order, and drops its waits together with the steps around them. */
     @GuardedBy("this")
     private void windDown() {
-        for (StepUse use : open.all().toList()) {
+        for (RunOperation operation : open.all().toList()) {
             boolean mayStart = fatal.isEmpty()
-                    && !past.isClosedBy(use.id, RunEvent.Kind.CANCEL)
-                    && (!use.kind.isWait() || !use.outer.isEmpty());
-            if (use.state == State.DONE) {
-                handOver(use);
-            } else if (use.state == State.NEW && mayStart) {
-                use.release(State.STARTED);
-            } else if (use.state == State.NEW || use.state == State.PENDING) {
+                    && !past.isClosedBy(operation.id, RunEvent.Kind.CANCEL)
+                    && (!operation.kind.isWait() || !operation.outer.isEmpty());
+            if (operation.state == State.DONE) {
+                handOver(operation);
+            } else if (operation.state == State.NEW && mayStart) {
+                operation.release(State.STARTED);
+            } else if (operation.state == State.NEW || operation.state == State.PENDING) {
                 RuntimeException error = fatal.orElseGet(this::ended);
-                for (StepUse step : use.outer) {
+                for (RunOperation step : operation.outer) {
                     refuse(step, error, false);
                 }
-                refuse(use, error, false);
+                refuse(operation, error, false);
             }
         }
         if (watch.isPresent()) {

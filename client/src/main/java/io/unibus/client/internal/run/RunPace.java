@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 
 /** Gives the threads of a handler time to react, since nothing tells whether they are about to. Guarded by its {@link RunOrder}. */
 final class RunPace {
-    /** The time that a branch of a race gets to begin its next use, or to win. */
+    /** The time that a branch of a race gets to begin its next operation, or to win. */
     private static final long BRANCH_MILLIS = 250;
 
     private final RunThreads threads;
@@ -27,11 +27,11 @@ final class RunPace {
         this.onAlarm = onAlarm;
     }
 
-    void begin(StepUse use) {
-        usesThreads |= !use.thread.equals(handler) && !branches.contains(use.thread);
+    void begin(RunOperation operation) {
+        usesThreads |= !operation.thread.equals(handler) && !branches.contains(operation.thread);
     }
 
-    /** Returns whether uses have begun on threads that the run has not started. */
+    /** Returns whether operations have begun on threads that the run has not started. */
     boolean usesThreads() {
         return usesThreads;
     }
@@ -49,12 +49,12 @@ final class RunPace {
         branches.remove(Thread.currentThread());
     }
 
-    /** Returns whether a branch of a race is outside all uses, and still has time. */
-    boolean awaitsBranch(OpenUses open) {
+    /** Returns whether a branch of a race is outside all operations, and still has time. */
+    boolean awaitsBranch(OpenOperations open) {
         boolean isRunning = unstartedBranches > 0
                 || (!branches.isEmpty()
                         && !open.all()
-                                .map(use -> use.thread)
+                                .map(operation -> operation.thread)
                                 .collect(Collectors.toSet())
                                 .containsAll(branches));
         return isRunning && !isQuietFor(BRANCH_MILLIS);

@@ -57,10 +57,10 @@ final class RunPast {
     /** The events by their ids, in the order of their beginnings. */
     private final Map<String, Span> spans = new LinkedHashMap<>();
 
-    /** The steps with noted uses inside. */
+    /** The steps with noted operations inside. */
     private final Set<String> outers = new HashSet<>();
 
-    /** The uses with a noted cancel, also the void ones. */
+    /** The operations with a noted cancel, also the void ones. */
     private final List<Span> cancelled = new ArrayList<>();
 
     /** The ids that are void, or that this run has used. */
@@ -69,7 +69,7 @@ final class RunPast {
     /** The beginnings and closings that have not happened again, by their places. */
     private final NavigableMap<Integer, Span> awaited = new TreeMap<>();
 
-    /** The uses that began before this place overlap with one whose hold has ended, so they have left their order too. */
+    /** The operations that began before this place overlap with one whose hold has ended, so they have left their order too. */
     private int batchEnd = -1;
 
     void load(List<String> stored, List<RunEvent> events) {
@@ -119,11 +119,11 @@ final class RunPast {
 
     private void add(RunEvent event, int place) {
         switch (event.kind()) {
-            case BEGIN -> spans.putIfAbsent(event.use(), new Span(event, place));
-            case SKIP -> spans.remove(event.use());
-            case KEEP -> spanOf(event.use()).ifPresent(span -> span.keep = Optional.of(event));
+            case BEGIN -> spans.putIfAbsent(event.operation(), new Span(event, place));
+            case SKIP -> spans.remove(event.operation());
+            case KEEP -> spanOf(event.operation()).ifPresent(span -> span.keep = Optional.of(event));
             case END, FAIL, CANCEL ->
-                spanOf(event.use()).filter(span -> span.to == NONE).ifPresent(span -> {
+                spanOf(event.operation()).filter(span -> span.to == NONE).ifPresent(span -> {
                     span.to = place;
                     span.closing = Optional.of(event);
                 });
@@ -181,7 +181,7 @@ final class RunPast {
 
     /** Takes an event of this run, and returns whether it is new. */
     boolean happen(RunEvent event) {
-        Span span = spans.get(event.use());
+        Span span = spans.get(event.operation());
         if (span == null) {
             return true;
         }
@@ -193,7 +193,7 @@ final class RunPast {
             case SKIP -> {
                 awaited.remove(span.from);
                 awaited.remove(span.to);
-                spans.remove(event.use());
+                spans.remove(event.operation());
                 yield true;
             }
             case KEEP -> span.keep.isEmpty();
@@ -205,13 +205,13 @@ final class RunPast {
         };
     }
 
-    /** Stops waiting for the uses inside a step that closes, and for the later tries of one that has succeeded at last. */
+    /** Stops waiting for the operations inside a step that closes, and for the later tries of one that has succeeded at last. */
     private void giveUpInner(RunEvent closing) {
-        String id = closing.use();
+        String id = closing.operation();
         if (closing.kind() == Kind.END && isClosedBy(id, Kind.FAIL)) {
             release(id);
             awaited.values()
-                    .removeIf(span -> Stream.concat(Stream.of(span.beginning.use()), span.outer.stream())
+                    .removeIf(span -> Stream.concat(Stream.of(span.beginning.operation()), span.outer.stream())
                             .anyMatch(other -> RunEvent.nameIn(other).equals(RunEvent.nameIn(id))));
         } else if (outers.contains(id)) {
             awaited.values().removeIf(span -> span.outer.contains(id));
@@ -231,39 +231,41 @@ final class RunPast {
     }
 
     Stream<String> cancelledInside(String id) {
-        return cancelled.stream().filter(span -> span.outer.contains(id)).map(span -> span.beginning.use());
+        return cancelled.stream().filter(span -> span.outer.contains(id)).map(span -> span.beginning.operation());
     }
 
     Optional<RunEvent> keepOf(String id) {
         return spanOf(id).flatMap(span -> span.keep);
     }
 
-    /** Returns whether a use may start at once, since it only repeats the past. */
-    boolean repeats(StepUse use) {
-        return !isClosedBy(use.id, Kind.CANCEL)
-                && (isStored(use)
-                        || outers.contains(use.id)
-                        || closingOf(use.id).isPresent());
+    /** Returns whether an operation may start at once, since it only repeats the past. */
+    boolean repeats(RunOperation operation) {
+        return !isClosedBy(operation.id, Kind.CANCEL)
+                && (isStored(operation)
+                        || outers.contains(operation.id)
+                        || closingOf(operation.id).isPresent());
     }
 
-    boolean isStored(StepUse use) {
-        return use.kind == StepUse.Kind.STEP && indexOf(use.stored) != NONE;
+    boolean isStored(RunOperation operation) {
+        return operation.kind == RunOperation.Kind.STEP && indexOf(operation.stored) != NONE;
     }
 
-    /** Returns the use behind which all others are held. */
-    Optional<StepUse> headOf(OpenUses open) {
+    /** Returns the operation behind which all others are held. */
+    Optional<RunOperation> headOf(OpenOperations open) {
         return open.all()
-                .filter(use -> closingOf(use.id).isPresent())
-                .min(Comparator.comparingInt(use -> spanOf(use.id).orElseThrow().to))
-                .or(() -> open.all().filter(use -> !missedBy(use).isEmpty()).findFirst());
+                .filter(operation -> closingOf(operation.id).isPresent())
+                .min(Comparator.comparingInt(operation -> spanOf(operation.id).orElseThrow().to))
+                .or(() -> open.all()
+                        .filter(operation -> !missedBy(operation).isEmpty())
+                        .findFirst());
     }
 
-    /** Returns what happened while a use was open, and has not happened again. */
-    List<RunEvent> missedBy(StepUse use) {
+    /** Returns what happened while an operation was open, and has not happened again. */
+    List<RunEvent> missedBy(RunOperation operation) {
         List<RunEvent> missed = new ArrayList<>();
-        spanOf(use.id).filter(own -> !own.isReleased).ifPresent(own -> {
+        spanOf(operation.id).filter(own -> !own.isReleased).ifPresent(own -> {
             awaited.subMap(own.from, own.to).forEach((place, span) -> {
-                if (!span.outer.contains(use.id)) {
+                if (!span.outer.contains(operation.id)) {
                     missed.add(place == span.from ? span.beginning : span.closing.orElseThrow());
                 }
             });
@@ -273,12 +275,12 @@ final class RunPast {
     }
 
     /** Returns for how many milliseconds from its beginning the head is held, by the table of rule 4a. */
-    long holdOf(StepUse head, List<RunEvent> missed, OpenUses open) {
+    long holdOf(RunOperation head, List<RunEvent> missed, OpenOperations open) {
         if (isClosedBy(head.id, Kind.CANCEL)) {
             return ENDLESS;
         }
         Span own = spanOf(head.id).orElseThrow();
-        boolean isStep = head.kind == StepUse.Kind.STEP;
+        boolean isStep = head.kind == RunOperation.Kind.STEP;
         boolean isInOrder = haveAllBegunBefore(missed.get(0), open);
         long duration = !isStep ? ENDLESS : own.to == NONE && !isStored(head) ? SHORT_HOLD_MILLIS : own.duration;
         if (missed.stream().anyMatch(event -> event.kind() == Kind.BEGIN && mayFollowTimer(event))) {
@@ -290,14 +292,15 @@ final class RunPast {
         return isInOrder ? duration : Math.min(duration, SHORT_HOLD_MILLIS);
     }
 
-    private boolean haveAllBegunBefore(RunEvent event, OpenUses open) {
-        Span span = spanOf(event.use()).orElseThrow();
+    private boolean haveAllBegunBefore(RunEvent event, OpenOperations open) {
+        Span span = spanOf(event.operation()).orElseThrow();
         int place = event.kind() == Kind.BEGIN ? span.from : span.to;
         return open.all()
-                .allMatch(use -> spanOf(use.id).filter(own -> own.from < place).isPresent());
+                .allMatch(operation ->
+                        spanOf(operation.id).filter(own -> own.from < place).isPresent());
     }
 
-    /** Ends the hold of a use, and extends the batch by all that overlap with it. Nothing is skipped, so outcomes keep their order. */
+    /** Ends the hold of an operation, and extends the batch by all that overlap with it. Nothing is skipped, so outcomes keep their order. */
     void release(String id) {
         Span own = spanOf(id).orElseThrow();
         own.isReleased = true;
@@ -319,7 +322,7 @@ final class RunPast {
         int place = spanOf(id).orElseThrow().to;
         List<String> later = spans.values().stream()
                 .filter(span -> span.from > place || (span.to > place && span.to != NONE))
-                .map(span -> span.beginning.use())
+                .map(span -> span.beginning.operation())
                 .toList();
         return later.stream().allMatch(this::onlyWaits)
                 ? Stream.concat(Stream.of(id), later.stream()).toList()
@@ -337,7 +340,7 @@ final class RunPast {
 
     boolean mayFollowTimer(RunEvent event) {
         return event.kind() == Kind.CANCEL
-                || spanOf(event.use())
+                || spanOf(event.operation())
                         .filter(span -> span.quiet >= TIMER_MILLIS)
                         .isPresent();
     }
@@ -347,14 +350,14 @@ final class RunPast {
         return spans.keySet().stream().anyMatch(id -> isClosedBy(id, Kind.FAIL))
                 ? Optional.empty()
                 : awaited.values().stream()
-                        .map(span -> span.beginning.use())
+                        .map(span -> span.beginning.operation())
                         .filter(id -> !taken.contains(id))
                         .map(RunEvent::nameIn)
                         .filter(steps::containsKey)
                         .findFirst();
     }
 
-    /** Returns whether all that the handler did before the closing of a use has happened again. */
+    /** Returns whether all that the handler did before the closing of an operation has happened again. */
     boolean isNext(String id) {
         return spanOf(id).filter(span -> awaited.headMap(span.to).isEmpty()).isPresent();
     }

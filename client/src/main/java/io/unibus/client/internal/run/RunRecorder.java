@@ -14,11 +14,11 @@ import java.util.concurrent.TimeoutException;
 
 /** Notes what one run does and sees, and knows whether that must be stored before new work. Guarded by its {@link RunOrder}. */
 final class RunRecorder {
-    private record Retry(StepUse step, JobFailureException error, String counts) {}
+    private record Retry(RunOperation step, JobFailureException error, String counts) {}
 
     private final RunHost host;
     private final RunPast past;
-    private final OpenUses open;
+    private final OpenOperations open;
     private final long begunAt;
     private final ArrayDeque<RunEvent> unsent = new ArrayDeque<>();
 
@@ -26,20 +26,20 @@ final class RunRecorder {
     private final List<Retry> caught = new ArrayList<>();
 
     private final List<Retry> kept = new ArrayList<>();
-    private final Set<Throwable> thrownByUses = Collections.newSetFromMap(new WeakHashMap<>());
+    private final Set<Throwable> thrownByOperations = Collections.newSetFromMap(new WeakHashMap<>());
     private Optional<RunEvent> last = Optional.empty();
 
     /** The ids of the last unbroken series of cancels. */
     private List<String> cancels = new ArrayList<>();
 
-    /** The ids of the uses that the last native time-out around steps has left, and that a replay would hold. */
+    /** The ids of the operations that the last native time-out around steps has left, and that a replay would hold. */
     private List<String> timedOut = List.of();
 
     private int decisions;
     private int savedDecisions;
     private boolean isStopped;
 
-    RunRecorder(RunHost host, RunPast past, OpenUses open) {
+    RunRecorder(RunHost host, RunPast past, OpenOperations open) {
         this.host = host;
         this.past = past;
         this.open = open;
@@ -63,30 +63,32 @@ final class RunRecorder {
         return last.filter(event -> event.kind() == kind).isPresent();
     }
 
-    void begin(StepUse use, Thread handler) {
-        use.begunAt = age();
-        List<StepUse> rivals = open.rivalsOf(use);
+    void begin(RunOperation operation, Thread handler) {
+        operation.begunAt = age();
+        List<RunOperation> rivals = open.rivalsOf(operation);
         boolean followsTimer = rivals.size() == 1 && hasRunAlone(rivals.get(0));
-        boolean isLoose = !use.thread.equals(handler)
+        boolean isLoose = !operation.thread.equals(handler)
                 && !(followsTimer && !rivals.get(0).thread.equals(handler));
         if (followsTimer && !isLoose) {
             timedOut = List.of(rivals.get(0).id);
-            if (past.hasBegun(rivals.get(0).id) && past.hasBegun(use.id)) {
+            if (past.hasBegun(rivals.get(0).id) && past.hasBegun(operation.id)) {
                 host.noteReplayedTimeOut(rivals.get(0).stored);
             }
         }
-        if (!use.kind.isWait()) {
-            caught.stream().filter(retry -> !retry.step.name.equals(use.name)).forEach(this::keep);
+        if (!operation.kind.isWait()) {
+            caught.stream()
+                    .filter(retry -> !retry.step.name.equals(operation.name))
+                    .forEach(this::keep);
             caught.clear();
         }
-        String outer = use.outer.isEmpty() ? "" : use.outer.get(0).id;
-        note(new RunEvent(Kind.BEGIN, use.id, age(), outer, isLoose, "", ""), followsTimer && !isLoose);
+        String outer = operation.outer.isEmpty() ? "" : operation.outer.get(0).id;
+        note(new RunEvent(Kind.BEGIN, operation.id, age(), outer, isLoose, "", ""), followsTimer && !isLoose);
     }
 
-    private boolean hasRunAlone(StepUse step) {
-        return step.kind == StepUse.Kind.STEP
+    private boolean hasRunAlone(RunOperation step) {
+        return step.kind == RunOperation.Kind.STEP
                 && last.filter(event -> event.kind() == Kind.BEGIN
-                                && event.use().equals(step.id)
+                                && event.operation().equals(step.id)
                                 && age() - event.age() >= RunPast.TIMER_MILLIS)
                         .isPresent();
     }
@@ -105,33 +107,37 @@ final class RunRecorder {
                 true);
     }
 
-    void handOver(StepUse use) {
-        use.failure.ifPresent(thrownByUses::add);
-        use.failure
-                .filter(any -> use.keepsFailure)
+    void handOver(RunOperation operation) {
+        operation.failure.ifPresent(thrownByOperations::add);
+        operation
+                .failure
+                .filter(any -> operation.keepsFailure)
                 .flatMap(StepFailures::retryIn)
-                .ifPresent(error -> (past.keepOf(use.id).isPresent() ? kept : caught)
-                        .add(new Retry(use, error, open.innerCounts(use))));
-        boolean decides = (use.kind.isWait() || use.failure.isPresent())
-                && !open.rivalsOf(use).isEmpty();
-        note(new RunEvent(use.failure.isPresent() ? Kind.FAIL : Kind.END, use.id, age(), "", false, "", ""), decides);
+                .ifPresent(error -> (past.keepOf(operation.id).isPresent() ? kept : caught)
+                        .add(new Retry(operation, error, open.innerCounts(operation))));
+        boolean decides = (operation.kind.isWait() || operation.failure.isPresent())
+                && !open.rivalsOf(operation).isEmpty();
+        note(
+                new RunEvent(
+                        operation.failure.isPresent() ? Kind.FAIL : Kind.END, operation.id, age(), "", false, "", ""),
+                decides);
     }
 
-    void cancel(StepUse use) {
+    void cancel(RunOperation operation) {
         if (!follows(Kind.CANCEL)) {
             cancels = new ArrayList<>();
         }
-        cancels.add(use.id);
-        if (use.kind == StepUse.Kind.STEP) {
+        cancels.add(operation.id);
+        if (operation.kind == RunOperation.Kind.STEP) {
             timedOut = cancels;
-            boolean hasLostRace = use.outer.stream().anyMatch(step -> step.isSealed);
-            if (past.isClosedBy(use.id, Kind.CANCEL)
+            boolean hasLostRace = operation.outer.stream().anyMatch(step -> step.isSealed);
+            if (past.isClosedBy(operation.id, Kind.CANCEL)
                     && !hasLostRace
                     && age() - ageOfLastEvent() >= RunPast.TIMER_MILLIS) {
-                host.noteReplayedTimeOut(use.stored);
+                host.noteReplayedTimeOut(operation.stored);
             }
         }
-        note(new RunEvent(Kind.CANCEL, use.id, age(), "", false, open.innerCounts(use), ""), true);
+        note(new RunEvent(Kind.CANCEL, operation.id, age(), "", false, open.innerCounts(operation), ""), true);
     }
 
     void skip(String id) {
@@ -168,11 +174,11 @@ final class RunRecorder {
         isStopped = true;
         while (!unsent.isEmpty()
                 && (unsent.getLast().kind() == Kind.FAIL || unsent.getLast().kind() == Kind.CANCEL)) {
-            String id = unsent.removeLast().use();
+            String id = unsent.removeLast().operation();
             timedOut = timedOut.stream().filter(other -> !other.equals(id)).toList();
         }
         if (follows(Kind.BEGIN)) {
-            timedOut = List.of(); // a time-out concerns the use that has just begun
+            timedOut = List.of(); // a time-out concerns the operation that has just begun
         }
     }
 
@@ -181,7 +187,7 @@ final class RunRecorder {
         List<Throwable> causes = StepFailures.causesOf(thrown);
         List<String> ids = new ArrayList<>();
         kept.stream().filter(retry -> causes.contains(retry.error)).forEach(retry -> ids.add(retry.step.id));
-        if (causes.stream().noneMatch(thrownByUses::contains)) {
+        if (causes.stream().noneMatch(thrownByOperations::contains)) {
             if (!kept.isEmpty() && StepFailures.retryIn(thrown).isPresent()) {
                 ids.add(kept.get(kept.size() - 1).step.id);
             }

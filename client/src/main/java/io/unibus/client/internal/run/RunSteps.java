@@ -3,7 +3,7 @@ package io.unibus.client.internal.run;
 import io.unibus.client.CallException;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.queue.record.QueueLimits;
-import io.unibus.client.internal.run.StepUse.Kind;
+import io.unibus.client.internal.run.RunOperation.Kind;
 import io.unibus.client.job.ChildJob;
 import io.unibus.client.job.ChildOutcome;
 import io.unibus.client.job.IncomingJob;
@@ -157,148 +157,148 @@ public final class RunSteps {
     }
 
     private CallPart runStep(String name, boolean keepsFailure, Callable<CallPart> work) throws Exception {
-        StepUse use = order.begin(name, Kind.STEP, branches.enclosingSteps());
-        use.keepsFailure = keepsFailure;
-        order.awaitTurn(use);
+        RunOperation operation = order.begin(name, Kind.STEP, branches.enclosingSteps());
+        operation.keepsFailure = keepsFailure;
+        order.awaitTurn(operation);
         StepOutcome outcome;
         try {
-            outcome = outcomeOf(use, work);
+            outcome = outcomeOf(operation, work);
         } catch (Exception | Error e) {
-            awaitTurnToThrow(use, e);
+            awaitTurnToThrow(operation, e);
             throw e;
         }
-        order.done(use, 0, Optional.empty());
-        order.awaitTurn(use);
+        order.done(operation, 0, Optional.empty());
+        order.awaitTurn(operation);
         return outcome.get();
     }
 
-    private void awaitTurnToThrow(StepUse use, Throwable thrown) {
-        if (interruptsCancel && use.refusal.isEmpty() && StepFailures.isInterrupt(thrown)) {
-            boolean unused =
-                    order.cancel(use, new CallException(CallException.CANCELLED, "'" + use.name + "' was interrupted"));
+    private void awaitTurnToThrow(RunOperation operation, Throwable thrown) {
+        if (interruptsCancel && operation.refusal.isEmpty() && StepFailures.isInterrupt(thrown)) {
+            boolean unused = order.cancel(
+                    operation, new CallException(CallException.CANCELLED, "'" + operation.name + "' was interrupted"));
         } else {
-            order.done(use, 0, Optional.of(thrown));
-            order.awaitTurn(use);
+            order.done(operation, 0, Optional.of(thrown));
+            order.awaitTurn(operation);
         }
     }
 
-    private StepOutcome outcomeOf(StepUse use, Callable<CallPart> work) throws Exception {
-        Optional<StepUse> repeated = repeatedBeside(use);
+    private StepOutcome outcomeOf(RunOperation operation, Callable<CallPart> work) throws Exception {
+        Optional<RunOperation> repeated = repeatedBeside(operation);
         failures.store();
-        Optional<JobFailureException> retry = order.keptRetryOf(use);
+        Optional<JobFailureException> retry = order.keptRetryOf(operation);
         if (retry.isPresent()) {
             throw retry.get();
         }
-        Optional<CallPart> value = replay(use, use.stored, repeated);
+        Optional<CallPart> value = replay(operation, operation.stored, repeated);
         if (value.isPresent()) {
             return value::get;
         }
-        Optional<CallPart> failure = replay(use, StepNames.ofFailure(use.stored), repeated);
-        return failure.isPresent() ? thrown(use, failures.errorOf(failure.get())) : perform(use, work);
+        Optional<CallPart> failure = replay(operation, StepNames.ofFailure(operation.stored), repeated);
+        return failure.isPresent() ? thrown(operation, failures.errorOf(failure.get())) : perform(operation, work);
     }
 
     /**
      * Returns a step of the handler's thread that is not the first of its name. A step of another thread may be inside it, and may
      * have been inside the earlier ones, which a replay has skipped without counting it.
      */
-    private Optional<StepUse> repeatedBeside(StepUse use) {
-        List<StepUse> beside = use.outer.isEmpty() ? branches.stepsOfHandler() : List.of();
+    private Optional<RunOperation> repeatedBeside(RunOperation operation) {
+        List<RunOperation> beside = operation.outer.isEmpty() ? branches.stepsOfHandler() : List.of();
         if (!beside.isEmpty()) {
-            StepLog.otherThread(job.service(), use.name, beside.get(0).name);
+            StepLog.otherThread(job.service(), operation.name, beside.get(0).name);
         }
         return beside.stream()
                 .filter(step -> order.query(open -> open.countOf(step.name) > 0))
                 .findFirst();
     }
 
-    /** Returns what is stored under a name, and then counts the uses inside that step. */
-    private Optional<CallPart> replay(StepUse use, String stored, Optional<StepUse> repeated) {
+    /** Returns what is stored under a name, and then counts the operations inside that step. */
+    private Optional<CallPart> replay(RunOperation operation, String stored, Optional<RunOperation> repeated) {
         Optional<CallPart> found = job.findStep(stored);
         if (found.isPresent() && repeated.isPresent()) {
             throw JobFailureException.permanent(
                     "step-overlap",
-                    "the step '" + use.name + "' runs on another thread during the repeated step '"
+                    "the step '" + operation.name + "' runs on another thread during the repeated step '"
                             + repeated.get().name
                             + "', so its stored value may be that of an earlier use: give each use of both its own name");
         }
         if (found.isPresent()) {
-            job.findStep(StepNames.ofInnerCounts(stored)).ifPresent(note -> order.skipInner(use, note.text()));
+            job.findStep(StepNames.ofInnerCounts(stored)).ifPresent(note -> order.skipInner(operation, note.text()));
         }
         return found;
     }
 
-    private StepOutcome perform(StepUse use, Callable<CallPart> work) throws Exception {
+    private StepOutcome perform(RunOperation operation, Callable<CallPart> work) throws Exception {
         CallPart value;
         try {
-            value = branches.inside(use, work);
+            value = branches.inside(operation, work);
         } catch (NoValueException e) {
             JobFailureException invalid = JobFailureException.permanent(
-                    INVALID_VALUE, "the step '" + use.name + "' has returned null: return a text");
+                    INVALID_VALUE, "the step '" + operation.name + "' has returned null: return a text");
             if (!hasHandler) {
                 throw invalid;
             }
-            return refused(use, invalid);
+            return refused(operation, invalid);
         } catch (TimeOutException e) {
             return keep(
-                    use,
+                    operation,
                     JobFailureException.permanent(
-                            "step-timeout", "the step '" + use.name + "' has not ended within its time-out"));
+                            "step-timeout", "the step '" + operation.name + "' has not ended within its time-out"));
         } catch (Exception e) {
-            if (!use.keepsFailure || !failures.mayKeep(e) || use.refusal.isPresent()) {
+            if (!operation.keepsFailure || !failures.mayKeep(e) || operation.refusal.isPresent()) {
                 throw e;
             }
-            return keep(use, e);
+            return keep(operation, e);
         }
-        return store(use, value);
+        return store(operation, value);
     }
 
     /** Returns a kept failure, which is thrown as the class that the step documents for it. */
-    private static StepOutcome thrown(StepUse use, CallException kept) {
+    private static StepOutcome thrown(RunOperation operation, CallException kept) {
         return () -> {
-            throw !use.keepsFailure && kept.code().equals(INVALID_VALUE)
+            throw !operation.keepsFailure && kept.code().equals(INVALID_VALUE)
                     ? JobFailureException.permanent(INVALID_VALUE, String.valueOf(kept.getMessage()))
                     : kept;
         };
     }
 
-    private StepOutcome store(StepUse use, CallPart value) {
-        if (use.refusal.isPresent()) { // its work may have caught the error of a use inside it
-            throw use.refusal.get();
+    private StepOutcome store(RunOperation operation, CallPart value) {
+        if (operation.refusal.isPresent()) { // its work may have caught the error of an operation inside it
+            throw operation.refusal.get();
         }
         try {
             int receipt = order.send();
-            CallPart stored = failures.store(use.stored, value, innerCounts(use));
+            CallPart stored = failures.store(operation.stored, value, innerCounts(operation));
             order.stored(receipt);
             return () -> stored;
         } catch (CallException e) {
             if (!StepFailures.isRefusal(e)) {
                 throw e;
             }
-            return refused(use, e);
+            return refused(operation, e);
         }
     }
 
-    private StepOutcome refused(StepUse use, Exception refusal) {
-        StepLog.notStored(job.id(), use.stored, refusal);
-        return thrown(use, failures.add(use, refusal, innerCounts(use), /* isOfValue= */ true));
+    private StepOutcome refused(RunOperation operation, Exception refusal) {
+        StepLog.notStored(job.id(), operation.stored, refusal);
+        return thrown(operation, failures.add(operation, refusal, innerCounts(operation), /* isOfValue= */ true));
     }
 
-    private StepOutcome keep(StepUse use, Exception thrown) {
+    private StepOutcome keep(RunOperation operation, Exception thrown) {
         order.requireSound();
-        CallException kept = failures.add(use, thrown, innerCounts(use), /* isOfValue= */ false);
+        CallException kept = failures.add(operation, thrown, innerCounts(operation), /* isOfValue= */ false);
         int receipt = order.send();
         failures.store();
         order.stored(receipt);
-        return thrown(use, kept);
+        return thrown(operation, kept);
     }
 
-    private String innerCounts(StepUse step) {
+    private String innerCounts(RunOperation step) {
         return order.query(open -> open.innerCounts(step));
     }
 
     /** Runs code as a part of a running step. If no such step runs, it just runs the code. */
     public <T> T inside(String name, Callable<T> code) throws Exception {
-        Optional<StepUse> step = order.query(open -> open.named(name));
+        Optional<RunOperation> step = order.query(open -> open.named(name));
         return step.isPresent() ? branches.inside(step.get(), code) : code.call();
     }
 
@@ -359,31 +359,31 @@ public final class RunSteps {
     public boolean withdraw(String name) {
         JobFailureException error = JobFailureException.permanent(
                 "question-withdrawn", "the handler has withdrawn the question '" + name + "'");
-        Optional<StepUse> question =
-                order.questionNamed(StepNames.ofQuestion(name)).filter(use -> order.cancel(use, error));
-        question.ifPresent(use -> order.save(List.of(use.stored)));
+        Optional<RunOperation> question =
+                order.questionNamed(StepNames.ofQuestion(name)).filter(operation -> order.cancel(operation, error));
+        question.ifPresent(operation -> order.save(List.of(operation.stored)));
         return question.isPresent();
     }
 
-    /** Runs a wait or a spawn. The look gets the name to store. */
-    private <T> T await(String name, Kind kind, Function<String, Optional<RunHost.Ended<T>>> look) {
-        StepUse use = order.begin(name, kind, branches.enclosingSteps());
+    /** Runs a wait or a spawn. The poll gets the name to store. */
+    private <T> T await(String name, Kind kind, Function<String, Optional<RunHost.Ended<T>>> poll) {
+        RunOperation operation = order.begin(name, kind, branches.enclosingSteps());
         Optional<RunHost.Ended<T>> ended = Optional.empty();
-        order.awaitTurn(use);
+        order.awaitTurn(operation);
         while (ended.isEmpty()) {
             try {
                 int unused = order.send();
                 failures.store();
-                ended = look.apply(use.stored);
+                ended = poll.apply(operation.stored);
             } catch (RuntimeException e) {
                 RuntimeException thrown =
                         e instanceof JobFailureException chosen && FATAL.contains(chosen.code()) ? order.fail(e) : e;
-                awaitTurnToThrow(use, thrown);
+                awaitTurnToThrow(operation, thrown);
                 throw thrown;
             }
             ended.ifPresentOrElse(
-                    outcome -> order.done(use, outcome.time(), Optional.empty()), () -> order.pending(use));
-            order.awaitTurn(use);
+                    outcome -> order.done(operation, outcome.time(), Optional.empty()), () -> order.pending(operation));
+            order.awaitTurn(operation);
         }
         return ended.get().value();
     }

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 public interface RunThreads {
     long nanoTime();
 
-    /** Returns the time that a handler with several threads gets to begin its next use, before it counts as idle. */
+    /** Returns the time that a handler with several threads gets to begin its next operation, before it counts as idle. */
     Duration turn();
 
     /** Runs a task that may block on another thread. */

@@ -17,7 +17,7 @@ final class StepBranches {
     private final RunOrder order;
     private final RunThreads threads;
     private final Thread handler = Thread.currentThread();
-    private final Map<Thread, List<StepUse>> enclosing = new ConcurrentHashMap<>();
+    private final Map<Thread, List<RunOperation>> enclosing = new ConcurrentHashMap<>();
 
     StepBranches(RunOrder order, RunThreads threads) {
         this.order = order;
@@ -25,16 +25,16 @@ final class StepBranches {
     }
 
     /** Returns the steps within which the caller runs, the innermost first. */
-    List<StepUse> enclosingSteps() {
+    List<RunOperation> enclosingSteps() {
         return enclosing.getOrDefault(Thread.currentThread(), List.of());
     }
 
-    List<StepUse> stepsOfHandler() {
+    List<RunOperation> stepsOfHandler() {
         return enclosing.getOrDefault(handler, List.of());
     }
 
-    <T> T inside(StepUse step, Callable<T> code) throws Exception {
-        List<StepUse> before = enclosing.put(
+    <T> T inside(RunOperation step, Callable<T> code) throws Exception {
+        List<RunOperation> before = enclosing.put(
                 Thread.currentThread(),
                 Stream.concat(Stream.of(step), step.outer.stream()).toList());
         try {
@@ -46,7 +46,7 @@ final class StepBranches {
 
     /** Returns or throws as the first branch of the caller's step does, and interrupts the others. */
     <T> T first(List<? extends Callable<T>> branches) throws Exception {
-        StepUse step = enclosingSteps().get(0);
+        RunOperation step = enclosingSteps().get(0);
         List<FutureTask<T>> tasks = branches.stream()
                 .map(branch -> new FutureTask<>(() -> inside(step, branch)))
                 .toList();
@@ -63,7 +63,7 @@ final class StepBranches {
 
     /** Runs the work of the caller's step, and returns empty if it has interrupted that after a time. */
     <T> Optional<T> within(Duration limit, Callable<T> work) throws Exception {
-        StepUse step = enclosingSteps().get(0);
+        RunOperation step = enclosingSteps().get(0);
         step.hasTimeOut = true;
         FutureTask<T> task = new FutureTask<>(() -> inside(step, work));
         CompletableFuture<FutureTask<T>> ended = new CompletableFuture<>();
@@ -78,7 +78,7 @@ final class StepBranches {
     }
 
     private <T> Optional<FutureTask<T>> await(
-            StepUse step, List<FutureTask<T>> tasks, CompletableFuture<FutureTask<T>> first, Duration limit) {
+            RunOperation step, List<FutureTask<T>> tasks, CompletableFuture<FutureTask<T>> first, Duration limit) {
         try {
             return threads.await(first, limit) ? Optional.of(first.join()) : Optional.empty();
         } finally {

@@ -89,7 +89,7 @@ final class StepFailures {
      *
      * @param isOfValue whether the work is finished, and only its value was refused
      */
-    CallException add(StepUse step, Exception thrown, String innerCounts, boolean isOfValue) {
+    CallException add(RunOperation step, Exception thrown, String innerCounts, boolean isOfValue) {
         CallPart failure = new CallPart(MessageType.TEXT, bytesOf(unwrapped(thrown)));
         unstored.add(new Unstored(StepNames.ofFailure(step.stored), failure, innerCounts, isOfValue));
         return errorOf(failure);

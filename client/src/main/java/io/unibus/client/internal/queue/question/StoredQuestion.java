@@ -28,14 +28,14 @@ import java.util.stream.Collectors;
 /**
  * A question as a step holds it. {@code docs/internals/queue-flows.md} specifies its bytes and names.
  *
- * @param use the stored name of the handler's {@code ask}
- * @param number counts from 1 how often that use was asked
+ * @param operation the stored name of the handler's {@code ask}
+ * @param number counts from 1 how often that operation was asked
  * @param changes how often in a row it has changed
  * @param heard the endpoints of the allowed members when it was asked
  */
 public record StoredQuestion(
         BinaryId job,
-        String use,
+        String operation,
         int number,
         int attempt,
         int changes,
@@ -87,7 +87,7 @@ public record StoredQuestion(
     public byte[] toBytes() {
         BinaryOutput out = new BinaryOutput();
         return out.id(job)
-                .text(use)
+                .text(operation)
                 .number(number)
                 .number(attempt)
                 .number(changes)
@@ -106,7 +106,7 @@ public record StoredQuestion(
     }
 
     public String step() {
-        return use + MARK + id();
+        return operation + MARK + id();
     }
 
     /** Returns the id in the name of a step, if that has the form of a question's. */
@@ -115,18 +115,18 @@ public record StoredQuestion(
         return step.startsWith(MARK, start - MARK.length()) ? Optional.of(step.substring(start)) : Optional.empty();
     }
 
-    public static boolean isStepOf(String use, String step) {
-        return step.startsWith(use)
-                && idIn(step).filter(id -> step.equals(use + MARK + id)).isPresent();
+    public static boolean isStepOf(String operation, String step) {
+        return step.startsWith(operation)
+                && idIn(step).filter(id -> step.equals(operation + MARK + id)).isPresent();
     }
 
     /** Returns the name of the step with its {@link QuestionDecision}. */
     public String decisionStep() {
-        return decisionStep(use, number);
+        return decisionStep(operation, number);
     }
 
-    public static String decisionStep(String use, int number) {
-        return number == 1 ? use : use + MARK + "answer " + number;
+    public static String decisionStep(String operation, int number) {
+        return number == 1 ? operation : operation + MARK + "answer " + number;
     }
 
     /** Returns the name of the step that replaces its deadline, if its time-out begins only after other questions. */
@@ -134,17 +134,17 @@ public record StoredQuestion(
         return DEADLINE + decisionStep();
     }
 
-    /** Returns those steps that are the last question of their use, and have no decision. The oldest is the first. */
+    /** Returns those steps that are the last question of their operation, and have no decision. The oldest is the first. */
     public static List<String> undecidedAmong(List<String> steps) {
         Map<String, Integer> numbers = new HashMap<>();
         Map<String, String> byDecision = new LinkedHashMap<>();
         for (String step : steps) {
             byDecision.remove(step);
             if (idIn(step).isPresent()) {
-                String use = step.substring(0, step.length() - BinaryId.DIGITS - MARK.length());
-                int number = numbers.merge(use, 1, Integer::sum);
-                byDecision.remove(decisionStep(use, number - 1));
-                byDecision.put(decisionStep(use, number), step);
+                String operation = step.substring(0, step.length() - BinaryId.DIGITS - MARK.length());
+                int number = numbers.merge(operation, 1, Integer::sum);
+                byDecision.remove(decisionStep(operation, number - 1));
+                byDecision.put(decisionStep(operation, number), step);
             }
         }
         return List.copyOf(byDecision.values());

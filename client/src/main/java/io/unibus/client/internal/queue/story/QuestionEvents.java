@@ -28,14 +28,14 @@ final class QuestionEvents {
     /** One version of a question. The names of the steps link it to its decision, also when the log has dropped either. */
     private record Asked(
             String id,
-            String use,
+            String operation,
             int number,
             LedgerJob.Step step,
             Optional<StoredQuestion> stored,
             Optional<LedgerJob.Step> decisionStep) {
         String name() {
             return stored.map(question -> question.terms().name())
-                    .orElseGet(() -> StepNames.withoutUse(use).replaceFirst("^ask ", ""));
+                    .orElseGet(() -> StepNames.withoutUse(operation).replaceFirst("^ask ", ""));
         }
     }
 
@@ -62,13 +62,13 @@ final class QuestionEvents {
         if (stored.isEmpty() && records.has(step.value())) {
             return; // a handler's own step with such a name
         }
-        String use = step.name().substring(0, step.name().lastIndexOf(' '));
-        int number = versions.merge(use, 1, Integer::sum);
-        String decision =
-                stored.map(StoredQuestion::decisionStep).orElseGet(() -> StoredQuestion.decisionStep(use, number));
+        String operation = step.name().substring(0, step.name().lastIndexOf(' '));
+        int number = versions.merge(operation, 1, Integer::sum);
+        String decision = stored.map(StoredQuestion::decisionStep)
+                .orElseGet(() -> StoredQuestion.decisionStep(operation, number));
         Asked asked = new Asked(
                 id,
-                use,
+                operation,
                 number,
                 step,
                 stored,
@@ -170,7 +170,7 @@ final class QuestionEvents {
         if (asked.decisionStep().isPresent()) {
             return decisionOn(asked).map(QuestionEvents::outcomeBy).orElse(StoryEvent.QuestionOutcome.UNKNOWN);
         }
-        if (asked.number() < versions.getOrDefault(asked.use(), 0)) {
+        if (asked.number() < versions.getOrDefault(asked.operation(), 0)) {
             return StoryEvent.QuestionOutcome.REPLACED;
         }
         return outline.isOpen() ? StoryEvent.QuestionOutcome.OPEN : StoryEvent.QuestionOutcome.UNANSWERED;

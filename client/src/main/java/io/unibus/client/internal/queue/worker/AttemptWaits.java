@@ -42,7 +42,7 @@ final class AttemptWaits implements RunThreads {
     }
 
     /** Reads the job in the ledger. While that begins anew it waits, since an older state would have a step run twice. */
-    <T> T look(Function<LedgerJob, T> query) {
+    <T> T query(Function<LedgerJob, T> query) {
         LiveLedger live = log.live();
         while (true) {
             synchronized (live) {
@@ -72,7 +72,7 @@ final class AttemptWaits implements RunThreads {
 
     /** Returns the error for a record that is not shown. It throws another if the job was lost, whose records may then be gone. */
     CallException notShown(String what) {
-        return look(job -> missing(what + " of job " + job.id()));
+        return query(job -> missing(what + " of job " + job.id()));
     }
 
     /** Returns the time in milliseconds since 1970. */

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** The pending waits of one attempt, and whether it has lent its slot. Guarded by the ledger's monitor. */
 final class AttemptWatch {
-    /** The waits that their last look has found pending, by their names. */
+    /** The waits that their last poll has found pending, by their names. */
     final Map<String, PendingWait> pending = new HashMap<>();
 
     RunHost.State state = RunHost.State.BUSY;
@@ -35,7 +35,7 @@ final class AttemptWatch {
     /** True if it was asked to park before all its branches had the time to show themselves. */
     boolean isCutShort;
 
-    /** True from the start of its idling until it looks or watches again. A run may be woken after it has died. */
+    /** True from the start of its idling until it polls or watches again. A run may be woken after it has died. */
     boolean wasLastIdle;
 
     boolean needsSpace;
@@ -50,8 +50,8 @@ final class AttemptWatch {
     /** True if its events or those of earlier runs have a {@code fail}. It needs no lock. */
     volatile boolean hasFailedStep;
 
-    /** The use that has begun last, if it did so on another thread and outside all known steps. It needs no lock. */
-    volatile String lastLooseUse = "";
+    /** The operation that has begun last, if it did so on another thread and outside all known steps. It needs no lock. */
+    volatile String lastLooseOperation = "";
 
     private final AttemptSpace space;
     private final boolean mayLend;
@@ -109,7 +109,7 @@ final class AttemptWatch {
 
     /** Returns whether the steps that seem to work may only have handed a wait to another thread. */
     boolean mayWaitInStep() {
-        return names.contains(lastLooseUse);
+        return names.contains(lastLooseOperation);
     }
 
     /** Returns whether it is idle, and waits for more than sleeps. */
@@ -134,7 +134,7 @@ final class AttemptWatch {
         return names.stream().map(pending::get).filter(Objects::nonNull);
     }
 
-    /** Returns the waits that need another look. */
+    /** Returns the waits that need another poll. */
     List<String> ready(LedgerJob job, long millis) {
         int changes = job.flow().arrivals() + job.stepCount();
         if (changes == checked && due > millis) {

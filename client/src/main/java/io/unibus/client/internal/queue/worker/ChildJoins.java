@@ -40,7 +40,7 @@ final class ChildJoins {
     RunHost.Ended<List<ChildOutcome>> join(String name, List<String> names, Optional<Duration> timeout) {
         waits.requireFlows("child jobs");
         JoinFailures decided = timeout.isPresent() ? decisions.allFinalFailures() : decisions.finalFailures();
-        List<JoinedChild> children = waits.look(job -> names.stream()
+        List<JoinedChild> children = waits.query(job -> names.stream()
                 .map(child -> JoinedChild.find(job, child, decided).orElseThrow(() -> unknown(child)))
                 .toList());
         // A final time-out must hold in any order of the children, as of those that a hash map has named.

@@ -97,7 +97,7 @@ final class ChildRequests {
         names.addAll(requests.keySet());
         Map<String, Digests> asked = new LinkedHashMap<>();
         requests.forEach((name, request) -> asked.put(name, digestOf(request)));
-        List<LedgerChild> known = waits.look(job -> asked.keySet().stream()
+        List<LedgerChild> known = waits.query(job -> asked.keySet().stream()
                 .flatMap(name -> job.flow().child(name).stream())
                 .toList());
         for (LedgerChild child : known) {
@@ -123,7 +123,7 @@ final class ChildRequests {
                 .findFirst()
                 .ifPresent(name -> warnings.warn(
                         "job {0} asks for other content or headers under the name of its child \"{1}\", and keeps the first child: make the request in a step",
-                        waits.look(LedgerJob::id), name));
+                        waits.query(LedgerJob::id), name));
         return asked;
     }
 
@@ -134,7 +134,7 @@ final class ChildRequests {
     private void requireNoSwap(Map<String, SpawnNote> differing, Map<String, Digests> asked) {
         Map<BinaryId, String> ofThisSpawn = new HashMap<>();
         Map<Long, Map<BinaryId, String>> byRun = new HashMap<>();
-        notesOf(waits.look(job -> List.copyOf(job.flow().children()))).forEach((name, note) -> {
+        notesOf(waits.query(job -> List.copyOf(job.flow().children()))).forEach((name, note) -> {
             note.digests().putInto(byRun.computeIfAbsent(note.run(), first -> new HashMap<>()), name);
             if (asked.containsKey(name)) {
                 note.digests().putInto(ofThisSpawn, name);
@@ -161,7 +161,7 @@ final class ChildRequests {
     }
 
     private Map<String, SpawnNote> notesOf(List<LedgerChild> children) {
-        Map<String, RecordRef> records = waits.look(job -> {
+        Map<String, RecordRef> records = waits.query(job -> {
             Map<String, RecordRef> pinned = new LinkedHashMap<>();
             children.forEach(child -> job.flow()
                     .child(child.name())

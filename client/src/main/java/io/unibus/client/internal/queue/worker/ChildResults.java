@@ -116,9 +116,9 @@ final class ChildResults {
         }
         lastEnd = Math.max(
                 lastEnd,
-                waits.look(job ->
+                waits.query(job ->
                         log.live().state().job(child.id()).map(LedgerJob::ended).orElse(0L)));
-        String text = waits.look(job -> log.live().state().job(child.id()).stream()
+        String text = waits.query(job -> log.live().state().job(child.id()).stream()
                 .flatMap(failed -> failed.failures().stream())
                 .filter(failure ->
                         failure.attempt() == child.attempt() && !failure.text().isEmpty())

@@ -63,7 +63,7 @@ final class ChildSpawner {
         missing.putAll(children);
         missing.keySet().removeIf(name -> decided.ofChild(name).isPresent());
         try {
-            while (waits.look(this::lacksAny)) {
+            while (waits.query(this::lacksAny)) {
                 decisions.beforeChild();
                 if (!write(draft())) {
                     makeSpace();
@@ -72,7 +72,7 @@ final class ChildSpawner {
         } catch (MalformedException e) {
             throw invalid(String.valueOf(e.getMessage()));
         }
-        return waits.look(job -> children.keySet().stream()
+        return waits.query(job -> children.keySet().stream()
                 .map(name -> new ChildJob(
                         name,
                         JoinedChild.find(job, name, decided)
@@ -153,7 +153,7 @@ final class ChildSpawner {
 
     /** Uploads a content, unless the queue has no space even for a record that names it. */
     private boolean upload(String name, JobRequest request) {
-        boolean fits = waits.look(job -> space.admits(job, new ChildSpace.Claim(1_024, 2_048), true));
+        boolean fits = waits.query(job -> space.admits(job, new ChildSpace.Claim(1_024, 2_048), true));
         try {
             if (fits) {
                 files.put(name, log.files().store(request.inlineLimit(0), BoundedWaits.FOR_EVER));
@@ -169,7 +169,7 @@ final class ChildSpawner {
 
     /** Writes as many of the first records as fit, and returns false if space is lacking. */
     private boolean write(List<QueueRecord.Spawn> records) {
-        Optional<PendingWrite> write = waits.look(job -> send(job, records));
+        Optional<PendingWrite> write = waits.query(job -> send(job, records));
         if (write.isEmpty()) {
             return false;
         }
@@ -208,7 +208,7 @@ final class ChildSpawner {
     /** Leaves the spawn as pending until there may be space. A parent that has nobody to wait for turns the next content into a file instead. */
     private void makeSpace() {
         Map.Entry<String, JobRequest> next = missing.entrySet().iterator().next();
-        boolean isFirst = waits.look(job -> job.flow().openChildren() == 0 && space.leads(job));
+        boolean isFirst = waits.query(job -> job.flow().openChildren() == 0 && space.leads(job));
         if (isFirst
                 && !QueueFiles.needsFile(next.getValue())
                 && next.getValue().content().size() > ChildSpace.TINY_BYTES
@@ -217,7 +217,7 @@ final class ChildSpawner {
         }
         files.values().forEach(log.files()::discard);
         long now = waits.now();
-        throw waits.<RuntimeException>look(job -> {
+        throw waits.<RuntimeException>query(job -> {
             if (isFirst && !space.mayGrow(job)) {
                 return JobFailureException.retryAfter(
                         Duration.ofSeconds(10),

@@ -61,7 +61,7 @@ final class JobDecisions {
 
     /** Returns the final failures, at least those in which the ledger may differ. */
     JoinFailures finalFailures() {
-        return waits.look(JobDecisions::mayBeRetried) ? allFinalFailures() : stored;
+        return waits.query(JobDecisions::mayBeRetried) ? allFinalFailures() : stored;
     }
 
     JoinFailures allFinalFailures() {
@@ -75,7 +75,7 @@ final class JobDecisions {
 
     private void load() {
         if (!isLoaded) {
-            stored.addAll(read(waits.look(job -> job)));
+            stored.addAll(read(waits.query(job -> job)));
             shown.addAll(stored);
             isLoaded = true;
         }
@@ -88,11 +88,11 @@ final class JobDecisions {
     }
 
     List<RunEvent> pastEvents() {
-        return events.pastIn(notesOf(waits.look(job -> job)));
+        return events.pastIn(notesOf(waits.query(job -> job)));
     }
 
     private List<RecordNote> notesOf(LedgerJob parent) {
-        List<RecordRef> records = waits.look(
+        List<RecordRef> records = waits.query(
                 job -> parent.steps().stream().map(LedgerJob.Step::value).toList());
         List<RecordNote> found = new ArrayList<>();
         for (Optional<NoteCache.Noted> step : notes.readAll(waits, records)) {
@@ -179,7 +179,7 @@ final class JobDecisions {
         int last = events.count();
         while (events.lacksUpTo(last)) {
             boolean isVital =
-                    events.lacks(RunEvent.Kind.SKIP) && waits.look(LedgerJob::stepCount) < QueueLimits.MAX_STEPS;
+                    events.lacks(RunEvent.Kind.SKIP) && waits.query(LedgerJob::stepCount) < QueueLimits.MAX_STEPS;
             if (!(isVital || hasSpareStep(EVENT_STEP)) || !fits(events.sizeOfNextNote())) {
                 warnOfOrder();
                 return;
@@ -196,11 +196,11 @@ final class JobDecisions {
     }
 
     private boolean hasSpareStep(String prefix) {
-        return countOf(prefix) < MAX_OWN_STEPS && waits.look(LedgerJob::stepCount) < QueueLimits.MAX_STEPS / 2;
+        return countOf(prefix) < MAX_OWN_STEPS && waits.query(LedgerJob::stepCount) < QueueLimits.MAX_STEPS / 2;
     }
 
     private long countOf(String prefix) {
-        return waits.look(job -> job.stepNames(0)).stream()
+        return waits.query(job -> job.stepNames(0)).stream()
                 .filter(name -> name.startsWith(prefix))
                 .count();
     }
@@ -227,7 +227,7 @@ final class JobDecisions {
     private boolean fits(int bytes) {
         int charge = bytes + StepSpace.OVERHEAD;
         return charge <= QueueBatch.MAX_RECORD_BYTES
-                && waits.look(job ->
+                && waits.query(job ->
                         log.live().state().space().staysWithin(QueueShares.FIRST_STEP, StepSpace.OVERHEAD, charge));
     }
 
@@ -241,23 +241,23 @@ final class JobDecisions {
     /** Fails this job as before, if a retry has reopened it although its failure, or that of an ancestor, is final. */
     void requireNotDecided() {
         List<LedgerJob> line =
-                waits.look(job -> mayBeRetried(job) ? log.live().state().lineOf(job) : List.of());
+                waits.query(job -> mayBeRetried(job) ? log.live().state().lineOf(job) : List.of());
         for (int i = 1; i < line.size(); i++) {
             if (isFinal(line.get(i - 1), line.get(i))) {
-                throw waits.look(JobDecisions::lastFailureOf)
+                throw waits.query(JobDecisions::lastFailureOf)
                         .map(old -> JobFailureException.permanent(old.code(), old.text()))
                         .orElseGet(() -> JobFailureException.permanent(
                                 CallException.FAILED, "its parent has gone on without it"));
             }
         }
-        if (!line.isEmpty() && waits.look(LedgerJob::isCancelling)) { // the ancestor that knew may have left
+        if (!line.isEmpty() && waits.query(LedgerJob::isCancelling)) { // the ancestor that knew may have left
             throw JobFailureException.permanent(CallException.CANCELLED, "its parent has ended");
         }
     }
 
     private boolean isFinal(LedgerJob child, LedgerJob parent) {
         String name = child.origin().orElseThrow().name();
-        if (waits.look(job ->
+        if (waits.query(job ->
                 parent.flow().child(name).filter(entry -> entry.retries() > 0).isEmpty())) {
             return false;
         }
@@ -269,7 +269,7 @@ final class JobDecisions {
 
     /** Returns whether a parent has failed as its child has. It has then joined a late child again, and has not given it up. */
     private boolean hasFailedBy(LedgerJob child, LedgerJob parent) {
-        return waits.look(job -> child.failures().stream()
+        return waits.query(job -> child.failures().stream()
                 .anyMatch(cause -> parent.failures().stream()
                         .anyMatch(failure -> failure.code().equals(cause.code())
                                 && failure.text()

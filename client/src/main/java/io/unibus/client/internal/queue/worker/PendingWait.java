@@ -13,14 +13,14 @@ import java.util.function.ToIntFunction;
  * A wait that cannot end yet. Use it with the ledger's monitor.
  *
  * @param awaited what the job waits for, such as "its children"
- * @param lacking returns how many arrivals it needs at least; 0 if another look may end it, and {@link #NO_ARRIVAL} if none can
+ * @param lacking returns how many arrivals it needs at least; 0 if another poll may end it, and {@link #NO_ARRIVAL} if none can
  * @param label is empty for a sleep
  * @param question the step of its question; empty for other waits
  */
 record PendingWait(String awaited, long due, ToIntFunction<LedgerJob> lacking, String label, String question) {
     static final int NO_ARRIVAL = Integer.MAX_VALUE;
 
-    /** Leaves a look at a wait that is pending. */
+    /** Leaves the poll of a wait that is pending. */
     static final class PendingException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -36,7 +36,7 @@ record PendingWait(String awaited, long due, ToIntFunction<LedgerJob> lacking, S
         return new PendingException(new PendingWait(awaited, due, lacking, label, ""));
     }
 
-    /** Returns the need for a signal with a certain name, after those that a look has seen. */
+    /** Returns the need for a signal with a certain name, after those that a poll has seen. */
     static ToIntFunction<LedgerJob> signalAfter(int seen, Predicate<String> name) {
         return job ->
                 job.flow().signals().stream().skip(seen).map(LedgerSignal::name).anyMatch(name) ? 0 : 1;

@@ -56,14 +56,14 @@ final class QuestionWaits {
         this.timeOuts = timeOuts;
     }
 
-    RunHost.Ended<Optional<JobAnswer>> ask(String use, JobQuestion terms, Turn turn) {
+    RunHost.Ended<Optional<JobAnswer>> ask(String operation, JobQuestion terms, Turn turn) {
         waits.requireFlows("questions");
         int seen = signalCount();
-        StoredQuestion question = renewedOnRequest(current(use, terms, turn), terms.timeout(), turn);
+        StoredQuestion question = renewedOnRequest(current(operation, terms, turn), terms.timeout(), turn);
         QuestionDecision decision = decisionOn(question).orElseGet(() -> decide(question, terms.timeout(), turn, seen));
         Optional<JobAnswer> answer = answerIn(question, decision);
         requireNoReversal(
-                use,
+                operation,
                 question.number() - 1,
                 earlier -> answer.isPresent() && question.terms().match(earlier).equals(answer.map(JobAnswer::text)));
         if (answer.isEmpty() && !timeOuts.isFollowed(question.decisionStep())) {
@@ -74,9 +74,9 @@ final class QuestionWaits {
                 signalOf(question, decision).map(FrameCache.SignedRecord::time).orElseGet(() -> deadlineOf(question)));
     }
 
-    /** Returns the stored answer of a use whose question has never changed. */
-    Optional<PastStep> answerTo(String use) {
-        List<StoredQuestion> asked = versionsOf(use);
+    /** Returns the stored answer of an operation whose question has never changed. */
+    Optional<PastStep> answerTo(String operation) {
+        List<StoredQuestion> asked = versionsOf(operation);
         if (asked.size() != 1) {
             return Optional.empty();
         }
@@ -87,9 +87,9 @@ final class QuestionWaits {
                         .map(answer -> new PastStep.Answered(question.terms(), answer, signed.time())));
     }
 
-    /** Closes the open question of a use, if it has one. */
-    void withdraw(String use) {
-        versionsOf(use).stream().reduce((earlier, later) -> later).ifPresent(this::withdraw);
+    /** Closes the open question of an operation, if it has one. */
+    void withdraw(String operation) {
+        versionsOf(operation).stream().reduce((earlier, later) -> later).ifPresent(this::withdraw);
     }
 
     private void withdraw(StoredQuestion question) {
@@ -100,7 +100,7 @@ final class QuestionWaits {
     void withdrawUnanswered(String step) {
         read(step)
                 .filter(question ->
-                        heardBy(question).isEmpty() && waits.look(LedgerJob::stepCount) < QueueLimits.MAX_STEPS)
+                        heardBy(question).isEmpty() && waits.query(LedgerJob::stepCount) < QueueLimits.MAX_STEPS)
                 .ifPresent(this::withdraw);
     }
 
@@ -112,7 +112,7 @@ final class QuestionWaits {
 
     private Optional<FrameCache.SignedRecord> signalOf(StoredQuestion question, QuestionDecision decision) {
         if (decision instanceof QuestionDecision.Answered answered) {
-            return Optional.of(waits.look(job -> answered.among(job.flow().signals()))
+            return Optional.of(waits.query(job -> answered.among(job.flow().signals()))
                     .filter(signal -> signal.name().startsWith(StoredQuestion.signalOf(question.id())))
                     .map(waits::fetch)
                     .orElseThrow(() -> waits.notShown("an answer")));
@@ -121,8 +121,8 @@ final class QuestionWaits {
     }
 
     /** Fails the job unless each answer on which it has acted is confirmed. It would otherwise report a paid refund as declined. */
-    private void requireNoReversal(String use, int upToNumber, Predicate<String> isConfirmed) {
-        List<StoredQuestion> asked = upToNumber == 0 ? List.of() : versionsOf(use);
+    private void requireNoReversal(String operation, int upToNumber, Predicate<String> isConfirmed) {
+        List<StoredQuestion> asked = upToNumber == 0 ? List.of() : versionsOf(operation);
         for (int i = 0; i < Math.min(upToNumber, asked.size()); i++) {
             StoredQuestion old = asked.get(i);
             Optional<String> rejected = decisionOn(old)
@@ -151,18 +151,18 @@ final class QuestionWaits {
                 || timeOuts.hasChildBetween(decision, nextQuestion);
     }
 
-    private List<StoredQuestion> versionsOf(String use) {
+    private List<StoredQuestion> versionsOf(String operation) {
         return stepNames()
-                .filter(step -> StoredQuestion.isStepOf(use, step))
+                .filter(step -> StoredQuestion.isStepOf(operation, step))
                 .flatMap(step -> read(step).stream())
                 .toList();
     }
 
-    /** Returns the stored question that counts for a use. It stores a new one at first, and after a change, a withdrawal or a void time-out. */
-    private StoredQuestion current(String use, JobQuestion terms, Turn turn) {
-        List<StoredQuestion> asked = versionsOf(use);
+    /** Returns the stored question that counts for an operation. It stores a new one at first, and after a change, a withdrawal or a void time-out. */
+    private StoredQuestion current(String operation, JobQuestion terms, Turn turn) {
+        List<StoredQuestion> asked = versionsOf(operation);
         if (asked.isEmpty()) {
-            return store(use, terms, 1, 0, turn);
+            return store(operation, terms, 1, 0, turn);
         }
         for (int i = 1; i < asked.size(); i++) {
             noteReplacement(asked.get(i - 1), asked.get(i));
@@ -170,7 +170,7 @@ final class QuestionWaits {
         StoredQuestion last = asked.get(asked.size() - 1);
         Optional<QuestionDecision> decision = decisionOn(last);
         if (decision.orElse(null) instanceof QuestionDecision.Withdrawn) {
-            return store(use, terms, last.number() + 1, 0, turn);
+            return store(operation, terms, last.number() + 1, 0, turn);
         }
         int changes = 0;
         if (decision.orElse(null) instanceof QuestionDecision.TimedOut timeOut) {
@@ -182,25 +182,30 @@ final class QuestionWaits {
         } else {
             changes = decision.isEmpty() && last.attempt() == incoming.attempt() ? last.changes() + 1 : 1;
         }
-        StoredQuestion next = store(use, terms, last.number() + 1, changes, turn);
+        StoredQuestion next = store(operation, terms, last.number() + 1, changes, turn);
         noteReplacement(last, next);
         return next;
     }
 
     /** Replaces an open question if an owner has asked for that. It reads the answers after the requests, so an earlier answer wins. */
     private StoredQuestion renewedOnRequest(StoredQuestion question, Optional<Duration> timeout, Turn turn) {
-        List<LedgerSignal> requests = waits.look(job -> question.renewalsOf(
+        List<LedgerSignal> requests = waits.query(job -> question.renewalsOf(
                 job.flow().signals(), log.members(), log.live().state().link()));
         if (requests.isEmpty()
                 || !isOpen(question)
-                || waits.look(LedgerJob::stepCount) + SignalTimeOuts.STEPS_OF_WAIT >= QueueLimits.MAX_STEPS) {
+                || waits.query(LedgerJob::stepCount) + SignalTimeOuts.STEPS_OF_WAIT >= QueueLimits.MAX_STEPS) {
             return question;
         }
         var unused = waits.fetch(requests.get(0)); // checks its signature
         JobQuestion terms =
                 timeout.map(limit -> question.terms().timeout(limit)).orElse(question.terms());
         return store(
-                question.use(), terms, AllowedMembers.renewed(question, log.host()), question.number() + 1, 0, turn);
+                question.operation(),
+                terms,
+                AllowedMembers.renewed(question, log.host()),
+                question.number() + 1,
+                0,
+                turn);
     }
 
     private boolean isOpen(StoredQuestion question) {
@@ -216,7 +221,7 @@ final class QuestionWaits {
         }
     }
 
-    private StoredQuestion store(String use, JobQuestion terms, int number, int changes, Turn turn) {
+    private StoredQuestion store(String operation, JobQuestion terms, int number, int changes, Turn turn) {
         if (changes >= MAX_CHANGES) {
             throw JobFailureException.permanent(
                     "question-changed",
@@ -224,42 +229,50 @@ final class QuestionWaits {
                             + " make its text in a step, and retry the job");
         }
         // Nobody is asked if each choice would fail the job.
-        requireNoReversal(use, number - 1, earlier -> terms.match(earlier).isPresent());
+        requireNoReversal(operation, number - 1, earlier -> terms.match(earlier).isPresent());
         if (turn == Turn.FOR_ASKING) {
-            finishTurnOfOther(use);
+            finishTurnOfOther(operation);
         }
-        return store(use, terms, AllowedMembers.of(terms, log.host()), number, changes, turn);
+        return store(operation, terms, AllowedMembers.of(terms, log.host()), number, changes, turn);
     }
 
     private StoredQuestion store(
-            String use, JobQuestion terms, List<Endpoint> heard, int number, int changes, Turn turn) {
+            String operation, JobQuestion terms, List<Endpoint> heard, int number, int changes, Turn turn) {
         long now = waits.now();
         long start = turn == Turn.FOR_TIME_OUT && terms.timeout().isPresent()
-                ? Math.max(now, latestDeadlineBeside(use))
+                ? Math.max(now, latestDeadlineBeside(operation))
                 : now;
         long deadline = terms.timeout().map(limit -> endOf(start, limit)).orElse(QueueRecord.Wait.ENDLESS);
         long asked = lastAsked.updateAndGet(last -> Math.max(now, last + 1));
         StoredQuestion question = new StoredQuestion(
-                waits.look(LedgerJob::id), use, number, incoming.attempt(), changes, terms, heard, asked, deadline);
+                waits.query(LedgerJob::id),
+                operation,
+                number,
+                incoming.attempt(),
+                changes,
+                terms,
+                heard,
+                asked,
+                deadline);
         var unused = incoming.storeStep(question.step(), StoredQuestion.TYPE, question.toBytes());
         return question;
     }
 
     /** Keeps the open question in place if a replay reaches another one first. Otherwise its time would pass while nobody sees it. */
-    private void finishTurnOfOther(String use) {
+    private void finishTurnOfOther(String operation) {
         stepNames()
                 .filter(step -> StoredQuestion.idIn(step).isPresent())
                 .reduce((earlier, later) -> later)
                 .flatMap(this::read)
-                .filter(last -> !last.use().equals(use)
+                .filter(last -> !last.operation().equals(operation)
                         && last.attempt() == incoming.attempt()
                         && decisionOn(last).isEmpty())
                 .ifPresent(last -> decide(last, Optional.empty(), Turn.FOR_ASKING, signalCount()));
     }
 
-    private long latestDeadlineBeside(String use) {
+    private long latestDeadlineBeside(String operation) {
         return StoredQuestion.undecidedAmong(stepNames().toList()).stream()
-                .filter(step -> !StoredQuestion.isStepOf(use, step))
+                .filter(step -> !StoredQuestion.isStepOf(operation, step))
                 .flatMap(step -> read(step).stream())
                 .mapToLong(this::deadlineOf)
                 .max()
@@ -267,7 +280,7 @@ final class QuestionWaits {
     }
 
     private long deadlineOf(StoredQuestion question) {
-        return waits.look(job -> job.step(question.deadlineStep()))
+        return waits.query(job -> job.step(question.deadlineStep()))
                 .flatMap(step -> steps.deadlineOf(question.decisionStep()))
                 .orElse(question.deadline());
     }
@@ -282,8 +295,8 @@ final class QuestionWaits {
         List<String> upToIt = names.subList(0, names.indexOf(question.step()) + 1);
         return StoredQuestion.undecidedAmong(upToIt).size() > 1
                 || upToIt.stream()
-                        .filter(step ->
-                                StoredQuestion.idIn(step).isPresent() && !StoredQuestion.isStepOf(question.use(), step))
+                        .filter(step -> StoredQuestion.idIn(step).isPresent()
+                                && !StoredQuestion.isStepOf(question.operation(), step))
                         .flatMap(step -> read(step).stream())
                         .flatMap(earlier -> Stream.of(earlier.deadline(), deadlineOf(earlier)))
                         .anyMatch(start -> endOf(start, timeout) == question.deadline());
@@ -298,13 +311,13 @@ final class QuestionWaits {
     }
 
     private List<LedgerSignal> heardBy(StoredQuestion question) {
-        return waits.look(job -> question.heardOf(
+        return waits.query(job -> question.heardOf(
                 job.flow().signals(), log.members(), log.live().state().link()));
     }
 
-    /** Returns the number of signals. A look reads it before the signals themselves, so that no wake-up is lost. */
+    /** Returns the number of signals. A poll reads it before the signals themselves, so that no wake-up is lost. */
     private int signalCount() {
-        return waits.look(job -> job.flow().signals().size());
+        return waits.query(job -> job.flow().signals().size());
     }
 
     private Optional<QuestionDecision> firstAnswer(StoredQuestion question, List<LedgerSignal> heard, long deadline) {
@@ -315,7 +328,7 @@ final class QuestionWaits {
                 .map(signal -> new QuestionDecision.Answered(signal.sender(), signal.name()));
     }
 
-    /** Stores the first valid answer or the time-out, or else leaves the look as pending. */
+    /** Stores the first valid answer or the time-out, or else leaves the poll as pending. */
     private QuestionDecision decide(StoredQuestion question, Optional<Duration> timeout, Turn turn, int seen) {
         long now = waits.now();
         String step = question.step();
@@ -324,7 +337,7 @@ final class QuestionWaits {
         long stored = unbegun.isPresent() ? QueueRecord.Wait.ENDLESS : deadlineOf(question);
         Optional<QuestionDecision> answer = firstAnswer(question, heard, stored);
         boolean isBehind =
-                unbegun.isPresent() && turn == Turn.FOR_TIME_OUT && !waits.look(job -> isOldestOpen(job, step));
+                unbegun.isPresent() && turn == Turn.FOR_TIME_OUT && !waits.query(job -> isOldestOpen(job, step));
         long deadline = answer.isEmpty() && unbegun.isPresent() && !isBehind
                 ? steps.storeDeadline(
                         question.decisionStep(), now + unbegun.get().toMillis())
@@ -350,11 +363,11 @@ final class QuestionWaits {
     }
 
     private Stream<String> stepNames() {
-        return waits.look(job -> job.stepNames(0)).stream();
+        return waits.query(job -> job.stepNames(0)).stream();
     }
 
     private Optional<StoredQuestion> read(String step) {
         return incoming.findStep(step)
-                .flatMap(value -> StoredQuestion.of(waits.look(LedgerJob::id), step, value.type(), value.bytes()));
+                .flatMap(value -> StoredQuestion.of(waits.query(LedgerJob::id), step, value.type(), value.bytes()));
     }
 }

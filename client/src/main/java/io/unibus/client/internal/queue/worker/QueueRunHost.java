@@ -80,7 +80,7 @@ final class QueueRunHost implements RunHost {
 
     @Override
     public List<String> steps(int from) {
-        return waits.look(now -> now.stepNames(from));
+        return waits.query(now -> now.stepNames(from));
     }
 
     @Override
@@ -104,11 +104,11 @@ final class QueueRunHost implements RunHost {
         for (RunEvent event : events) {
             decisions.note(event);
             if (event.kind() == RunEvent.Kind.BEGIN) {
-                attempt.watch.lastLooseUse =
-                        event.isLoose() && event.outer().isEmpty() ? RunEvent.nameIn(event.use()) : "";
+                attempt.watch.lastLooseOperation =
+                        event.isLoose() && event.outer().isEmpty() ? RunEvent.nameIn(event.operation()) : "";
             }
             if (event.kind() == RunEvent.Kind.CANCEL) {
-                signals.cancelled(RunEvent.nameIn(event.use()));
+                signals.cancelled(RunEvent.nameIn(event.operation()));
             }
         }
     }
@@ -141,14 +141,14 @@ final class QueueRunHost implements RunHost {
     @Override
     public void park(List<String> names) {
         AttemptWatch watch = attempt.watch;
-        List<String> unreached = waits.look(now -> watch.state == State.IDLE && !watch.isCutShort && !watch.needsSpace
+        List<String> unreached = waits.query(now -> watch.state == State.IDLE && !watch.isCutShort && !watch.needsSpace
                 ? watch.unreachedQuestions(now)
                 : List.<String>of());
         if (!unreached.isEmpty() && !isPendingAgain(names)) {
             unreached.forEach(questions::withdrawUnanswered);
         }
         decisions.beforeParking();
-        QueueRecord record = waits.look(now -> {
+        QueueRecord record = waits.query(now -> {
             if (watch.state == State.BUSY && watch.askedToParkAt != LeaseClock.NEVER) {
                 ClientLog.warn(
                         "job {0} has had a step at work beside a wait for too long, so that step runs again after the wait",
@@ -169,13 +169,14 @@ final class QueueRunHost implements RunHost {
     /** Returns whether one of some waits has ended in an earlier run. The run then holds its other questions back. */
     private boolean isPendingAgain(List<String> names) {
         return past().stream()
-                .anyMatch(event -> event.kind() == RunEvent.Kind.END && names.contains(RunEvent.nameIn(event.use())));
+                .anyMatch(event ->
+                        event.kind() == RunEvent.Kind.END && names.contains(RunEvent.nameIn(event.operation())));
     }
 
-    /** Returns the outcome of a look, or else ends the attempt for that wait alone. */
+    /** Returns the outcome of a poll, or else ends the attempt for that wait alone. */
     <T> T orLeave(String name, Optional<Ended<T>> outcome) {
         return outcome.map(Ended::value)
-                .orElseThrow(() -> waits.look(now -> {
+                .orElseThrow(() -> waits.query(now -> {
                     PendingWait wait = Objects.requireNonNull(attempt.watch.pending.get(name));
                     attempt.leave(
                             "the job waits for " + wait.awaited(),
@@ -184,12 +185,12 @@ final class QueueRunHost implements RunHost {
                 }));
     }
 
-    private <T> Optional<Ended<T>> look(String name, Supplier<Ended<T>> look) {
+    private <T> Optional<Ended<T>> poll(String name, Supplier<Ended<T>> poll) {
         synchronized (log.live()) {
             attempt.watch.wasLastIdle = false;
         }
         try {
-            return Optional.of(look.get());
+            return Optional.of(poll.get());
         } catch (PendingWait.PendingException e) {
             synchronized (log.live()) {
                 attempt.watch.pending.put(name, e.pending);
@@ -200,7 +201,7 @@ final class QueueRunHost implements RunHost {
 
     @Override
     public Optional<Ended<Boolean>> sleep(String name, Duration duration) {
-        return look(name, () -> {
+        return poll(name, () -> {
             long planned = waits.now() + QueueLimits.requireDelay(duration).toMillis();
             CallPart stored = job.storeStep(
                     name, SLEEP, new BinaryOutput().number(planned).toBytes());
@@ -223,7 +224,7 @@ final class QueueRunHost implements RunHost {
     @Override
     public Optional<Ended<List<ChildJob>>> spawn(String name, Map<String, JobRequest> children) {
         unjoined.addAll(children.keySet());
-        return look(
+        return poll(
                 name,
                 () -> new Ended<>(
                         new ChildSpawner(log, attempt, waits, stores.children(), decisions)
@@ -234,7 +235,7 @@ final class QueueRunHost implements RunHost {
     @Override
     public Optional<Ended<List<ChildOutcome>>> join(String name, List<String> children, Optional<Duration> timeout) {
         children.forEach(unjoined::remove);
-        return look(name, () -> joins.join(name, children, timeout));
+        return poll(name, () -> joins.join(name, children, timeout));
     }
 
     /** Warns if the success of a handler cancels children for which it has never waited. Those that have lost a race were joined. */
@@ -258,20 +259,20 @@ final class QueueRunHost implements RunHost {
 
     @Override
     public Optional<Ended<Optional<JobSignal>>> signal(String name, SignalWait wait) {
-        return look(name, () -> signals.signal(name, wait));
+        return poll(name, () -> signals.signal(name, wait));
     }
 
     @Override
     public Optional<Ended<Optional<JobAnswer>>> ask(String name, JobQuestion question, boolean inTurn) {
-        return look(
+        return poll(
                 name,
                 () -> questions.ask(
                         name, question, inTurn ? QuestionWaits.Turn.FOR_TIME_OUT : QuestionWaits.Turn.NONE));
     }
 
-    /** Looks at a question of a handler that can wait for only one at a time. */
+    /** Polls a question of a handler that can wait for only one at a time. */
     Optional<Ended<Optional<JobAnswer>>> askAlone(String name, JobQuestion question) {
-        return look(name, () -> questions.ask(name, question, QuestionWaits.Turn.FOR_ASKING));
+        return poll(name, () -> questions.ask(name, question, QuestionWaits.Turn.FOR_ASKING));
     }
 
     @Override

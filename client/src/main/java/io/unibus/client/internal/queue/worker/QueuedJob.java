@@ -238,7 +238,7 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob {
     @Override
     public Optional<CallPart> findStep(String name) {
         QueueLimits.requireName("step", name);
-        return waits.look(now -> now.step(name))
+        return waits.query(now -> now.step(name))
                 .map(step -> waits.await(waits.read(step))
                         .flatMap(signed -> QueueLog.valueOf(job, name, signed))
                         .map(this::partOf)
@@ -257,7 +257,7 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob {
                 job.id(), attempt.token, name, new QueueContent(type, HandlerRun.copyOfValue(bytes)));
         Optional<CallPart> stored = findStep(name);
         while (stored.isEmpty()) {
-            if (waits.look(LedgerJob::stepCount) >= QueueLimits.MAX_STEPS) {
+            if (waits.query(LedgerJob::stepCount) >= QueueLimits.MAX_STEPS) {
                 throw attempt.space.refuse("too-many-steps", "a job has at most 1000 steps: go on in a new job");
             }
             stored = write(step) ? Optional.of(partOf(step.value())) : findStep(name);

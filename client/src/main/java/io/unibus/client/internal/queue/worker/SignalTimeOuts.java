@@ -36,7 +36,7 @@ final class SignalTimeOuts {
 
     /** Returns whether an earlier run has stored an action after a step. */
     boolean isFollowed(String name) {
-        List<LedgerJob.Step> steps = waits.look(LedgerJob::steps);
+        List<LedgerJob.Step> steps = waits.query(LedgerJob::steps);
         if (finalSteps < 0) {
             int count = steps.size();
             while (count > 0 && !isEarlierAction(read(steps.get(count - 1).value()))) {
@@ -48,12 +48,12 @@ final class SignalTimeOuts {
     }
 
     private boolean isEarlierAction(QueueRecord.Step step) {
-        return step.token() < waits.look(LedgerJob::token) && WaitSteps.isAction(step);
+        return step.token() < waits.query(LedgerJob::token) && WaitSteps.isAction(step);
     }
 
     /** Notes that a retry has voided a time-out. It has voided the later ones too, although the new wait may now follow those. */
     void replaced(String name, String next) {
-        waits.look(LedgerJob::steps).stream()
+        waits.query(LedgerJob::steps).stream()
                 .map(LedgerJob.Step::name)
                 .dropWhile(step -> !step.equals(name))
                 .takeWhile(step -> !step.endsWith(next))
@@ -62,13 +62,13 @@ final class SignalTimeOuts {
 
     /** Returns whether the job was retried since an attempt has stored a time-out, which neither a step nor a child follows. */
     boolean isVoid(String name, int attempt) {
-        if (waits.look(LedgerJob::steps).size() + STEPS_OF_WAIT > QueueLimits.MAX_STEPS) {
+        if (waits.query(LedgerJob::steps).size() + STEPS_OF_WAIT > QueueLimits.MAX_STEPS) {
             return false;
         }
         if (voided.contains(name)) {
             return true;
         }
-        if (!waits.look(job -> isRetriedSince(job, attempt)) || isFollowed(name)) {
+        if (!waits.query(job -> isRetriedSince(job, attempt)) || isFollowed(name)) {
             return false;
         }
         return !hasChildBetween(name, Optional.empty());
@@ -77,23 +77,23 @@ final class SignalTimeOuts {
     /** Returns whether a child was spawned after a decision, and before the run that has stored a later step, or else this run. */
     boolean hasChildBetween(String name, Optional<String> later) {
         long beforeToken =
-                later.map(step -> read(recordOf(step)).token()).orElseGet(() -> waits.look(LedgerJob::token));
+                later.map(step -> read(recordOf(step)).token()).orElseGet(() -> waits.query(LedgerJob::token));
         RecordRef decision = recordOf(name);
         long decided = read(decision).token();
-        return waits.look(job -> job.flow().children().stream()
+        return waits.query(job -> job.flow().children().stream()
                 .filter(child -> !precedes(child, decision))
                 .mapToLong(child -> child.origin().token())
                 .anyMatch(token -> token >= decided && token < beforeToken));
     }
 
     private RecordRef recordOf(String step) {
-        return waits.look(job -> job.step(step)).orElseThrow(() -> waits.notShown("a step"));
+        return waits.query(job -> job.step(step)).orElseThrow(() -> waits.notShown("a step"));
     }
 
     /** Returns whether a child comes before a wait in the log, or in the handler: a retry may have spawned it anew. */
     private boolean precedes(LedgerChild child, RecordRef decision) {
         return children.isAskedFor(child.name())
-                || waits.look(job -> child.result()
+                || waits.query(job -> child.result()
                                 .or(() -> log.live()
                                         .state()
                                         .jobOf(child)

@@ -57,7 +57,7 @@ final class SignalWaits {
 
     RunHost.Ended<Optional<JobSignal>> signal(String name, SignalWait wait) {
         waits.requireFlows("signals");
-        Seen seen = waits.look(job -> new Seen(
+        Seen seen = waits.query(job -> new Seen(
                 job.flow().signals().stream()
                         .filter(signal -> signal.name().equals(wait.name()))
                         .toList(),
@@ -134,7 +134,7 @@ final class SignalWaits {
 
     private boolean hears(SignalWait wait, Endpoint sender) {
         Optional<MemberRole> role = log.members()
-                .roleOf(sender, waits.look(job -> log.live().state().link()));
+                .roleOf(sender, waits.query(job -> log.live().state().link()));
         if (role.isEmpty()) {
             return false;
         }
@@ -145,7 +145,7 @@ final class SignalWaits {
 
     /** Returns whether a member has signed the root job, whatever a checkpoint says. The ids of its descendants derive from it. */
     private boolean isTopSubmitter(Endpoint member) {
-        List<LedgerJob> line = waits.look(job -> log.live().state().lineOf(job));
+        List<LedgerJob> line = waits.query(job -> log.live().state().lineOf(job));
         LedgerJob top = line.get(line.size() - 1);
         if (top.origin().isPresent() || !top.source().submitter().equals(member)) {
             return false;

@@ -46,7 +46,7 @@ final class WaitSteps {
         return new BinaryInput(ByteBuffer.wrap(value));
     }
 
-    /** Leaves the look as pending, unless the deadline of the decision with this name has passed. */
+    /** Leaves the poll as pending, unless the deadline of the decision with this name has passed. */
     void leaveUnlessLate(
             String step, Optional<Duration> timeout, String awaited, ToIntFunction<LedgerJob> lacking, String label) {
         long now = waits.now();

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A step, spawn or wait that has begun. What can change is guarded by its {@link RunOrder}. */
-final class StepUse {
+final class RunOperation {
     enum Kind {
         STEP,
         SPAWN,
@@ -22,7 +22,7 @@ final class StepUse {
 
     enum State {
         NEW,
-        /** Its thread works or looks. */
+        /** Its thread works or polls. */
         STARTED,
         PENDING,
         /** It has an outcome, which the handler has not got yet. */
@@ -35,11 +35,11 @@ final class StepUse {
     final Kind kind;
     final Thread thread = Thread.currentThread();
 
-    /** Tells it from each other use in its run. */
+    /** Tells it from every other operation in its run. */
     final int number;
 
     /** The steps around it, the innermost first. */
-    final List<StepUse> outer;
+    final List<RunOperation> outer;
 
     /** The names that were used inside it, each with its count before that. */
     final Map<String, Integer> inner = new HashMap<>();
@@ -67,7 +67,7 @@ final class StepUse {
     volatile boolean keepsFailure;
     volatile boolean hasTimeOut;
 
-    /** True once no further use may begin inside it. */
+    /** True once no further operation may begin inside it. */
     boolean isSealed;
 
     /** True if its own work waits for the end of the run's other steps. */
@@ -75,7 +75,7 @@ final class StepUse {
 
     boolean isWithdrawn;
 
-    StepUse(String name, String stored, Kind kind, int number, List<StepUse> outer) {
+    RunOperation(String name, String stored, Kind kind, int number, List<RunOperation> outer) {
         this.name = name;
         this.stored = stored;
         this.kind = kind;
@@ -83,7 +83,7 @@ final class StepUse {
         this.outer = outer;
     }
 
-    boolean isLooking() {
+    boolean isPolling() {
         return kind != Kind.STEP && state == State.STARTED;
     }
 
