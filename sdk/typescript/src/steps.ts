@@ -46,8 +46,9 @@ export interface JobSteps {
     options?: { type: Schema<T>; keepFailure?: boolean | undefined; timeoutMs?: number | undefined },
   ): Promise<T>;
   /**
-   * Waits for a time, and frees the worker's slot at no cost of an attempt. After 5 s in which the handler only waits, the job's signal
-   * aborts and its waits reject with a `JobSleep`. Later the handler runs again from its beginning, so put its work into steps.
+   * Waits for a time, and frees the worker's slot at no cost of an attempt. After 5 s in which the handler only waits, or at once with
+   * `parkAtOnce`, the job's signal aborts and its waits reject with a `JobSleep`. Let that error pass.
+   * Later the handler runs again from its beginning, so put its work into steps.
    */
   sleep(name: string, durationMs: number): Promise<void>;
 }
