@@ -6,6 +6,7 @@ import { realTimers } from './clock.js';
 import { holdOf, LEAST_HOLD_MS } from './holds.js';
 import type { RunHost } from './host.js';
 import type { RunNotes } from './notes.js';
+import { OpenOperations } from './open.js';
 import { type Entry, LATE_MS, type RunPast } from './past.js';
 import { excuse } from './rejections.js';
 import { lowest, type Outcome, type Use } from './use.js';
@@ -36,8 +37,7 @@ export class RunOrder {
   readonly #notes: RunNotes;
   readonly #listener: OrderListener;
   readonly #watch: RunWatch;
-  /** The open uses, in the order of their beginnings. */
-  #open: Use[] = [];
+  readonly #open = new OpenOperations();
   #cancelled: Cancels | undefined;
   #timer: NodeJS.Timeout | undefined;
   /** Is true while the host knows that rule 4a holds the head. */
@@ -59,16 +59,16 @@ export class RunOrder {
   }
 
   get open(): readonly Use[] {
-    return this.#open;
+    return this.#open.all;
   }
 
   begin(use: Use): void {
-    const [rival, further] = this.#open.filter((other) => !use.outer.includes(other));
+    const [rival, further] = this.#open.all.filter((other) => !use.outer.includes(other));
     const { last, quietMs } = this.#notes;
     const followsTimer = rival?.kind === 'step' && !further && last?.kind === 'begin' && last.use === rival.id && quietMs >= LATE_MS;
     if (followsTimer) this.#listener.timedOut(rival, this.#past.has('begin', rival.id) && this.#past.has('begin', use.id));
     use.begunMs = this.#notes.ageMs;
-    this.#open.push(use);
+    this.#open.add(use);
     this.#noteBeginning(use, followsTimer);
     this.#change(rival !== undefined);
   }
@@ -84,14 +84,14 @@ export class RunOrder {
 
   /** Closes a wait as a part of a failure, which leaves no event and withdraws nothing. */
   drop(wait: Use): void {
-    this.#remove(wait);
+    this.#open.remove(wait);
     this.#past.release(wait.id);
     this.#change(true);
   }
 
   /** Ceases to wait for steps whose work can never end. */
   abandon(steps: readonly Use[]): void {
-    for (const step of steps) if (!step.isOver) this.#remove(step);
+    for (const step of steps) if (!step.isOver) this.#open.remove(step);
     if (steps.length > 0) this.#change(false);
   }
 
@@ -102,9 +102,9 @@ export class RunOrder {
     this.#notes.close();
     this.#watch.end();
     this.#cancelled?.saved.reject(error);
-    for (const use of this.#open) {
+    for (const use of this.#open.all) {
       if (use.kind === 'step' ? use.state === 'started' : this.#finished && use.isWait) continue;
-      this.#remove(use);
+      this.#open.remove(use);
       use.result.reject(error);
     }
     this.#schedule(false);
@@ -117,7 +117,7 @@ export class RunOrder {
     this.#notes.close();
     this.#cancelled?.saved.resolve();
     this.#change(false);
-    if (this.#isWriting || this.#open.some(({ kind }) => kind === 'step')) return this.#finished.promise;
+    if (this.#isWriting || this.#open.all.some(({ kind }) => kind === 'step')) return this.#finished.promise;
     this.#watch.end();
     return undefined;
   }
@@ -141,19 +141,23 @@ export class RunOrder {
 
   #advance(): void {
     if (this.#isWriting || this.#watch.isResuming) return;
-    if (this.#watch.needsSlot) this.#watch.set(this.#finished ? [] : this.#inState('pending'), 'resuming');
+    if (this.#watch.needsSlot) this.#regainSlot();
     else if (this.#finished || this.#isStopped) this.#windDown();
-    else if (this.#watch.mustPark) this.#write(this.#listener.park(this.#inState('pending')));
+    else if (this.#watch.mustPark) this.#write(this.#listener.park(this.#open.inState('pending')));
     else if (this.#cancelled) this.#withdraw(this.#cancelled);
     else {
-      for (const use of this.#open) if (use.state === 'ready' || (use.state === 'new' && this.#repeats(use))) this.#start(use);
+      this.#startRepeats();
       const head = this.#head();
       const missed = head ? this.#past.missedBy(head.id) : [];
       if (missed.length === 0) this.#setHeld(false);
       if (!head) this.#goOn();
-      else if (missed.length > 0) this.#hold(head, missed);
-      else this.#follow(head);
+      else this.#follow(head, missed);
     }
+  }
+
+  /** Applies rule 1. */
+  #regainSlot(): void {
+    this.#watch.set(this.#finished ? [] : this.#open.inState('pending'), 'resuming');
   }
 
   /** Applies rule 2. */
@@ -165,15 +169,32 @@ export class RunOrder {
     this.#write(saving);
   }
 
-  /** Returns whether rule 3 starts a use. */
+  /** Applies rule 3. */
+  #startRepeats(): void {
+    for (const use of this.#open.all) if (use.state === 'ready' || (use.state === 'new' && this.#repeats(use))) this.#start(use);
+  }
+
   #repeats({ kind, id, stored }: Use): boolean {
     if (this.#past.closingOf(id)) return !this.#past.isCancelled(id);
     return kind === 'step' && (this.#past.isStored(stored) || this.#past.hasUsesInside(id));
   }
 
   #head(): Use | undefined {
-    const closedFirst = lowest(this.#open, ({ id }) => this.#past.closingOf(id)?.place);
-    return closedFirst ?? this.#open.find(({ id }) => this.#past.missedBy(id).length > 0);
+    const closedFirst = lowest(this.#open.all, ({ id }) => this.#past.closingOf(id)?.place);
+    return closedFirst ?? this.#open.all.find(({ id }) => this.#past.missedBy(id).length > 0);
+  }
+
+  /** Applies rule 4. */
+  #follow(head: Use, missed: readonly Entry[]): void {
+    if (missed.length > 0) {
+      this.#hold(head, missed); // rule 4a
+    } else if (head.outcome) {
+      this.#handOver(head); // rule 4b
+    } else if (head.kind === 'step' && !this.#past.isStored(head.stored) && !this.#past.keepOf(head.id)) {
+      this.#awaitFailure(head); // rule 4c
+    } else if (head.state === 'pending') {
+      this.#awaitAgain(head); // rule 4d
+    }
   }
 
   /** Applies rule 4a. A hold ends at its bound, or else when the first missed event is overdue, which shows that the code has changed. */
@@ -187,7 +208,7 @@ export class RunOrder {
       this.#listener.skipping(ids);
       this.#skip(ids);
     };
-    const holdMs = holdOf(head, missed, this.#open, this.#past);
+    const holdMs = holdOf(head, missed, this.#open.all, this.#past);
     this.#setHeld(holdMs !== undefined);
     if (holdMs === undefined) {
       letGo();
@@ -203,29 +224,23 @@ export class RunOrder {
     this.#isHeld = isHeld;
   }
 
-  /** Applies the rules 4b to 4d. */
-  #follow(head: Use): void {
-    if (head.outcome) {
-      this.#handOver(head);
-    } else if (head.state === 'pending') {
-      this.#awaitAgain(head);
-    } else if (head.kind === 'step' && !this.#past.isStored(head.stored) && !this.#past.keepOf(head.id)) {
-      if (this.#open.some(({ outer }) => outer.includes(head))) this.#skip([head.id]);
-      else this.#unlessChanged(this.#overdueInMs(this.#past.closingOf(head.id)), () => this.#skip([head.id]));
-    }
+  /** Applies rule 4c to a failed step that works again. */
+  #awaitFailure(head: Use): void {
+    if (this.#open.all.some(({ outer }) => outer.includes(head))) this.#skip([head.id]);
+    else this.#unlessChanged(this.#overdueInMs(this.#past.closingOf(head.id)), () => this.#skip([head.id]));
   }
 
   /** Applies rule 4d to a head that is pending although it has a noted closing, as a question is whose text has changed. */
   #awaitAgain(head: Use): void {
-    if (head.isWait && this.#hasRival(head)) {
+    if (head.isWait && this.#open.hasRival(head)) {
       const later = this.#past.idsAfterUnusedOutcome(head.id);
       if (later) {
         this.#skip([head.id, ...later]);
         return;
       }
       // The old outcome may have decided a race, so the outcomes of the rivals stay held. Their waits must still take answers and expire.
-      this.#startNew(firstLooks(this.#open.filter(({ id, isWait }) => isWait && !this.#past.isCancelled(id))));
-      const blocked = this.#open.find(({ id, outcome }) => outcome && !this.#past.closingOf(id));
+      this.#startNew(firstLooks(this.#open.all.filter(({ id, isWait }) => isWait && !this.#past.isCancelled(id))));
+      const blocked = this.#open.all.find(({ id, outcome }) => outcome && !this.#past.closingOf(id));
       if (blocked) this.#listener.blocked(blocked, head);
     }
     this.#rest();
@@ -243,17 +258,25 @@ export class RunOrder {
 
   #skip(ids: string[]): void {
     for (const id of ids) this.#notes.skip(id);
-    for (const use of this.#open) if (ids.includes(use.id)) this.#noteBeginning(use, false);
+    for (const use of this.#open.all) if (ids.includes(use.id)) this.#noteBeginning(use, false);
     this.#change(false);
   }
 
   /** Applies the rules 5 to 9. */
   #goOn(): void {
-    const stored = lowest(this.#open, (use) => (use.kind === 'step' ? this.#past.placeOf(use.stored) : undefined));
-    if (!stored && (!this.#startNew(firstLooks(this.#open)) || this.#isLooking())) return;
-    const next = stored ?? lowest(this.#open, ({ outcome }) => outcome && (outcome.endedMs ?? 0));
-    if (next) this.#handOver(next);
-    else if (this.#startNew(this.#inState('new'))) this.#rest();
+    const stored = lowest(this.#open.all, (use) => (use.kind === 'step' ? this.#past.placeOf(use.stored) : undefined));
+    if (stored) {
+      this.#handOver(stored); // rule 5
+      return;
+    }
+    if (!this.#startNew(firstLooks(this.#open.all)) || this.#open.isLooking) return; // rule 6
+    const earliest = lowest(this.#open.all, ({ outcome }) => outcome && (outcome.endedMs ?? 0));
+    if (earliest) {
+      this.#handOver(earliest); // rule 7
+      return;
+    }
+    if (!this.#startNew(this.#open.inState('new'))) return; // rule 8
+    this.#rest(); // rule 9
   }
 
   /** Starts uses, or returns false if a decision has to be saved first. */
@@ -273,7 +296,7 @@ export class RunOrder {
       use.state = outcome === 'pending' ? 'pending' : 'done';
       if (outcome !== 'pending') use.outcome = outcome;
       if (this.#isStopped && use.kind === 'step') this.#handOver(use);
-      else this.#change(outcome === 'pending' || this.#hasRival(use));
+      else this.#change(outcome === 'pending' || this.#open.hasRival(use));
     });
   }
 
@@ -281,8 +304,8 @@ export class RunOrder {
   #handOver(use: Use): void {
     const { outcome } = use;
     if (!outcome) return;
-    const hasRival = this.#hasRival(use);
-    this.#remove(use);
+    const hasRival = this.#open.hasRival(use);
+    this.#open.remove(use);
     this.#notes.add({ kind: outcome.kind, use: use.id }, { decides: hasRival && (use.isWait || outcome.kind === 'fail') });
     this.#listener.closing(use, outcome);
     use.settle(outcome);
@@ -291,25 +314,25 @@ export class RunOrder {
 
   /** Applies rule 9. */
   #rest(): void {
-    const pending = this.#inState('pending');
+    const pending = this.#open.inState('pending');
     if (pending.length === 0) this.#watch.end();
-    else this.#watch.set(pending, this.#isLooking() || this.#isWorking() ? 'busy' : 'idle');
+    else this.#watch.set(pending, this.#open.isLooking || this.#open.isWorking ? 'busy' : 'idle');
   }
 
   /** Runs the steps that are left, with the spawns inside them. Waits stay as they are. */
   #windDown(): void {
     this.#watch.end();
-    for (const wait of this.#open.filter((use) => use.isWait && use.enclosing.length > 0)) {
+    for (const wait of this.#open.all.filter((use) => use.isWait && use.enclosing.length > 0)) {
       const error = excuse(new CallError('ended', 'The handler of the job has returned')); // its steps may hold locks
       for (const step of wait.enclosing) step.refusal = error;
       wait.result.reject(error);
       this.drop(wait);
     }
-    const left = this.#open.filter((use) => use.kind === 'step' || (use.kind === 'spawn' && use.enclosing.length > 0));
+    const left = this.#open.all.filter((use) => use.kind === 'step' || (use.kind === 'spawn' && use.enclosing.length > 0));
     for (const use of left) this.#handOver(use);
     if (!this.#startNew(left.filter(({ id, state }) => state === 'new' && !this.#past.isCancelled(id)))) return;
     const isSpawning = left.some(({ kind, state }) => kind === 'spawn' && state === 'started');
-    if (!this.#isScheduled && !isSpawning && !this.#isWorking()) this.#finished?.resolve();
+    if (!this.#isScheduled && !isSpawning && !this.#open.isWorking) this.#finished?.resolve();
   }
 
   /** Holds everything until the host has answered. */
@@ -324,28 +347,6 @@ export class RunOrder {
 
   #noteBeginning({ id, outer }: Use, decides: boolean): void {
     this.#notes.add({ kind: 'begin', use: id, outer: outer.at(-1)?.id }, { decides });
-  }
-
-  #remove(use: Use): void {
-    this.#open = this.#open.filter((other) => other !== use);
-  }
-
-  #hasRival(use: Use): boolean {
-    return this.#open.some((other) => other !== use && !use.outer.includes(other));
-  }
-
-  #inState(state: Use['state']): Use[] {
-    return this.#open.filter((use) => use.state === state);
-  }
-
-  #isLooking(): boolean {
-    return this.#open.some(({ kind, state }) => kind !== 'step' && state === 'started');
-  }
-
-  #isWorking(): boolean {
-    const waiting = new Set<Use>();
-    for (const { outer } of this.#open) for (const step of outer) waiting.add(step);
-    return this.#open.some((use) => use.kind === 'step' && use.state === 'started' && (use.isOver || !waiting.has(use)));
   }
 }
 
