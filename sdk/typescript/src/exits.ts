@@ -8,9 +8,9 @@ const AFTERMATH_MS = 30_000;
 /** A signal comes from outside, unless it follows an error so soon. */
 const OWN_SIGNAL_MS = 1000;
 
-/** Has no deed if the job has only been running when something else went wrong. */
+/** Has no cause if the job has only been running when something else went wrong. */
 interface Suspicion {
-  readonly deed: string | undefined;
+  readonly cause: string | undefined;
   readonly at: number;
 }
 
@@ -35,19 +35,19 @@ export class ExitWatch {
   }
 
   /** Notes what the calling code has done, if it belongs to a handler of this service. */
-  noteDeed(deed: string): void {
+  noteCause(cause: string): void {
     const job = SlotWatch.currentJob();
-    if (job && this.#running.has(job)) this.#suspect(job, deed);
+    if (job && this.#running.has(job)) this.#suspect(job, cause);
   }
 
   noteUncaughtError(): void {
-    if (SlotWatch.currentJob()) this.noteDeed('caused an uncaught error');
+    if (SlotWatch.currentJob()) this.noteCause('caused an uncaught error');
     else for (const job of this.#running.keys()) this.#suspect(job, undefined);
   }
 
   noteDrain(): void {
     this.forgetOlderThan(AFTERMATH_MS);
-    this.noteDeed('closed its service or its bus');
+    this.noteCause('closed its service or its bus');
     this.#causesOfDrain ??= [...this.#running.keys()].filter((job) => this.#suspicions.has(job));
   }
 
@@ -58,7 +58,7 @@ export class ExitWatch {
 
   /** Does nothing before a drain, since the gateway then evicts all jobs by itself. */
   noteExit(): void {
-    this.noteDeed('called process.exit');
+    this.noteCause('called process.exit');
     if (this.#causesOfDrain) this.#blame([...this.#running.keys()]);
   }
 
@@ -73,14 +73,14 @@ export class ExitWatch {
     watches.delete(this);
   }
 
-  #suspect(job: RunningJob, deed: string | undefined): void {
-    this.#suspicions.set(job, { deed: this.#suspicions.get(job)?.deed ?? deed, at: performance.now() });
+  #suspect(job: RunningJob, cause: string | undefined): void {
+    this.#suspicions.set(job, { cause: this.#suspicions.get(job)?.cause ?? cause, at: performance.now() });
   }
 
   #blame(jobs: RunningJob[]): void {
     for (const job of jobs.filter((each) => this.#running.has(each))) {
       const suspicion = this.#suspicions.get(job);
-      if (suspicion?.deed) job.fail(`the handler has ${suspicion.deed}, and its worker has stopped: throw an error to end only the job`);
+      if (suspicion?.cause) job.fail(`the handler has ${suspicion.cause}, and its worker has stopped: throw an error to end only the job`);
       else if (suspicion) job.evict();
     }
   }

@@ -2,7 +2,7 @@
 import { type CallError, PermanentError } from './errors.js';
 import { wrongArgument } from './failures.js';
 import type { WithJson } from './json.js';
-import type { Look } from './run/host.js';
+import type { Poll } from './run/host.js';
 import type { PartSource, StepRun } from './run/run.js';
 import { listSnapshots, snapshotJob } from './snapshots.js';
 import type { Body, ChildJob, ChildRequest, JobAnswer, JobBody, JobResult, JobSignal, LargeContent } from './types.js';
@@ -76,14 +76,14 @@ export type NamedRequest = ChildRequest & { name: string };
 /** The queue, or a fake of it. It takes names as they are stored. */
 export interface FlowStore {
   emit(body: Body, source: PartSource): Promise<void>;
-  spawn(name: string, children: NamedRequest[]): Promise<Look<ChildJob[]>>;
-  join(name: string, children: string[], options: WaitOptions): Promise<Look<ChildOutcome[]>>;
-  waitForSignal(name: string, signalName: string, options: SignalOptions): Promise<Look<WithJson<JobSignal> | undefined>>;
+  spawn(name: string, children: NamedRequest[]): Promise<Poll<ChildJob[]>>;
+  join(name: string, children: string[], options: WaitOptions): Promise<Poll<ChildOutcome[]>>;
+  waitForSignal(name: string, signalName: string, options: SignalOptions): Promise<Poll<WithJson<JobSignal> | undefined>>;
 }
 
 /** The questions in a queue, or in a fake of it. */
 export interface QuestionStore {
-  ask(name: string, question: AskedQuestion, inTurn: boolean): Promise<Look<JobAnswer | undefined>>;
+  ask(name: string, question: AskedQuestion, inTurn: boolean): Promise<Poll<JobAnswer | undefined>>;
 }
 
 export function refuse(error: unknown): never {

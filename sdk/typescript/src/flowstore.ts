@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { withCopies } from './files.js';
 import { type ChildOutcome, type FlowStore, type QuestionStore, refuse } from './flows.js';
 import { inBatches, type JobRoom } from './jobs.js';
-import type { Look } from './run/host.js';
+import type { Poll } from './run/host.js';
 import type { StepPages } from './run/pages.js';
 import type { StepStore } from './steps.js';
 import type { ChildJob, Content } from './types.js';
@@ -11,8 +11,8 @@ import { encodeBody, type Fields } from './wire.js';
 
 type Request = <T>(method: string, params: Fields) => Promise<T>;
 
-/** Looks at a wait or a spawn, whose value is one field of the answer. A gateway without pending waits ignores the flag. */
-async function look<T>(request: Request, method: string, params: Fields, field = ''): Promise<Look<T>> {
+/** Polls a wait or a spawn, whose value is one field of the answer. A gateway without pending waits ignores the flag. */
+async function poll<T>(request: Request, method: string, params: Fields, field = ''): Promise<Poll<T>> {
   const answer = await request<Fields & { asleep?: boolean; endedMs?: number }>(method, { ...params, pending: true });
   if (answer.pending) return 'pending';
   return answer.asleep ? 'asleep' : { value: answer[field] as T, endedMs: answer.endedMs };
@@ -33,7 +33,7 @@ export function stepStoreOf(request: Request, pages: StepPages): StepStore {
     store: (name, value) => request('steps.store', { name, ordered: true, ...encodeBody(value) }),
     async sleep(name, durationMs) {
       const { endedMs, answer } = (await pages.take(name)) ?? {};
-      return endedMs !== undefined && !answer ? { value: undefined, endedMs } : await look(request, 'sleep', { name, durationMs });
+      return endedMs !== undefined && !answer ? { value: undefined, endedMs } : await poll(request, 'sleep', { name, durationMs });
     },
   };
 }
@@ -45,7 +45,7 @@ export function flowStoreOf(request: Request, emit: FlowStore['emit'], { content
     withCopies(async (copies) => {
       const spawned: ChildJob[] = [];
       for (const children of await inBatches(requests, contents, copies).catch(refuse)) {
-        const batch = await look<ChildJob[]>(request, 'children.spawn', { name, children }, 'children');
+        const batch = await poll<ChildJob[]>(request, 'children.spawn', { name, children }, 'children');
         if (typeof batch === 'string') return batch;
         spawned.push(...batch.value);
       }
@@ -58,7 +58,7 @@ export function flowStoreOf(request: Request, emit: FlowStore['emit'], { content
       const outcomes: ChildOutcome[] = [];
       let endedMs: number | undefined;
       while (outcomes.length < children.length) {
-        const page = await look<ChildOutcome[]>(
+        const page = await poll<ChildOutcome[]>(
           request,
           'children.join',
           { ...options, name, children, offset: outcomes.length },
@@ -70,7 +70,7 @@ export function flowStoreOf(request: Request, emit: FlowStore['emit'], { content
       }
       return { value: await Promise.all(outcomes.map(load)), endedMs };
     },
-    waitForSignal: (name, signalName, options) => look(request, 'signals.wait', { ...options, name, signalName }, 'signal'),
+    waitForSignal: (name, signalName, options) => poll(request, 'signals.wait', { ...options, name, signalName }, 'signal'),
   };
 }
 
@@ -81,7 +81,7 @@ export function questionStoreOf(request: Request, pages: StepPages): QuestionSto
       const terms = [question.text, question.choices ?? [], question.allow ?? []];
       if (past?.answer && isDeepStrictEqual(terms, [past.text, past.choices, past.allow]))
         return { value: past.answer, endedMs: past.endedMs };
-      return await look(request, 'questions.ask', { ...question, name, inTurn }, 'answer');
+      return await poll(request, 'questions.ask', { ...question, name, inTurn }, 'answer');
     },
   };
 }

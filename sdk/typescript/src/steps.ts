@@ -6,10 +6,10 @@ import { CallError, PermanentError, RetryAfterError } from './errors.js';
 import { failureText, isRefusal, keptError, wrongArgument } from './failures.js';
 import { JSON_TYPE } from './json.js';
 import { storable } from './returned.js';
-import type { Look } from './run/host.js';
+import type { Poll } from './run/host.js';
 import { storedName } from './run/names.js';
+import type { RunOperation } from './run/operation.js';
 import type { StepRun, ValueStore } from './run/run.js';
-import type { Use } from './run/use.js';
 import { check, type Schema } from './schema.js';
 import { snapshotBody } from './snapshots.js';
 import type { Body, Content } from './types.js';
@@ -70,7 +70,7 @@ export interface TimedSteps {
 /** The queue, or a fake of it. */
 export interface StepStore extends ValueStore {
   progress(text: string): Promise<unknown>;
-  sleep(name: string, durationMs: number): Promise<Look<void>>;
+  sleep(name: string, durationMs: number): Promise<Poll<void>>;
 }
 
 type Work = (...signal: AbortSignal[]) => unknown;
@@ -106,7 +106,7 @@ function isDuration(ms: number): boolean {
 }
 
 /** Gives the stored value or the kept failure. */
-async function storedOutcome(run: StepRun, step: Use): Promise<Content | PermanentError | undefined> {
+async function storedOutcome(run: StepRun, step: RunOperation): Promise<Content | PermanentError | undefined> {
   for (const name of [step.stored, storedName(step.stored, 'failed')]) {
     const stored = await run.find(name);
     if (!stored) continue;
@@ -117,7 +117,12 @@ async function storedOutcome(run: StepRun, step: Use): Promise<Content | Permane
   return undefined;
 }
 
-async function newOutcome(run: StepRun, step: Use, work: Work, options: AnyStepOptions<unknown>): Promise<Content | PermanentError> {
+async function newOutcome(
+  run: StepRun,
+  step: RunOperation,
+  work: Work,
+  options: AnyStepOptions<unknown>,
+): Promise<Content | PermanentError> {
   const { type, keepFailure = false, timeoutMs } = options;
   const { failures, abort } = run;
   step.keepsFailure = keepFailure;
@@ -141,7 +146,7 @@ async function newOutcome(run: StepRun, step: Use, work: Work, options: AnyStepO
   });
 }
 
-async function workInTime(step: Use, work: Work, timeoutMs: number, ofJob: AbortSignal): Promise<unknown> {
+async function workInTime(step: RunOperation, work: Work, timeoutMs: number, ofJob: AbortSignal): Promise<unknown> {
   const [abort, expired] = [new AbortController(), deferred<never>()];
   step.timeout = abort.signal;
   const expire = () => {
@@ -159,14 +164,14 @@ async function workInTime(step: Use, work: Work, timeoutMs: number, ofJob: Abort
   }
 }
 
-function keep({ counts, failures }: StepRun, step: Use, error: unknown): PermanentError {
+function keep({ counts, failures }: StepRun, step: RunOperation, error: unknown): PermanentError {
   const [failed, text, note] = [storedName(step.stored, 'failed'), failureText(error), counts.inside(step)];
   if (note) failures.unstored.set(storedName(failed, 0), note);
   failures.unstored.set(failed, text);
   return keptError(text);
 }
 
-async function store(run: StepRun, step: Use, value: unknown, type: Schema<unknown> | undefined): Promise<Content> {
+async function store(run: StepRun, step: RunOperation, value: unknown, type: Schema<unknown> | undefined): Promise<Content> {
   const body = snapshotBody(encodeStep(step.name, value, type !== undefined));
   // A stored value that does not fit would also fail each retry.
   if (type) await readStep(step.name, decode({ type: typeof body === 'string' ? 'text/plain' : '', ...encodeBody(body) }), type);

@@ -206,7 +206,7 @@ test('branches: work runs in the context of its caller', async () => {
   assert.deepEqual((await new FakeJob('').run(handler)).json(), ['a', 'b']);
 });
 
-test('branches: a thousand uses side by side take one replay', async () => {
+test('branches: a thousand operations side by side take one replay', async () => {
   let runs = 0;
   await new FakeJob('').run(async ({ step, sleep }) => {
     runs++;

@@ -5,7 +5,7 @@ import type { WorkerJob } from 'unibus';
 import { test } from './fixture.js';
 import { type Event, linesOf, NEW } from './scripted.js';
 
-/** Makes an event whose age leaves a patience of 50 ms. */
+/** Makes an event whose age leaves a timeout of 50 ms. */
 function event(kind: string, name: string, fields?: Partial<Event>): Event {
   return { kind, use: `1 ${name}`, age_ms: -4950, ...fields };
 }
@@ -29,7 +29,7 @@ test('order: stored steps without events follow the ledger', async () => {
   assert.equal(lines.at(-1), 'finish b');
 });
 
-test('order: a use that stays away is skipped with a warning, unless it was loose', async () => {
+test('order: an operation that stays away is skipped with a warning, unless it was loose', async () => {
   for (const loose of [false, true]) {
     const events = [event('begin', 'a'), event('begin', 'gone', { loose }), event('end', 'gone'), event('end', 'a')];
     const lines = await linesOf({ steps: ['gone', 'a'], events }, ({ step }) => step('a', String).then(() => step('b', String)));

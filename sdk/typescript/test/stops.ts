@@ -29,8 +29,8 @@ const IN_DRAIN = `${SIGTERM}; await service.closed;`;
 let stops: Room | undefined;
 let services = 0;
 
-/** Runs a program with two jobs that never end, and gives the code of each one's first error. The second does the deed. */
-async function errorsAfter(t: TestContext, deed: string, main: string): Promise<unknown[]> {
+/** Runs a program with two jobs that never end, and gives the code of each one's first error. The second is the cause. */
+async function errorsAfter(t: TestContext, cause: string, main: string): Promise<unknown[]> {
   stops ??= await alice.createRoom('stops', { queue: true, history: SMALL });
   const [room, service] = [stops, `s${++services}`];
   const jobs = await room.submitAll(['bystander', 'culprit'].map((body) => ({ service, body, backoffMs: 600_000 })));
@@ -43,7 +43,7 @@ async function errorsAfter(t: TestContext, deed: string, main: string): Promise<
     const service = await (await bus.room('${room.roomId}')).work('${service}', async ({ text }) => {
       if (++begun === 2) process.emit('both');
       await both;
-      if (text === 'culprit') { await bus.rooms(); ${deed} }
+      if (text === 'culprit') { await bus.rooms(); ${cause} }
       await new Promise(() => {});
     });
     ${main}`;
@@ -55,7 +55,7 @@ async function errorsAfter(t: TestContext, deed: string, main: string): Promise<
   return (await look()).map(({ errors }) => errors?.[0]?.code);
 }
 
-const CASES: [name: string, deed: string, main: string, bystander?: string | undefined, culprit?: string][] = [
+const CASES: [name: string, cause: string, main: string, bystander?: string | undefined, culprit?: string][] = [
   ['an exit evicts all jobs', 'process.exit(0)', DRAIN, 'abandoned', 'abandoned'],
   ['an exit in a drain fails its job', `${IN_DRAIN} process.exit(0)`, DRAIN, undefined, 'failed'],
   ['an uncaught error in a drain fails its job', `${IN_DRAIN} ${THROW}`, DRAIN, undefined, 'failed'],
@@ -96,8 +96,8 @@ const CASES: [name: string, deed: string, main: string, bystander?: string | und
   ],
 ];
 
-for (const [name, deed, main, bystander, culprit] of CASES) {
-  test(name, async (t) => assert.deepEqual(await errorsAfter(t, deed, main), [bystander, culprit]));
+for (const [name, cause, main, bystander, culprit] of CASES) {
+  test(name, async (t) => assert.deepEqual(await errorsAfter(t, cause, main), [bystander, culprit]));
 }
 
 privateGatewayTest('a drain lasts until a node is back to store its result, or names the job', async (t) => {

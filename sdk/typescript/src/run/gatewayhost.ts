@@ -1,8 +1,8 @@
 import type { Gateway, StreamId } from '../gateway.js';
 import { encode, type Fields } from '../wire.js';
 import type { History, RunEvent, RunHost, WatchAnswer, WatchState } from './host.js';
+import type { RunOperation } from './operation.js';
 import type { Page, StepPages } from './pages.js';
-import type { Use } from './use.js';
 
 const EVENTS_PER_LINE = 200;
 
@@ -45,7 +45,7 @@ export class GatewayHost implements RunHost {
     return this.#request('runs.save', { withdraw });
   }
 
-  watch(waits: readonly Use[], state: WatchState): Promise<WatchAnswer> {
+  watch(waits: readonly RunOperation[], state: WatchState): Promise<WatchAnswer> {
     if (state === 'idle') this.#pages.clear();
     if (this.#watch !== undefined) this.#gateway.forget(this.#watch);
     return new Promise((end, fail) => {

@@ -1,7 +1,7 @@
 // The bounds of rule 4a. A head that misses events may itself keep them from happening, as it does when it has the permit of a limiter.
 
+import type { RunOperation } from './operation.js';
 import type { Entry, RunPast } from './past.js';
-import type { Use } from './use.js';
 
 /** Only the timeout of the missed event ends such a hold. */
 const UNBOUNDED = Number.POSITIVE_INFINITY;
@@ -12,7 +12,7 @@ const SHORT_HOLD_MS = 1000;
 export const LEAST_HOLD_MS = 100;
 
 /** Returns for how long from its beginning a head is held for the events that it misses, or nothing if it is not held at all. */
-export function holdOf(head: Use, missed: readonly Entry[], open: readonly Use[], past: RunPast): number | undefined {
+export function holdOf(head: RunOperation, missed: readonly Entry[], open: readonly RunOperation[], past: RunPast): number | undefined {
   if (past.isCancelled(head.id)) return UNBOUNDED;
   const firstPlace = missed[0]?.place ?? 0;
   const isInOrder = open.every(({ id }) => (past.beginningOf(id)?.place ?? firstPlace) < firstPlace);
@@ -25,7 +25,7 @@ export function holdOf(head: Use, missed: readonly Entry[], open: readonly Use[]
 }
 
 /** Returns how long a step first took. Waits, spawns and stored steps without a closing have no duration. */
-function durationOf({ kind, id, stored }: Use, past: RunPast): number {
+function durationOf({ kind, id, stored }: RunOperation, past: RunPast): number {
   if (kind !== 'step') return UNBOUNDED;
   const [beginning, closing] = [past.beginningOf(id), past.closingOf(id)];
   if (beginning && closing) return closing.timeMs - beginning.timeMs;

@@ -1,8 +1,8 @@
-import type { Use } from './use.js';
+import type { RunOperation } from './operation.js';
 
 export interface RunEvent {
   kind: 'begin' | 'end' | 'fail' | 'cancel' | 'keep' | 'skip';
-  /** The id of the use. */
+  /** The id of the operation. */
   use: string;
   ageMs: number;
   outer?: string | undefined;
@@ -18,13 +18,13 @@ export type WatchState = 'busy' | 'idle' | 'resuming';
 
 export type WatchAnswer = { ready?: readonly string[]; park?: boolean };
 
-/** What a look at a wait or a spawn gives. A queue without pending waits parks the job by itself, and says `asleep`. */
-export type Look<T> = { value: T; endedMs?: number | undefined } | 'pending' | 'asleep';
+/** What a poll of a wait or a spawn gives. A queue without pending waits parks the job by itself, and says `asleep`. */
+export type Poll<T> = { value: T; endedMs?: number | undefined } | 'pending' | 'asleep';
 
 /** The queue or a fake, as the order of a run needs it. */
 export interface RunHost {
-  /** Is true if a look can park the job. A wait or a spawn is then pending without one, until the host calls it ready. */
-  readonly defersLooks?: boolean;
+  /** Is true if a poll can park the job. A wait or a spawn is then pending without one, until the host calls it ready. */
+  readonly defersPolls?: boolean;
   past(): History | Promise<History>;
   /** Adds events to the note of the next step. */
   note(events: RunEvent[]): void;
@@ -33,6 +33,6 @@ export interface RunHost {
   /** Stores the events now, and withdraws the questions among these waits. */
   save(withdraw: string[]): Promise<unknown>;
   /** Replaces the last watch, which may then never settle. */
-  watch(waits: readonly Use[], state: WatchState): Promise<WatchAnswer>;
+  watch(waits: readonly RunOperation[], state: WatchState): Promise<WatchAnswer>;
   park(waits: string[]): Promise<unknown>;
 }

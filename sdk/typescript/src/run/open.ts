@@ -1,38 +1,40 @@
-import type { Use } from './use.js';
+import type { RunOperation } from './operation.js';
 
-/** The open uses of a run, in the order of their beginnings. */
+/** The open operations of a run, in the order of their beginnings. */
 export class OpenOperations {
-  #all: Use[] = [];
+  #all: RunOperation[] = [];
 
-  /** A loop over this list may remove uses. */
-  get all(): readonly Use[] {
+  /** A loop over this list may remove operations. */
+  get all(): readonly RunOperation[] {
     return this.#all;
   }
 
-  add(use: Use): void {
-    this.#all.push(use);
+  add(operation: RunOperation): void {
+    this.#all.push(operation);
   }
 
-  remove(use: Use): void {
-    this.#all = this.#all.filter((other) => other !== use);
+  remove(operation: RunOperation): void {
+    this.#all = this.#all.filter((other) => other !== operation);
   }
 
-  hasRival(use: Use): boolean {
-    return this.#all.some((other) => other !== use && !use.outer.includes(other));
+  hasRival(operation: RunOperation): boolean {
+    return this.#all.some((other) => other !== operation && !operation.outer.includes(other));
   }
 
-  inState(state: Use['state']): Use[] {
-    return this.#all.filter((use) => use.state === state);
+  inState(state: RunOperation['state']): RunOperation[] {
+    return this.#all.filter((operation) => operation.state === state);
   }
 
-  get isLooking(): boolean {
+  get isPolling(): boolean {
     return this.#all.some(({ kind, state }) => kind !== 'step' && state === 'started');
   }
 
-  /** Is true if a step works. One does not while a use is open inside it. */
+  /** Is true if a step works. One does not while an operation is open inside it. */
   get isWorking(): boolean {
-    const waiting = new Set<Use>();
+    const waiting = new Set<RunOperation>();
     for (const { outer } of this.#all) for (const step of outer) waiting.add(step);
-    return this.#all.some((use) => use.kind === 'step' && use.state === 'started' && (use.isOver || !waiting.has(use)));
+    return this.#all.some(
+      (operation) => operation.kind === 'step' && operation.state === 'started' && (operation.isOver || !waiting.has(operation)),
+    );
   }
 }

@@ -7,30 +7,31 @@ import { holdOf, LEAST_HOLD_MS } from './holds.js';
 import type { RunHost } from './host.js';
 import type { RunNotes } from './notes.js';
 import { OpenOperations } from './open.js';
+import { lowest, type Outcome, type RunOperation } from './operation.js';
 import { type Entry, LATE_MS, type RunPast } from './past.js';
 import { excuse } from './rejections.js';
-import { lowest, type Outcome, type Use } from './use.js';
 import { RunWatch } from './watch.js';
 
-const PATIENCE_MS = 5000;
+/** A missed event is overdue after its own age and this time without any event. */
+const TIMEOUT_MS = 5000;
 
-type Cancels = { waits: Use[]; saved: Deferred<void> };
+type Cancels = { waits: RunOperation[]; saved: Deferred<void> };
 
 /** What the order needs from its run. */
 export interface OrderListener {
   /** Is called just before the handler gets an outcome. */
-  closing(use: Use, outcome: Outcome): void;
+  closing(operation: RunOperation, outcome: Outcome): void;
   skipping(ids: string[]): void;
   /** A native time-out seems to have given up on a step, perhaps as it did in an earlier run. */
-  timedOut(step: Use, isReplayed: boolean): void;
+  timedOut(step: RunOperation, isReplayed: boolean): void;
   /** The outcome of a rival is held until the head, which is pending again, has ended. */
-  blocked(rival: Use, head: Use): void;
-  park(waits: Use[]): Promise<void>;
+  blocked(rival: RunOperation, head: RunOperation): void;
+  park(waits: RunOperation[]): Promise<void>;
   /** The host has failed, so the run cannot go on. */
   fail(error: unknown): void;
 }
 
-/** Decides when a use starts, and when the handler gets its outcome. */
+/** Decides when an operation starts, and when the handler gets its outcome. */
 export class RunOrder {
   readonly #host: RunHost;
   readonly #past: RunPast;
@@ -58,23 +59,23 @@ export class RunOrder {
     this.#watch = new RunWatch(host, () => this.#schedule(this.#watch.mustPark), listener.fail);
   }
 
-  get open(): readonly Use[] {
+  get open(): readonly RunOperation[] {
     return this.#open.all;
   }
 
-  begin(use: Use): void {
-    const [rival, further] = this.#open.all.filter((other) => !use.outer.includes(other));
+  begin(operation: RunOperation): void {
+    const [rival, further] = this.#open.all.filter((other) => !operation.outer.includes(other));
     const { last, quietMs } = this.#notes;
     const followsTimer = rival?.kind === 'step' && !further && last?.kind === 'begin' && last.use === rival.id && quietMs >= LATE_MS;
-    if (followsTimer) this.#listener.timedOut(rival, this.#past.has('begin', rival.id) && this.#past.has('begin', use.id));
-    use.begunMs = this.#notes.ageMs;
-    this.#open.add(use);
-    this.#noteBeginning(use, followsTimer);
+    if (followsTimer) this.#listener.timedOut(rival, this.#past.has('begin', rival.id) && this.#past.has('begin', operation.id));
+    operation.begunMs = this.#notes.ageMs;
+    this.#open.add(operation);
+    this.#noteBeginning(operation, followsTimer);
     this.#change(rival !== undefined);
   }
 
   /** Closes a wait without an outcome, and resolves once that is saved. */
-  cancel(wait: Use): Promise<void> {
+  cancel(wait: RunOperation): Promise<void> {
     this.drop(wait);
     this.#notes.add({ kind: 'cancel', use: wait.id }, { decides: true });
     this.#cancelled ??= { waits: [], saved: deferred() };
@@ -83,29 +84,29 @@ export class RunOrder {
   }
 
   /** Closes a wait as a part of a failure, which leaves no event and withdraws nothing. */
-  drop(wait: Use): void {
+  drop(wait: RunOperation): void {
     this.#open.remove(wait);
     this.#past.release(wait.id);
     this.#change(true);
   }
 
   /** Ceases to wait for steps whose work can never end. */
-  abandon(steps: readonly Use[]): void {
+  abandon(steps: readonly RunOperation[]): void {
     for (const step of steps) if (!step.isOver) this.#open.remove(step);
     if (steps.length > 0) this.#change(false);
   }
 
-  /** Gives the open uses an error. Started steps keep their own outcomes, so that the handler lasts as long as its work. */
+  /** Gives the open operations an error. Started steps keep their own outcomes, so that the handler lasts as long as its work. */
   stop(error: unknown): void {
     this.#isStopped = true;
     this.#setHeld(false);
     this.#notes.close();
     this.#watch.end();
     this.#cancelled?.saved.reject(error);
-    for (const use of this.#open.all) {
-      if (use.kind === 'step' ? use.state === 'started' : this.#finished && use.isWait) continue;
-      this.#open.remove(use);
-      use.result.reject(error);
+    for (const operation of this.#open.all) {
+      if (operation.kind === 'step' ? operation.state === 'started' : this.#finished && operation.isWait) continue;
+      this.#open.remove(operation);
+      operation.result.reject(error);
     }
     this.#schedule(false);
   }
@@ -162,7 +163,7 @@ export class RunOrder {
 
   /** Applies rule 2. */
   #withdraw({ waits, saved }: Cancels): void {
-    if (waits.some(({ state }) => state === 'started')) return; // a look that is under way could ask the question afterwards
+    if (waits.some(({ state }) => state === 'started')) return; // a poll that is under way could ask the question afterwards
     this.#cancelled = undefined;
     const saving = this.#notes.save(waits.map(({ stored }) => stored));
     saving.then(saved.resolve, saved.reject);
@@ -171,21 +172,22 @@ export class RunOrder {
 
   /** Applies rule 3. */
   #startRepeats(): void {
-    for (const use of this.#open.all) if (use.state === 'ready' || (use.state === 'new' && this.#repeats(use))) this.#start(use);
+    for (const operation of this.#open.all)
+      if (operation.state === 'ready' || (operation.state === 'new' && this.#repeats(operation))) this.#start(operation);
   }
 
-  #repeats({ kind, id, stored }: Use): boolean {
+  #repeats({ kind, id, stored }: RunOperation): boolean {
     if (this.#past.closingOf(id)) return !this.#past.isCancelled(id);
-    return kind === 'step' && (this.#past.isStored(stored) || this.#past.hasUsesInside(id));
+    return kind === 'step' && (this.#past.isStored(stored) || this.#past.hasOperationsInside(id));
   }
 
-  #head(): Use | undefined {
+  #head(): RunOperation | undefined {
     const closedFirst = lowest(this.#open.all, ({ id }) => this.#past.closingOf(id)?.place);
     return closedFirst ?? this.#open.all.find(({ id }) => this.#past.missedBy(id).length > 0);
   }
 
   /** Applies rule 4. */
-  #follow(head: Use, missed: readonly Entry[]): void {
+  #follow(head: RunOperation, missed: readonly Entry[]): void {
     if (missed.length > 0) {
       this.#hold(head, missed); // rule 4a
     } else if (head.outcome) {
@@ -198,7 +200,7 @@ export class RunOrder {
   }
 
   /** Applies rule 4a. A hold ends at its bound, or else when the first missed event is overdue, which shows that the code has changed. */
-  #hold(head: Use, missed: readonly Entry[]): void {
+  #hold(head: RunOperation, missed: readonly Entry[]): void {
     const letGo = () => {
       this.#past.letGo(head.id);
       this.#change(true);
@@ -225,13 +227,13 @@ export class RunOrder {
   }
 
   /** Applies rule 4c to a failed step that works again. */
-  #awaitFailure(head: Use): void {
+  #awaitFailure(head: RunOperation): void {
     if (this.#open.all.some(({ outer }) => outer.includes(head))) this.#skip([head.id]);
     else this.#unlessChanged(this.#overdueInMs(this.#past.closingOf(head.id)), () => this.#skip([head.id]));
   }
 
   /** Applies rule 4d to a head that is pending although it has a noted closing, as a question is whose text has changed. */
-  #awaitAgain(head: Use): void {
+  #awaitAgain(head: RunOperation): void {
     if (head.isWait && this.#open.hasRival(head)) {
       const later = this.#past.idsAfterUnusedOutcome(head.id);
       if (later) {
@@ -239,7 +241,7 @@ export class RunOrder {
         return;
       }
       // The old outcome may have decided a race, so the outcomes of the rivals stay held. Their waits must still take answers and expire.
-      this.#startNew(firstLooks(this.#open.all.filter(({ id, isWait }) => isWait && !this.#past.isCancelled(id))));
+      this.#startNew(firstPolls(this.#open.all.filter(({ id, isWait }) => isWait && !this.#past.isCancelled(id))));
       const blocked = this.#open.all.find(({ id, outcome }) => outcome && !this.#past.closingOf(id));
       if (blocked) this.#listener.blocked(blocked, head);
     }
@@ -247,7 +249,7 @@ export class RunOrder {
   }
 
   #overdueInMs(entry: Entry | undefined): number {
-    return (entry?.event.ageMs ?? 0) + PATIENCE_MS - this.#notes.quietMs;
+    return (entry?.event.ageMs ?? 0) + TIMEOUT_MS - this.#notes.quietMs;
   }
 
   /** Calls an action after a time, unless the run changes first. */
@@ -258,18 +260,18 @@ export class RunOrder {
 
   #skip(ids: string[]): void {
     for (const id of ids) this.#notes.skip(id);
-    for (const use of this.#open.all) if (ids.includes(use.id)) this.#noteBeginning(use, false);
+    for (const operation of this.#open.all) if (ids.includes(operation.id)) this.#noteBeginning(operation, false);
     this.#change(false);
   }
 
   /** Applies the rules 5 to 9. */
   #goOn(): void {
-    const stored = lowest(this.#open.all, (use) => (use.kind === 'step' ? this.#past.placeOf(use.stored) : undefined));
+    const stored = lowest(this.#open.all, (operation) => (operation.kind === 'step' ? this.#past.placeOf(operation.stored) : undefined));
     if (stored) {
       this.#handOver(stored); // rule 5
       return;
     }
-    if (!this.#startNew(firstLooks(this.#open.all)) || this.#open.isLooking) return; // rule 6
+    if (!this.#startNew(firstPolls(this.#open.all)) || this.#open.isPolling) return; // rule 6
     const earliest = lowest(this.#open.all, ({ outcome }) => outcome && (outcome.endedMs ?? 0));
     if (earliest) {
       this.#handOver(earliest); // rule 7
@@ -279,36 +281,36 @@ export class RunOrder {
     this.#rest(); // rule 9
   }
 
-  /** Starts uses, or returns false if a decision has to be saved first. */
-  #startNew(uses: Use[]): boolean {
-    if (this.#notes.hasDecision && uses.some(({ isWait }) => !isWait)) {
+  /** Starts operations, or returns false if a decision has to be saved first. */
+  #startNew(operations: RunOperation[]): boolean {
+    if (this.#notes.hasDecision && operations.some(({ isWait }) => !isWait)) {
       this.#write(this.#notes.save());
       return false;
     }
-    for (const use of uses) this.#start(use);
+    for (const operation of operations) this.#start(operation);
     return true;
   }
 
-  #start(use: Use): void {
-    const isDeferred = this.#host.defersLooks && use.kind !== 'step' && use.state === 'new' && !this.#finished;
-    use.state = 'started';
-    void (isDeferred ? Promise.resolve('pending' as const) : use.perform()).then((outcome) => {
-      use.state = outcome === 'pending' ? 'pending' : 'done';
-      if (outcome !== 'pending') use.outcome = outcome;
-      if (this.#isStopped && use.kind === 'step') this.#handOver(use);
-      else this.#change(outcome === 'pending' || this.#open.hasRival(use));
+  #start(operation: RunOperation): void {
+    const isDeferred = this.#host.defersPolls && operation.kind !== 'step' && operation.state === 'new' && !this.#finished;
+    operation.state = 'started';
+    void (isDeferred ? Promise.resolve('pending' as const) : operation.perform()).then((outcome) => {
+      operation.state = outcome === 'pending' ? 'pending' : 'done';
+      if (outcome !== 'pending') operation.outcome = outcome;
+      if (this.#isStopped && operation.kind === 'step') this.#handOver(operation);
+      else this.#change(outcome === 'pending' || this.#open.hasRival(operation));
     });
   }
 
-  /** Gives the handler the outcome of a use, if it has one yet. */
-  #handOver(use: Use): void {
-    const { outcome } = use;
+  /** Gives the handler the outcome of an operation, if it has one yet. */
+  #handOver(operation: RunOperation): void {
+    const { outcome } = operation;
     if (!outcome) return;
-    const hasRival = this.#open.hasRival(use);
-    this.#open.remove(use);
-    this.#notes.add({ kind: outcome.kind, use: use.id }, { decides: hasRival && (use.isWait || outcome.kind === 'fail') });
-    this.#listener.closing(use, outcome);
-    use.settle(outcome);
+    const hasRival = this.#open.hasRival(operation);
+    this.#open.remove(operation);
+    this.#notes.add({ kind: outcome.kind, use: operation.id }, { decides: hasRival && (operation.isWait || outcome.kind === 'fail') });
+    this.#listener.closing(operation, outcome);
+    operation.settle(outcome);
     this.#change(hasRival || outcome.kind === 'fail'); // a handler that tries again and again must not hold the loop
   }
 
@@ -316,20 +318,22 @@ export class RunOrder {
   #rest(): void {
     const pending = this.#open.inState('pending');
     if (pending.length === 0) this.#watch.end();
-    else this.#watch.set(pending, this.#open.isLooking || this.#open.isWorking ? 'busy' : 'idle');
+    else this.#watch.set(pending, this.#open.isPolling || this.#open.isWorking ? 'busy' : 'idle');
   }
 
   /** Runs the steps that are left, with the spawns inside them. Waits stay as they are. */
   #windDown(): void {
     this.#watch.end();
-    for (const wait of this.#open.all.filter((use) => use.isWait && use.enclosing.length > 0)) {
+    for (const wait of this.#open.all.filter((operation) => operation.isWait && operation.enclosing.length > 0)) {
       const error = excuse(new CallError('ended', 'The handler of the job has returned')); // its steps may hold locks
       for (const step of wait.enclosing) step.refusal = error;
       wait.result.reject(error);
       this.drop(wait);
     }
-    const left = this.#open.all.filter((use) => use.kind === 'step' || (use.kind === 'spawn' && use.enclosing.length > 0));
-    for (const use of left) this.#handOver(use);
+    const left = this.#open.all.filter(
+      (operation) => operation.kind === 'step' || (operation.kind === 'spawn' && operation.enclosing.length > 0),
+    );
+    for (const operation of left) this.#handOver(operation);
     if (!this.#startNew(left.filter(({ id, state }) => state === 'new' && !this.#past.isCancelled(id)))) return;
     const isSpawning = left.some(({ kind, state }) => kind === 'spawn' && state === 'started');
     if (!this.#isScheduled && !isSpawning && !this.#open.isWorking) this.#finished?.resolve();
@@ -345,13 +349,15 @@ export class RunOrder {
     });
   }
 
-  #noteBeginning({ id, outer }: Use, decides: boolean): void {
+  #noteBeginning({ id, outer }: RunOperation, decides: boolean): void {
     this.#notes.add({ kind: 'begin', use: id, outer: outer.at(-1)?.id }, { decides });
   }
 }
 
-/** Returns the new waits and spawns, but a question only after the looks of those before it. */
-function firstLooks(uses: readonly Use[]): Use[] {
-  const question = uses.find(({ kind, state }) => kind === 'question' && (state === 'new' || state === 'started'));
-  return uses.filter((use) => use.state === 'new' && (use.kind === 'question' ? use === question : use.kind !== 'step'));
+/** Returns the new waits and spawns, but a question only after the polls of those before it. */
+function firstPolls(operations: readonly RunOperation[]): RunOperation[] {
+  const question = operations.find(({ kind, state }) => kind === 'question' && (state === 'new' || state === 'started'));
+  return operations.filter(
+    (operation) => operation.state === 'new' && (operation.kind === 'question' ? operation === question : operation.kind !== 'step'),
+  );
 }

@@ -47,7 +47,7 @@ export class RunPast {
   readonly #steps = new Map<string, number>();
   readonly #entries: Entry[];
   readonly #noted = new Map<string, Noted>();
-  /** The ids of the uses directly inside each step. */
+  /** The ids of the operations directly inside each step. */
   readonly #inside = new Map<string, Set<string>>();
   readonly #void = new Set<string>();
   readonly #lastIds = new Map<string, string>();
@@ -57,7 +57,7 @@ export class RunPast {
   #mayHaveFailures = false;
   /** The ids whose holds have ended. */
   readonly #letGo = new Set<string>();
-  /** The uses that began before this place have left their noted order. */
+  /** The operations that began before this place have left their noted order. */
   #batchEnd = 0;
 
   constructor({ steps, events }: History) {
@@ -66,9 +66,9 @@ export class RunPast {
     this.#entries = entriesOf(events);
     this.#awaitedEnd = events.length;
     for (const entry of this.#entries) {
-      const { kind, use } = entry.event;
-      if (kind === 'skip') this.#noted.delete(use);
-      else this.#noted.set(use, { [roleOf(kind)]: entry, ...this.#noted.get(use) });
+      const { kind, use: id } = entry.event;
+      if (kind === 'skip') this.#noted.delete(id);
+      else this.#noted.set(id, { [roleOf(kind)]: entry, ...this.#noted.get(id) });
     }
     for (const [id, { begin }] of this.#noted) {
       const outer = begin?.event.outer;
@@ -107,7 +107,7 @@ export class RunPast {
     return this.placeOf(stored) !== undefined;
   }
 
-  /** Returns the id of a use that begins. */
+  /** Returns the id of an operation that begins. */
   nextId(stored: string): string {
     let id = nextTry(this.#lastIds.get(stored) ?? `0 ${stored}`);
     while (this.#void.has(id)) id = nextTry(id);
@@ -137,7 +137,7 @@ export class RunPast {
     return this.closingOf(id)?.event.kind === 'fail' && !this.keepOf(id) && this.has('begin', nextTry(id));
   }
 
-  /** Makes the uses inside a try void, since this run leaves out its work. */
+  /** Makes the operations inside a try void, since this run leaves out its work. */
   voidInside(id: string): void {
     for (const inner of this.#allInside(id)) {
       this.#void.add(inner);
@@ -154,7 +154,7 @@ export class RunPast {
     return this.closingOf(id)?.event.kind === 'end' && !this.#noted.get(id)?.begin?.event.loose;
   }
 
-  hasUsesInside(id: string): boolean {
+  hasOperationsInside(id: string): boolean {
     return this.#inside.has(id);
   }
 
@@ -169,12 +169,12 @@ export class RunPast {
     for (let later = nextTry(id); this.#noted.has(later); later = nextTry(later)) this.release(later);
   }
 
-  /** Stops awaiting a use and the uses inside it. */
+  /** Stops awaiting an operation and the operations inside it. */
   release(id: string): void {
     for (const each of [id, ...this.#allInside(id)]) this.#setAwaited(each, false);
   }
 
-  /** Ends the hold of a use, and frees its batch, which is the chain of uses that overlap. Nothing is forgotten, so outcomes keep their order. */
+  /** Ends the hold of an operation, and frees the batch of those that overlap. Nothing is forgotten, so outcomes keep their order. */
   letGo(id: string): void {
     this.#letGo.add(id);
     let end = this.closingOf(id)?.place ?? this.#entries.length;
@@ -192,7 +192,7 @@ export class RunPast {
     this.#noted.delete(id);
   }
 
-  /** Returns the events in the span of an open use that have yet to happen. */
+  /** Returns the events in the span of an open operation that have yet to happen. */
   missedBy(id: string): Readonly<Entry>[] {
     const { begin, closing } = this.#noted.get(id) ?? {};
     if (!begin || this.#letGo.has(id)) return [];
@@ -211,15 +211,15 @@ export class RunPast {
   idsAfterUnusedOutcome(id: string): string[] | undefined {
     const place = this.closingOf(id)?.place ?? this.#entries.length;
     const later = this.#entries.slice(place + 1).filter((entry) => this.#counts(entry));
-    const hasNoEffect = ({ event: { kind, use } }: Entry) =>
-      (kind === 'begin' || kind === 'end') && /^(ask|signal) /.test(nameIn(use)) && !this.isStored(nameIn(use));
+    const hasNoEffect = ({ event: { kind, use: id } }: Entry) =>
+      (kind === 'begin' || kind === 'end') && /^(ask|signal) /.test(nameIn(id)) && !this.isStored(nameIn(id));
     return later.every(hasNoEffect) ? [...new Set(later.map(({ event }) => event.use))] : undefined;
   }
 
   /** Returns whether an event is neither void nor skipped. */
   #counts(entry: Entry): boolean {
-    const { kind, use } = entry.event;
-    return !this.#void.has(use) && this.#noted.get(use)?.[roleOf(kind)] === entry;
+    const { kind, use: id } = entry.event;
+    return !this.#void.has(id) && this.#noted.get(id)?.[roleOf(kind)] === entry;
   }
 
   /** Returns a stored step that this run has not used, unless a failure explains another path. */

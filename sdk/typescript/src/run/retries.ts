@@ -1,7 +1,7 @@
 import { RetryAfterError } from '../errors.js';
 import { shortened } from '../failures.js';
 import type { RunNotes } from './notes.js';
-import type { Use } from './use.js';
+import type { RunOperation } from './operation.js';
 
 /**
  * Keeps the {@link RetryAfterError} of a step that keeps failures, once the handler has gone on to other work.
@@ -9,34 +9,34 @@ import type { Use } from './use.js';
  */
 export class KeptRetries {
   readonly #notes: RunNotes;
-  readonly #undecided: { step: Use; error: RetryAfterError; counts: string }[] = [];
+  readonly #undecided: { step: RunOperation; error: RetryAfterError; counts: string }[] = [];
   /** The errors by the ids of their steps. */
   readonly #kept = new Map<string, RetryAfterError>();
-  readonly #ofUses = new WeakSet<object>();
-  #timedOut: Use | undefined;
-  /** The uses that have begun since the handler last got the outcome of its newest one. */
-  readonly #unanswered: Use[] = [];
+  readonly #ofOperations = new WeakSet<object>();
+  #timedOut: RunOperation | undefined;
+  /** The operations that have begun since the handler last got the outcome of its newest one. */
+  readonly #unanswered: RunOperation[] = [];
 
   constructor(notes: RunNotes) {
     this.#notes = notes;
   }
 
-  /** Takes note that a use gives the handler this error. */
-  add(use: Use, error: unknown, counts: string): void {
-    this.#ofUses.add(Object(error));
-    if (error instanceof RetryAfterError && use.keepsFailure) this.#undecided.push({ step: use, error, counts });
+  /** Takes note that an operation gives the handler this error. */
+  add(operation: RunOperation, error: unknown, counts: string): void {
+    this.#ofOperations.add(Object(error));
+    if (error instanceof RetryAfterError && operation.keepsFailure) this.#undecided.push({ step: operation, error, counts });
   }
 
-  begin(use: Use): void {
-    this.#unanswered.push(use);
+  begin(operation: RunOperation): void {
+    this.#unanswered.push(operation);
   }
 
   /** Takes note that the handler gets an outcome while it still runs. */
-  answer(use: Use): void {
-    if (use === this.#unanswered.at(-1)) this.#unanswered.length = 0;
+  answer(operation: RunOperation): void {
+    if (operation === this.#unanswered.at(-1)) this.#unanswered.length = 0;
   }
 
-  timeOut(step: Use): void {
+  timeOut(step: RunOperation): void {
     this.#timedOut = step;
   }
 
@@ -51,7 +51,7 @@ export class KeptRetries {
   }
 
   /** Returns the error that an earlier run has kept. */
-  replay(step: Use, text: string): RetryAfterError {
+  replay(step: RunOperation, text: string): RetryAfterError {
     const [delayMs, code = '', ...lines] = text.split('\n');
     const error = new RetryAfterError(code, lines.join('\n'), Number(delayMs));
     this.#kept.set(step.id, error);
@@ -62,15 +62,16 @@ export class KeptRetries {
   async forgetCausesOf(error: unknown): Promise<void> {
     const causes = causesOf(error);
     const ids = [...this.#kept].filter(([, each]) => causes.has(each)).map(([id]) => id);
-    if (ids.length === 0 && error instanceof RetryAfterError && !this.#ofUses.has(error)) ids.push(...[...this.#kept.keys()].slice(-1));
+    if (ids.length === 0 && error instanceof RetryAfterError && !this.#ofOperations.has(error))
+      ids.push(...[...this.#kept.keys()].slice(-1));
     const timedOut = this.#lastTimeout();
-    if (timedOut && [...causes].some((each) => isTimeout(each) && !this.#ofUses.has(Object(each)))) ids.push(timedOut.id);
+    if (timedOut && [...causes].some((each) => isTimeout(each) && !this.#ofOperations.has(Object(each)))) ids.push(timedOut.id);
     for (const id of ids) this.#notes.skip(id);
     if (ids.length > 0) await this.#notes.save();
   }
 
   /** Returns the step of the last time-out, unless the handler has gone on and then left a later step behind, which explains its error. */
-  #lastTimeout(): Use | undefined {
+  #lastTimeout(): RunOperation | undefined {
     const step = this.#timedOut;
     const isLaterStepLate = step && this.#unanswered.at(-1)?.kind === 'step' && !this.#unanswered.includes(step);
     return isLaterStepLate ? undefined : step;

@@ -4,16 +4,16 @@ import { StepFailures } from '../failures.js';
 import type { Body, Content } from '../types.js';
 import { deferred, ignore, onAbort } from '../waiting.js';
 import { realTimers } from './clock.js';
-import type { History, Look, RunHost } from './host.js';
+import type { History, Poll, RunHost } from './host.js';
 import { MAX_NAME, NameCounts, storedName } from './names.js';
 import { RunNotes } from './notes.js';
+import { type OperationKind, type Outcome, RunOperation } from './operation.js';
 import { RunOrder } from './order.js';
 import { OutputJoiner } from './output.js';
 import { RunPast } from './past.js';
 import { MAX_REFUSALS, Refusals } from './refusals.js';
 import { excuse } from './rejections.js';
 import { KeptRetries } from './retries.js';
-import { type Outcome, Use, type UseKind } from './use.js';
 import type { RunWarnings } from './warnings.js';
 
 const FINISH_MS = 60_000;
@@ -30,13 +30,13 @@ export interface ValueStore {
   store(name: string, value: Body): Promise<Content & { steps?: string[] }>;
 }
 
-const enclosing = new AsyncLocalStorage<{ run: StepRun; steps: readonly Use[] }>();
+const enclosing = new AsyncLocalStorage<{ run: StepRun; steps: readonly RunOperation[] }>();
 
 export function nextTurn(): Promise<void> {
   return new Promise((resolve) => realTimers.setImmediate(resolve));
 }
 
-/** One call of a handler. It names the uses, and finds or stores their values. */
+/** One call of a handler. It names the operations, and finds or stores their values. */
 export class StepRun {
   readonly abort: AbortController;
   readonly failures: StepFailures;
@@ -52,7 +52,7 @@ export class StepRun {
   readonly #order: RunOrder;
   readonly #retries: KeptRetries;
   readonly #refusals = new Refusals(() => this.#warnings.givenUp(MAX_REFUSALS));
-  #firstReplayedTimeout: Use | undefined;
+  #firstReplayedTimeout: RunOperation | undefined;
   #begun = 0;
   #asksInTurn = true;
   #isEnded = false;
@@ -72,7 +72,7 @@ export class StepRun {
     this.#notes = new RunNotes(host, this.#past);
     this.#retries = new KeptRetries(this.#notes);
     this.#order = new RunOrder(host, this.#past, this.#notes, {
-      closing: (use, outcome) => this.#close(use, outcome),
+      closing: (operation, outcome) => this.#close(operation, outcome),
       skipping: (ids) => warnings.changedCode(ids),
       timedOut: (step, isReplayed) => {
         this.#retries.timeOut(step);
@@ -113,7 +113,7 @@ export class StepRun {
   }
 
   /** Begins a step, whose body gives its value or its kept failure. */
-  step<T>(name: string, body: (step: Use) => Promise<T | PermanentError>): Promise<T> {
+  step<T>(name: string, body: (step: RunOperation) => Promise<T | PermanentError>): Promise<T> {
     return this.#begin(name, 'step', async (step) => {
       const keep = this.#past.keepOf(step.id);
       if (keep?.counts) this.counts.skipInside(step, keep.counts);
@@ -124,11 +124,11 @@ export class StepRun {
   }
 
   /** Begins a wait or a spawn. */
-  wait<T>(name: string, kind: Exclude<UseKind, 'step'>, look: (stored: string) => Promise<Look<T>>): Promise<T> {
-    return this.#begin(name, kind, async (use) => {
-      if (use.isWait) this.#warnings.waiting();
+  wait<T>(name: string, kind: Exclude<OperationKind, 'step'>, poll: (stored: string) => Promise<Poll<T>>): Promise<T> {
+    return this.#begin(name, kind, async (operation) => {
+      if (operation.isWait) this.#warnings.waiting();
       this.#notes.send();
-      const answer = await look(use.stored).catch((error) => {
+      const answer = await poll(operation.stored).catch((error) => {
         if (error instanceof CallError && FATAL.includes(error.code)) this.#fail(new PermanentError(error.code, error.message));
         throw error;
       });
@@ -144,7 +144,7 @@ export class StepRun {
     } catch (error) {
       return await this.#refuse(error);
     }
-    const question = this.#order.open.find((use) => use.kind === 'question' && use.name === name);
+    const question = this.#order.open.find((operation) => operation.kind === 'question' && operation.name === name);
     if (!question || this.#isEnded) return false;
     if (this.#past.mustEnd(question.id)) {
       this.#fail(
@@ -158,8 +158,8 @@ export class StepRun {
   }
 
   /** Ends the work of a step, and closes the waits inside it. If the step is to be stored, a replay would never begin them. */
-  endWork(step: Use, { isFinal }: { isFinal: boolean }): void {
-    for (const wait of this.#order.open.filter((use) => use.isWait && use.outer.includes(step))) {
+  endWork(step: RunOperation, { isFinal }: { isFinal: boolean }): void {
+    for (const wait of this.#order.open.filter((operation) => operation.isWait && operation.outer.includes(step))) {
       if (isFinal) void this.#cancel(wait);
       else this.#order.drop(wait);
     }
@@ -209,9 +209,9 @@ export class StepRun {
     return { step: step?.stored, stepTry: step?.number };
   }
 
-  async #begin<T>(name: string, kind: UseKind, body: (use: Use) => Promise<Outcome | 'pending'>): Promise<T> {
+  async #begin<T>(name: string, kind: OperationKind, body: (operation: RunOperation) => Promise<Outcome | 'pending'>): Promise<T> {
     const outer = this.#outer();
-    if (this.#isLate && !this.#refusals.isGivenUp) this.#warnings.lateUse(name);
+    if (this.#isLate && !this.#refusals.isGivenUp) this.#warnings.lateOperation(name);
     try {
       this.#checkRunning(outer);
     } catch (error) {
@@ -222,14 +222,23 @@ export class StepRun {
     const count = this.counts.next(name);
     if (count > 1) this.#warnings.repeatedName(name);
     const stored = storedName(name, count);
-    const caller = new AsyncResource('unibus.use'); // keeps the trace of the branch, though another may cause the start
-    const perform = () => caller.runInAsyncScope(() => this.#perform(use, body));
-    const use: Use = new Use({ kind, name, count, stored, id: this.#past.nextId(stored), number: this.#begun, outer, perform });
-    if (!use.isWait) this.#retries.goOnWith(name);
+    const caller = new AsyncResource('unibus.operation'); // keeps the trace of the branch, though another may cause the start
+    const perform = () => caller.runInAsyncScope(() => this.#perform(operation, body));
+    const operation: RunOperation = new RunOperation({
+      kind,
+      name,
+      count,
+      stored,
+      id: this.#past.nextId(stored),
+      number: this.#begun,
+      outer,
+      perform,
+    });
+    if (!operation.isWait) this.#retries.goOnWith(name);
     else this.#asksInTurn &&= !this.#order.open.some((other) => other.isWait && (other.kind === 'question') !== (kind === 'question'));
-    this.#retries.begin(use);
-    this.#order.begin(use);
-    return (await use.result.promise) as T;
+    this.#retries.begin(operation);
+    this.#order.begin(operation);
+    return (await operation.result.promise) as T;
   }
 
   /** Rejects a call that cannot begin, unless the handler is given up. */
@@ -247,33 +256,33 @@ export class StepRun {
     return new Promise(ignore);
   }
 
-  async #perform(use: Use, body: (use: Use) => Promise<Outcome | 'pending'>): Promise<Outcome | 'pending'> {
+  async #perform(operation: RunOperation, body: (operation: RunOperation) => Promise<Outcome | 'pending'>): Promise<Outcome | 'pending'> {
     try {
       await this.failures.store();
-      return await body(use);
+      return await body(operation);
     } catch (error) {
       return { kind: 'fail', error: error === this.abort.signal.reason ? this.#excused(error) : error };
     }
   }
 
-  #close(use: Use, outcome: Outcome): void {
-    if (!this.#isEnded) this.#retries.answer(use);
-    if ('error' in outcome) this.#retries.add(use, outcome.error, this.counts.inside(use));
+  #close(operation: RunOperation, outcome: Outcome): void {
+    if (!this.#isEnded) this.#retries.answer(operation);
+    if ('error' in outcome) this.#retries.add(operation, outcome.error, this.counts.inside(operation));
     if (outcome.kind === 'end') {
-      this.counts.count(use);
-      this.#warnings.stepEnded(use);
-    } else if (use.kind === 'step') {
-      this.counts.fail(use);
-      if (!use.keepsFailure && !this.#past.keepOf(use.id)) this.#warnings.stepFailed(use);
+      this.counts.count(operation);
+      this.#warnings.stepEnded(operation);
+    } else if (operation.kind === 'step') {
+      this.counts.fail(operation);
+      if (!operation.keepsFailure && !this.#past.keepOf(operation.id)) this.#warnings.stepFailed(operation);
     }
   }
 
-  #cancel(wait: Use): Promise<void> {
+  #cancel(wait: RunOperation): Promise<void> {
     this.counts.count(wait);
     return this.#order.cancel(wait);
   }
 
-  async #park(waits: Use[]): Promise<void> {
+  async #park(waits: RunOperation[]): Promise<void> {
     this.#isLate = true;
     this.#warnings.waiting();
     await this.failures.store();
@@ -324,7 +333,7 @@ export class StepRun {
     clearTimeout(timer);
   }
 
-  #checkRunning(outer: readonly Use[]): void {
+  #checkRunning(outer: readonly RunOperation[]): void {
     if (this.abort.signal.aborted) throw this.#excused(this.abort.signal.reason);
     if (this.failures.fatal) throw this.failures.fatal;
     for (const { refusal } of outer) if (refusal) throw refusal;
@@ -333,7 +342,7 @@ export class StepRun {
     if (this.#isEnded && outer.every(({ isOver }) => isOver)) throw excuse(new CallError('ended', 'The handler of the job has returned'));
   }
 
-  #checkOverlap(name: string, kind: UseKind, outer: readonly Use[]): void {
+  #checkOverlap(name: string, kind: OperationKind, outer: readonly RunOperation[]): void {
     const isWait = kind !== 'step' && kind !== 'spawn';
     const timed = isWait && outer.find(({ timeout, isOver }) => timeout && !isOver);
     if (timed) {
@@ -349,7 +358,7 @@ export class StepRun {
   }
 
   /** Returns the steps of this run within which the caller runs. */
-  #outer(): readonly Use[] {
+  #outer(): readonly RunOperation[] {
     const store = enclosing.getStore();
     return store?.run === this ? store.steps : [];
   }

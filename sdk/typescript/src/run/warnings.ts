@@ -1,4 +1,4 @@
-import type { Use } from './use.js';
+import type { RunOperation } from './operation.js';
 
 const MAX_LOGGED = 1000;
 const logged = new Set<string>();
@@ -10,7 +10,7 @@ export class RunWarnings {
   readonly #log: (line: string) => void;
   readonly #advises: boolean;
   /** The steps that threw and that a replay may run again, by their stored names. */
-  readonly #failed = new Map<string, Use>();
+  readonly #failed = new Map<string, RunOperation>();
   #hasToldOfBlock = false;
 
   constructor({ service, id }: { service: string; id: string }, log: (line: string) => void, { advises = true } = {}) {
@@ -24,11 +24,11 @@ export class RunWarnings {
     this.#log(`The handler of '${this.#service}' ${clause}`);
   }
 
-  stepFailed(step: Use): void {
+  stepFailed(step: RunOperation): void {
     this.#failed.set(step.stored, step);
   }
 
-  stepEnded(step: Use): void {
+  stepEnded(step: RunOperation): void {
     for (const [stored, { outer }] of this.#failed) if (stored === step.stored || outer.includes(step)) this.#failed.delete(stored);
   }
 
@@ -53,7 +53,7 @@ export class RunWarnings {
     this.tell(`has not repeated '${ids[0]?.replace(/^\d+ /, '')}'${others} as in an earlier run, so a race may get another winner`);
   }
 
-  blockedOutcome(rival: Use, head: Use): void {
+  blockedOutcome(rival: RunOperation, head: RunOperation): void {
     if (this.#hasToldOfBlock) return;
     this.#hasToldOfBlock = true;
     const remedy = head.kind === 'question' ? 'answer that question again' : 'let that wait end again';
@@ -71,7 +71,7 @@ export class RunWarnings {
     );
   }
 
-  lateUse(name: string): void {
+  lateOperation(name: string): void {
     this.#log(`A job of '${this.#service}' already waits, so '${name}' cannot begin: if the wait depends on it, await it before the wait`);
   }
 

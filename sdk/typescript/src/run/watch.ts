@@ -1,8 +1,8 @@
 import { ignore } from '../waiting.js';
 import type { RunHost, WatchAnswer, WatchState } from './host.js';
-import type { Use } from './use.js';
+import type { RunOperation } from './operation.js';
 
-type Watch = { waits: readonly Use[]; state: WatchState };
+type Watch = { waits: readonly RunOperation[]; state: WatchState };
 
 /** Keeps the one outstanding watch of a run, and knows whether the run has its slot. */
 export class RunWatch {
@@ -38,9 +38,10 @@ export class RunWatch {
   }
 
   /** Has the host watch these waits, unless it does so already. */
-  set(waits: readonly Use[], state: WatchState): void {
+  set(waits: readonly RunOperation[], state: WatchState): void {
     const last = this.#outstanding;
-    if (last?.state === state && last.waits.length === waits.length && waits.every((use, index) => use === last.waits[index])) return;
+    if (last?.state === state && last.waits.length === waits.length && waits.every((operation, index) => operation === last.waits[index]))
+      return;
     const watch = { waits, state };
     this.#outstanding = watch;
     this.#isLent ||= state === 'idle';
@@ -57,13 +58,13 @@ export class RunWatch {
     this.#isLent = this.#isAskedToPark = false;
   }
 
-  #take(waits: readonly Use[], { ready, park = false }: WatchAnswer): void {
+  #take(waits: readonly RunOperation[], { ready, park = false }: WatchAnswer): void {
     this.#outstanding = undefined;
     this.#isAskedToPark = park;
     if (!park) {
       this.#isLent = false;
       const names = new Set(ready);
-      for (const use of waits) if (use.state === 'pending' && names.has(use.stored)) use.state = 'ready';
+      for (const operation of waits) if (operation.state === 'pending' && names.has(operation.stored)) operation.state = 'ready';
     }
     this.#onAnswer();
   }

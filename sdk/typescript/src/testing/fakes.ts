@@ -9,7 +9,7 @@ import { type AskedQuestion, flowsOf } from '../flows.js';
 import { type AskingJob, type FlowJob, isAsyncIterable, type JsonCall, type QueueJob, readWhole, type WorkerJob } from '../incoming.js';
 import type { WithJson } from '../json.js';
 import { replyOf, resultOf } from '../returned.js';
-import type { Look } from '../run/host.js';
+import type { Poll } from '../run/host.js';
 import { isExcused, unexcuse } from '../run/rejections.js';
 import { nextTurn, StepRun } from '../run/run.js';
 import { RunWarnings } from '../run/warnings.js';
@@ -103,13 +103,13 @@ class FakeStore implements StepStore {
     return stored;
   }
 
-  async sleep(name: string, durationMs: number): Promise<Look<void>> {
+  async sleep(name: string, durationMs: number): Promise<Poll<void>> {
     if (!this.sleeps.has(name)) {
       if (await this.find(name)) throw new UnibusError('invalid-params', 'A step of this job has the name of this sleep');
       await this.store(name, '');
       this.sleeps.set(name, durationMs);
     }
-    return this.host.look(name, { timeoutMs: this.sleeps.get(name) }, () => undefined);
+    return this.host.poll(name, { timeoutMs: this.sleeps.get(name) }, () => undefined);
   }
 
   countAsStep(wait: string): void {

@@ -3,7 +3,7 @@ import { withChunks } from '../contents.js';
 import { CallError, PermanentError, UnibusError } from '../errors.js';
 import type { ChildOutcome, FlowStore, NamedRequest, SignalOptions, WaitOptions } from '../flows.js';
 import type { WithJson } from '../json.js';
-import type { Look } from '../run/host.js';
+import type { Poll } from '../run/host.js';
 import type { Body, ChildJob, ChildRequest, Content, JobSignal } from '../types.js';
 import { contentOf, ENDPOINT, smallContentOf } from './content.js';
 import type { FakeHost } from './host.js';
@@ -49,7 +49,7 @@ export class FakeFlows implements FlowStore {
     this.emitted.push(smallContentOf('A part of output', body));
   }
 
-  async spawn(_name: string, requests: NamedRequest[]): Promise<Look<ChildJob[]>> {
+  async spawn(_name: string, requests: NamedRequest[]): Promise<Poll<ChildJob[]>> {
     return { value: requests.map((request) => ({ name: request.name, id: (this.children.get(request.name) ?? this.#add(request)).id })) };
   }
 
@@ -61,14 +61,14 @@ export class FakeFlows implements FlowStore {
     return child;
   }
 
-  async join(name: string, names: string[], { timeoutMs }: WaitOptions): Promise<Look<ChildOutcome[]>> {
+  async join(name: string, names: string[], { timeoutMs }: WaitOptions): Promise<Poll<ChildOutcome[]>> {
     const children = names.map((each) => this.#childNamed(each));
     if (timeoutMs !== undefined) this.#budget.countAsStep(name);
     this.#joins.add(name);
-    const look = this.#host.look(name, { timeoutMs, providedAt: () => this.#endOf(children) }, () => this.#outcomesOf(children, timeoutMs));
-    if (typeof look === 'string') return look;
+    const poll = this.#host.poll(name, { timeoutMs, providedAt: () => this.#endOf(children) }, () => this.#outcomesOf(children, timeoutMs));
+    if (typeof poll === 'string') return poll;
     await this.#endOf(children); // a changed handler may join further children under this name
-    return { ...look, value: this.#outcomesOf(children, timeoutMs) };
+    return { ...poll, value: this.#outcomesOf(children, timeoutMs) };
   }
 
   #childNamed(name: string): SpawnedChild {
@@ -129,11 +129,11 @@ export class FakeFlows implements FlowStore {
     return isFirst;
   }
 
-  async waitForSignal(name: string, signalName: string, options: SignalOptions): Promise<Look<WithJson<JobSignal> | undefined>> {
+  async waitForSignal(name: string, signalName: string, options: SignalOptions): Promise<Poll<WithJson<JobSignal> | undefined>> {
     const { allow = [this.#submitter], timeoutMs } = options;
     if (allow.length === 0) throw new UnibusError('invalid-params', 'Nobody could send the signal: allow at least one member');
     const find = () => [...this.#signals].find(([signal]) => signal.name === signalName && allow.includes(signal.sender)) ?? [];
-    return this.#host.look(name, { timeoutMs, providedAt: () => find()[1] }, () => {
+    return this.#host.poll(name, { timeoutMs, providedAt: () => find()[1] }, () => {
       const [heard] = find();
       if (!heard && timeoutMs === undefined) {
         throw new EndlessWait(`The job would wait for ever: call sendSignal('${signalName}') before run, for a sender that it accepts`);

@@ -1,6 +1,6 @@
 import { realTimers } from '../run/clock.js';
-import type { History, Look, RunEvent, RunHost, WatchAnswer, WatchState } from '../run/host.js';
-import { lowest, type Use } from '../run/use.js';
+import type { History, Poll, RunEvent, RunHost, WatchAnswer, WatchState } from '../run/host.js';
+import { lowest, type RunOperation } from '../run/operation.js';
 
 /** A working step may need a wait to end, as behind a lock. So beside one, a wait takes real time, within these bounds. */
 const MIN_BUSY_MS = 1000;
@@ -38,8 +38,8 @@ export class FakeHost implements RunHost {
     return ++this.#ticks;
   }
 
-  /** Looks at a wait. When its turn has come, `decide` gives its value, or throws if it cannot end. */
-  look<T>(name: string, terms: WaitTerms, decide: () => T): Look<T> {
+  /** Polls a wait. When its turn has come, `decide` gives its value, or throws if it cannot end. */
+  poll<T>(name: string, terms: WaitTerms, decide: () => T): Poll<T> {
     if (!this.#waits.has(name)) this.#new.add(name);
     const wait = this.#waits.get(name) ?? { name, terms, startMs: this.#nowMs };
     this.#waits.set(name, Object.assign(wait, { terms }));
@@ -47,7 +47,7 @@ export class FakeHost implements RunHost {
       wait.isDue = false;
       wait.outcome = { value: decide(), endedMs: this.tick() };
     }
-    return (wait.outcome ?? 'pending') as Look<T>;
+    return (wait.outcome ?? 'pending') as Poll<T>;
   }
 
   /** Lets a wait begin anew. */
@@ -65,19 +65,20 @@ export class FakeHost implements RunHost {
 
   async save(): Promise<void> {}
 
-  async watch(uses: readonly Use[], state: WatchState): Promise<WatchAnswer> {
+  async watch(operations: readonly RunOperation[], state: WatchState): Promise<WatchAnswer> {
     const watch = ++this.#watches;
     realTimers.clearTimeout(this.#timer);
-    if (state === 'resuming' || uses.length === 0) return {};
+    if (state === 'resuming' || operations.length === 0) return {};
     if (state === 'busy') await this.#pause(MIN_BUSY_MS);
-    const waits = uses.flatMap(({ stored }) => this.#waits.get(stored) ?? []);
+    const waits = operations.flatMap(({ stored }) => this.#waits.get(stored) ?? []);
     const provided = await firstProvided(waits);
     if (watch !== this.#watches) return {};
     const first = provided ?? firstToExpire(waits);
     const endMs = Math.max(this.#nowMs, first && !provided ? first.startMs + (first.terms.timeoutMs ?? 0) : 0);
     if (state === 'busy' && !provided) await this.#pause(Math.min(first ? endMs - this.#nowMs : MAX_BUSY_MS, MAX_BUSY_MS) - MIN_BUSY_MS);
     if (state === 'busy' && !first) return {}; // the step may still provide something, or end the handler
-    if (state === 'idle' && uses.some(({ kind, stored }) => this.#new.has(stored) && (first || kind === 'question'))) return { park: true };
+    if (state === 'idle' && operations.some(({ kind, stored }) => this.#new.has(stored) && (first || kind === 'question')))
+      return { park: true };
     this.#nowMs = endMs;
     return this.#end(first ?? waits.findLast(({ terms }) => terms.timeoutMs === undefined), waits);
   }

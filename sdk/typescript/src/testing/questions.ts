@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { PermanentError, UnibusError } from '../errors.js';
 import type { AskedQuestion, QuestionStore } from '../flows.js';
-import type { Look } from '../run/host.js';
+import type { Poll } from '../run/host.js';
 import type { JobAnswer } from '../types.js';
 import { ENDPOINT } from './content.js';
 import { EndlessWait, type StepBudget } from './flows.js';
@@ -35,48 +35,48 @@ export class FakeQuestions implements QuestionStore {
     this.#prepared.set(name, [...(this.#prepared.get(name) ?? []), { answer, tick: this.#host.tick() }]);
   }
 
-  async ask(use: string, asked: AskedQuestion, inTurn: boolean): Promise<Look<JobAnswer | undefined>> {
+  async ask(storedName: string, asked: AskedQuestion, inTurn: boolean): Promise<Poll<JobAnswer | undefined>> {
     check(asked);
     const question = { ...asked, name: asked.name.replace(TOOL_CALL, '') };
-    const last = this.#current.get(use);
+    const last = this.#current.get(storedName);
     const isSame = last && (last.outcome === 'timed-out' || termsOf(last.question) === termsOf(question));
-    const stored = isSame ? last : this.#store(use, question, last);
+    const stored = isSame ? last : this.#store(storedName, question, last);
     if (isSame) stored.changes = 0;
     const providedAt = () => this.#prepared.get(question.name)?.[0]?.tick;
-    const look = this.#host.look(use, { timeoutMs: question.timeoutMs, inTurn, providedAt }, () => {
+    const poll = this.#host.poll(storedName, { timeoutMs: question.timeoutMs, inTurn, providedAt }, () => {
       stored.outcome = this.#decide(question);
       stored.actionsAtOutcome = this.#countActions();
       return answerOf(stored);
     });
-    if (stored.outcome) this.#requireNoReversal(use, question, [answerOf(stored)?.text]);
-    return look;
+    if (stored.outcome) this.#requireNoReversal(storedName, question, [answerOf(stored)?.text]);
+    return poll;
   }
 
-  #requireNoReversal(use: string, { name, choices = [] }: AskedQuestion, possible: readonly (string | undefined)[]): void {
-    const earlier = this.#actedOn.get(use);
+  #requireNoReversal(storedName: string, { name, choices = [] }: AskedQuestion, possible: readonly (string | undefined)[]): void {
+    const earlier = this.#actedOn.get(storedName);
     if (!earlier || possible.includes(match(earlier, choices))) return;
     const reason = `The question '${name}' has changed, and the job has already acted on the answer '${earlier}'`;
     throw new PermanentError('question-changed', `${reason}: make its text in a step`);
   }
 
-  #store(use: string, question: AskedQuestion, last: Stored | undefined): Stored {
+  #store(storedName: string, question: AskedQuestion, last: Stored | undefined): Stored {
     if (last && !last.outcome) this.#prepared.get(question.name)?.shift(); // it has answered the old question
     const answer = last && this.#countActions() > last.actionsAtOutcome ? answerOf(last) : undefined;
-    if (answer && !this.#actedOn.has(use)) this.#actedOn.set(use, answer.text);
-    if (question.choices?.length) this.#requireNoReversal(use, question, question.choices);
+    if (answer && !this.#actedOn.has(storedName)) this.#actedOn.set(storedName, answer.text);
+    if (question.choices?.length) this.#requireNoReversal(storedName, question, question.choices);
     const changes = last ? last.changes + 1 : 0;
-    this.#current.delete(use);
-    this.#host.forget(use);
+    this.#current.delete(storedName);
+    this.#host.forget(storedName);
     if (changes === MAX_CHANGES) {
       throw new PermanentError(
         'question-changed',
         `The question '${question.name}' has changed three times in a row: make its text in a step`,
       );
     }
-    this.#budget.countAsStep(use);
-    this.#budget.countAsStep(`${use} ↻question ${this.asked.length}`);
+    this.#budget.countAsStep(storedName);
+    this.#budget.countAsStep(`${storedName} ↻question ${this.asked.length}`);
     const stored = { question, changes, actionsAtOutcome: 0 };
-    this.#current.set(use, stored);
+    this.#current.set(storedName, stored);
     this.asked.push(question);
     return stored;
   }

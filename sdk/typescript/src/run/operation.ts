@@ -1,22 +1,22 @@
 import { deferred } from '../waiting.js';
 
-export type UseKind = 'step' | 'spawn' | 'sleep' | 'join' | 'signal' | 'question';
+export type OperationKind = 'step' | 'spawn' | 'sleep' | 'join' | 'signal' | 'question';
 
 /** What the handler gets. An `end` has a value or a kept failure. Only a wait has a time. */
 export type Outcome = ({ kind: 'end'; value: unknown } | { kind: 'end' | 'fail'; error: unknown }) & { endedMs?: number | undefined };
 
 /** One call of a step, a spawn or a wait. */
-export class Use {
-  readonly kind: UseKind;
+export class RunOperation {
+  readonly kind: OperationKind;
   readonly name: string;
   /** Says which use of its name it is. */
   readonly count: number;
   readonly stored: string;
   readonly id: string;
-  /** Tells it from each other use in its run. */
+  /** Tells it from each other operation in its run. */
   readonly number: number;
   /** The steps within which it began, with the innermost last. */
-  readonly outer: readonly Use[];
+  readonly outer: readonly RunOperation[];
   /** The names that were used inside it, each with its count before that. */
   readonly inner = new Map<string, number>();
   readonly result = deferred<unknown>();
@@ -32,10 +32,10 @@ export class Use {
   refusal: unknown;
   /** Is set for a step with a time-out, and aborts at that time. */
   timeout: AbortSignal | undefined;
-  /** Does the work of a step, or looks at a wait or a spawn. */
+  /** Does the work of a step, or polls a wait or a spawn. */
   readonly perform: () => Promise<Outcome | 'pending'>;
 
-  constructor(fields: Pick<Use, 'kind' | 'name' | 'count' | 'stored' | 'id' | 'number' | 'outer' | 'perform'>) {
+  constructor(fields: Pick<RunOperation, 'kind' | 'name' | 'count' | 'stored' | 'id' | 'number' | 'outer' | 'perform'>) {
     this.kind = fields.kind;
     this.name = fields.name;
     this.count = fields.count;
@@ -51,7 +51,7 @@ export class Use {
   }
 
   /** The steps around it whose work has not ended. */
-  get enclosing(): Use[] {
+  get enclosing(): RunOperation[] {
     return this.outer.filter(({ isOver }) => !isOver);
   }
 
