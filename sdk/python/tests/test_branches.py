@@ -214,6 +214,25 @@ class RacesTest(QuietTest):
         self.assertIn("pay", job.steps)
 
     @asynchronous
+    async def test_step_that_works_beside_a_dropped_wait_inside_another_is_stored(self) -> None:
+        async def pay() -> None:
+            working.set()
+            await asyncio.wait(outers)
+            await lasting_tasks()
+            await fake.step("receipt", int)
+
+        async def handler(job: IncomingJob) -> None:
+            outers.append(asyncio.create_task(job.step("outer", lambda: together(job.step("pay", pay), job.sleep("nap", DAY)))))
+            await working.wait()
+            raise ConnectionError
+
+        for together in asyncio.gather, first:  # noqa: B007 - the handler reads it
+            fake, working, outers = FakeJob(""), asyncio.Event(), list[Any]()
+            with self.assertRaises(ConnectionError):
+                await fake.run(handler)
+            self.assertEqual([name for name in fake.steps if "↻" not in name], ["receipt", "pay"])
+
+    @asynchronous
     async def test_replay_has_the_same_fastest_step(self) -> None:
         async def handler(job: IncomingJob) -> None:
             winner = await first(job.step("slow", booked.wait), job.step("fast", int), cancels=False)

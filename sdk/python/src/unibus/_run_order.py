@@ -451,4 +451,4 @@ def _drop(use: StepUse) -> None:
     """Cancels the caller of a use. The steps around it must not take that for an outcome."""
     if use.handed.cancel():
         for step in use.outer:
-            step.is_sealed = True
+            step.has_lost_wait = True

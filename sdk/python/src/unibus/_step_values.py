@@ -141,7 +141,7 @@ class StepWork:
     def _check_wanted(self, step: StepUse) -> None:
         """Raises if the outcome of the work must not be stored."""
         self.running()
-        if step.is_sealed or step.is_cut_off:
+        if step.is_sealed or step.has_lost_wait or step.is_cut_off:
             raise asyncio.CancelledError
 
     async def _replay(self, step: StepUse, key: str) -> Content | None:

@@ -346,7 +346,8 @@ class StepRun:
             raise asyncio.CancelledError
 
     def _is_caller_cut_off(self) -> bool:
-        if self._is_over or any(step.is_sealed for step in enclosing_steps.get()):
+        around = enclosing_steps.get()
+        if self._is_over or any(step.is_sealed for step in around) or (around and around[-1].has_lost_wait):
             return True
         return self._has_uses and self._order.has_ended and not self.emitting_step()
 

@@ -77,7 +77,9 @@ class StepUse:
     is_storing: bool = False
     """Its work is done, so a cancel no longer interrupts it."""
     is_sealed: bool = False
-    """Its work has timed out or lost a wait. It can begin no use, and its value does not count."""
+    """Its work has timed out, or its run is over. No use can begin inside it, and neither its value nor theirs count."""
+    has_lost_wait: bool = False
+    """The end of the handler has dropped a wait inside it. Its work can begin no use, but the steps that it has begun still finish."""
     is_given_up: bool = False
     """The handler has chosen to go on without its work, which may hang for ever, and so keeps no slot."""
 
