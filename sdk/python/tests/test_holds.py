@@ -3,7 +3,7 @@
 import asyncio
 import contextlib
 import math
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 from unittest.mock import Mock, patch
 
@@ -30,14 +30,20 @@ def past_of(events: str, stored: str = "") -> RunPast:
 
 
 class BoundsTest(Test):
-    def holds(self, past: RunPast, name: str = "a", *, is_step: bool = True) -> tuple[float | None, ...]:
+    def holds(self, past: RunPast, name: str = "a", *, is_step: bool = True, is_limited: bool = False) -> tuple[float | None, ...]:
         """Returns the hold in order, and beside a use that the past lacks."""
-        return tuple(past.hold_of(f"1 {name}", [f"1 {name}", *others], is_step=is_step) for others in ([], ["1 new"]))
+        id = f"1 {name}"
+        return tuple(past.hold_of(id, open_ids, is_step=is_step, is_limited=lambda: is_limited) for open_ids in ([id], [id, "1 new"]))
 
     def test_each_cell_of_the_table(self) -> None:
         self.assertEqual(self.holds(past_of("begin a 0, begin b 1, cancel a 3000")), (math.inf, math.inf))
         self.assertEqual(self.holds(past_of("begin a 0, begin b 50, end a 3000")), (math.inf, 3))
         self.assertEqual(self.holds(past_of("begin a 0, begin b 49, end b 2000, end a 3000")), (3, 1))
+
+    def test_semaphore_selects_the_last_cell_for_steps_without_a_cancel(self) -> None:
+        self.assertEqual(self.holds(past_of("begin a 0, begin b 50, end a 3000"), is_limited=True), (1, 1))
+        self.assertEqual(self.holds(past_of("begin a 0, begin b 50, end a 3000"), is_limited=True, is_step=False), (math.inf, math.inf))
+        self.assertEqual(self.holds(past_of("begin a 0, begin b 50, cancel a 3000"), is_limited=True), (math.inf, math.inf))
 
     def test_uses_without_a_duration(self) -> None:
         self.assertEqual(self.holds(past_of("begin a 0, begin b 1, end a 300"), is_step=False), (math.inf, 1))
@@ -75,6 +81,21 @@ class ReplayTest(QuietTest):
         orders: list[list[str]] = []
         await FakeJob("").run(handler)
         self.assertEqual(orders, [list("abcd")] * 2)
+
+    @asynchronous
+    async def test_step_is_not_held_for_a_late_one_whose_semaphore_it_occupies(self) -> None:
+        async def handler(job: IncomingJob) -> None:
+            async def item(name: str, pause: float, work: Callable[[], object]) -> None:
+                await asyncio.sleep(pause)
+                async with limit:
+                    await job.step(name, work)
+
+            limit = asyncio.Semaphore(1 if has_begun.is_set() else 2)  # as if another job had one place in the replay
+            await asyncio.gather(item("a", 0, has_begun.wait), item("b", 0.1, has_begun.set))
+            await job.sleep("nap", 1)
+
+        has_begun = asyncio.Event()
+        await FakeJob("").run(handler)
 
     @asynchronous
     async def test_late_step_that_cancels_nothing_reopens_no_earlier_timeout(self) -> None:

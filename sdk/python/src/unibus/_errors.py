@@ -71,7 +71,7 @@ class ValueChangedError(UnibusError):
 
 
 class JobSleep(BaseException):
-    """Ends a handler whose job sleeps or waits. Like a cancellation, it passes ``except Exception``."""
+    """Ends a handler whose job sleeps or waits. Like a cancellation, it passes ``except Exception``. No loop may catch it."""
 
 
 class GatewayError(UnibusError):

@@ -25,11 +25,16 @@ class RunHolds:
     def is_released(self, id: str) -> bool:
         return id in self._released
 
-    def seconds_of(self, id: str, missed: Sequence[int], open_ids: Iterable[str], *, is_step: bool, is_stored: bool) -> float | None:
-        """Returns how long a use without a noted cancel is held from its beginning, or nothing if its batch is no longer held."""
-        is_in_order = all(self._begins.get(other, math.inf) < missed[0] for other in open_ids)
+    def seconds_of(
+        self, id: str, missed: Sequence[int], open_ids: Iterable[str], *, is_step: bool, is_stored: bool, is_limited: bool
+    ) -> float | None:
+        """Returns how long a use without a noted cancel is held from its beginning, or nothing if its batch is no longer held.
+
+        `is_limited` says that a task of the run waits at a semaphore, which a held step may occupy. That selects the shortest hold.
+        """
+        is_in_order = not is_limited and all(self._begins.get(other, math.inf) < missed[0] for other in open_ids)
         first_took = self._first_took(id, is_stored) if is_step else _UNTIL_PATIENCE_ENDS
-        if self._has_late_beginning(missed):
+        if not is_limited and self._has_late_beginning(missed):
             return _UNTIL_PATIENCE_ENDS if is_in_order else first_took
         if self._begins[id] < self._batch_end and (is_step or not is_in_order):
             return None

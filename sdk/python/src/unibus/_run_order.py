@@ -16,6 +16,7 @@ from ._run_host import RunHost, WatchAnswer
 from ._run_pace import RunPace
 from ._run_past import RunEvent
 from ._run_watch import RunWatch
+from ._side_tasks import waits_at_semaphore
 from ._step_failures import StepFailures
 from ._step_names import StepNames
 from ._uses import Ended, StepUse
@@ -23,6 +24,7 @@ from ._uses import Ended, StepUse
 _log = logging.getLogger("unibus")
 
 _PATIENCE_SECONDS = 5.0
+_SEMAPHORE_SECONDS = 0.5  # between checks during a hold, since a task that reaches a semaphore causes no event
 _THREAD_SECONDS = 0.02  # for a thread to react to an outcome
 _HELD_BY_PENDING_HEAD = (
     "in job %s of %r, the outcome of %r waits for %r, which is open again although the job has acted on it: "
@@ -205,13 +207,14 @@ class RunOrder:
 
     def _hold(self, head: StepUse, missed: RunEvent) -> bool:
         """Waits for the events that the head misses. Returns false if that hold has ended now."""
-        seconds = self._past.hold_of(head.id, (use.id for use in self._uses), is_step=head.kind == "step")
+        open_ids, is_step = (use.id for use in self._uses), head.kind == "step"
+        seconds = self._past.hold_of(head.id, open_ids, is_step=is_step, is_limited=lambda: waits_at_semaphore(self._run))
         end = -math.inf if seconds is None else max(head.begun_at + seconds, self._events.last_time + LEAST_HOLD_SECONDS)
         if end <= self._clock.now():
             self._past.release(head.id)
             self._change()
             return False
-        if self._has_lost_patience(missed, wake_at=end):
+        if self._has_lost_patience(missed, wake_at=min(end, self._clock.now() + _SEMAPHORE_SECONDS) if is_step else end):
             message = "a replay of %r has waited in vain for the %s of %r: if its code has changed, a race may get another winner"
             _log.warning(message, self._run.service, missed.kind, missed.use.partition(" ")[2])
             self._skip([event.use for event in self._past.missed_by(head.id)])

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import bisect
 import math
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
@@ -94,11 +94,12 @@ class RunPast:
         """Yields the events in the span of an open use that have not happened again."""
         return (self._events[place] for place in self._missed_places(id))
 
-    def hold_of(self, id: str, open_ids: Iterable[str], *, is_step: bool) -> float | None:
+    def hold_of(self, id: str, open_ids: Iterable[str], *, is_step: bool, is_limited: Callable[[], bool]) -> float | None:
         """Returns how long a use that misses events is held from its beginning, or nothing if its batch is no longer held."""
         if self.closed_as(id, "cancel"):
             return math.inf
-        return self._holds.seconds_of(id, list(self._missed_places(id)), open_ids, is_step=is_step, is_stored=self._is_stored(id))
+        missed, is_stored = list(self._missed_places(id)), self._is_stored(id)
+        return self._holds.seconds_of(id, missed, open_ids, is_step=is_step, is_stored=is_stored, is_limited=is_step and is_limited())
 
     def release(self, id: str) -> None:
         """Ends the hold of a use, which then misses nothing."""

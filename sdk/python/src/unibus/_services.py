@@ -127,7 +127,8 @@ def end_of(grace: float | None) -> float:
 class Service:
     """An offer that lasts until it or its bus is closed. ``await`` and ``async with`` wait until it is in effect.
 
-    Each call or job has a task, which is cancelled when nobody wants its outcome any more. It keeps its slot until it and its steps end.
+    Each call or job has a task, which is cancelled when nobody wants its outcome any more. It keeps its slot until it and its steps end,
+    unless it catches every error and has gone on after 2,000 refused calls of its job.
     """
 
     def __init__(self, gateway: Gateway, method: str, offer: Json, handle: Handle, owner: set[Service], error_details: bool) -> None:

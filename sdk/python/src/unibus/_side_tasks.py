@@ -6,6 +6,7 @@ import asyncio
 import contextlib
 import contextvars
 import gc
+import inspect
 import logging
 from typing import Any
 
@@ -16,6 +17,7 @@ from ._uses import StepUse
 
 _POLL_SECONDS = 0.02
 _THREAD_SECONDS = 0.25
+_ACQUIRE = inspect.unwrap(asyncio.Semaphore.acquire).__code__
 
 current_run: contextvars.ContextVar[object] = contextvars.ContextVar("current_run")
 """The run of the handler that has started the current task."""
@@ -44,6 +46,19 @@ def _is_no_sleep(record: logging.LogRecord) -> bool:
 def has_branches(waits: list[StepUse]) -> bool:
     """Returns whether a run with these pending waits may begin another use."""
     return any(use.is_loose or not _is_ours(use.caller) for use in waits) or _has_other_tasks(waits)
+
+
+def waits_at_semaphore(run: object) -> bool:
+    """Returns whether a task of a run waits at an `asyncio.Semaphore`. Replays that share one would otherwise hold each other."""
+    return any(_is_acquiring(task.get_coro()) and context_of(task).get(current_run) is run for task in asyncio.all_tasks())
+
+
+def _is_acquiring(coroutine: object) -> bool:
+    while code := getattr(coroutine, "cr_code", None):
+        if code is _ACQUIRE:
+            return True
+        coroutine = getattr(coroutine, "cr_await", None)
+    return False
 
 
 class BranchPause:

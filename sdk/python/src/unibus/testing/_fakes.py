@@ -146,6 +146,8 @@ class FakeJob(IncomingJob):
     their times. `AssertionError` comes only if none can end.
 
     An agent remembers the earlier jobs of the same `conversation`. Its pauses for a busy model or tool take no time.
+
+    Its own pauses and the time-outs of steps take real time, also if a test has frozen the clock.
     """
 
     _attempt: _FakeAttempt
