@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { answerCommands, importLibrary, millisOf, sideBySide, waitUntil } from './commands.mjs';
 
-const SLOTS = 16;
+const SUBMITTERS = 32;
 const JOBS_PER_MAIL = 100;
 
 const [tree, queue] = process.argv.slice(2);
@@ -40,8 +40,9 @@ async function expectEcho(service, text) {
 
 await answerCommands(
   {
-    async work() {
-      for (const [service, handler] of Object.entries(handlers)) await room.work(service, handler, { concurrency: SLOTS });
+    async work(concurrency, parks) {
+      const options = { concurrency, parkAtOnce: parks === 1 };
+      for (const [service, handler] of Object.entries(handlers)) await room.work(service, handler, options);
     },
 
     plain(count) {
@@ -49,7 +50,7 @@ await answerCommands(
       const keepSubmitting = async () => {
         while (left-- > 0) await expectEcho('plain', 'x');
       };
-      return millisOf(() => sideBySide(2 * SLOTS, keepSubmitting));
+      return millisOf(() => sideBySide(SUBMITTERS, keepSubmitting));
     },
 
     children: (count) => millisOf(() => expectEcho('parent', String(count))),

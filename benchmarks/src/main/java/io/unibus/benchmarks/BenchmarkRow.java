@@ -18,6 +18,8 @@ enum BenchmarkRow {
     PLAIN(BenchmarkPart.WAITS),
     CHILDREN(BenchmarkPart.WAITS),
     ASKED(BenchmarkPart.WAITS),
+    PARKING(BenchmarkPart.WAITS),
+    SINGLE(BenchmarkPart.WAITS),
     RATE(BenchmarkPart.STEPS),
     SEQUENCE(BenchmarkPart.STEPS),
     SHORT(BenchmarkPart.STEPS),

@@ -13,13 +13,21 @@ final class WaitBenchmark {
     private final BundleUnderTest own;
     private final BundleUnderTest old;
 
+    /** The options of a worker. The last release ignores the one that it lacks. */
+    private record Offer(String label, int slots, boolean parksAtOnce) {
+        static final Offer USUAL = new Offer("", 16, false);
+        static final Offer PARKING = new Offer(", with parkAtOnce", 16, true);
+        static final Offer SINGLE = new Offer(", with one slot", 1, false);
+    }
+
     /** A worker and a submitter in a new queue. */
     private record Crew(LineProcess worker, LineProcess submitter) {
-        static Crew start(ProcessGroup group, BundleUnderTest bundle) throws IOException, InterruptedException {
+        static Crew start(ProcessGroup group, BundleUnderTest bundle, Offer offer)
+                throws IOException, InterruptedException {
             String queue = bundle.newFlowQueue();
             group.onClose(() -> bundle.deleteRoom(queue));
             LineProcess worker = group.startReady(bundle.script(bundle.worker(), "waits.mjs", queue));
-            worker.ask("work");
+            worker.ask("work " + offer.slots() + (offer.parksAtOnce() ? " 1" : " 0"));
             return new Crew(worker, group.startReady(bundle.script(bundle.owner(), "waits.mjs", queue)));
         }
 
@@ -58,7 +66,13 @@ final class WaitBenchmark {
                     PARENTS_PER_ROUND);
         }
         if (run.wants(BenchmarkRow.ASKED)) {
-            measureQuestions(Math.max(2, run.options().records() / 10));
+            measureQuestions(Offer.USUAL);
+        }
+        if (run.wants(BenchmarkRow.PARKING)) {
+            measureQuestions(Offer.PARKING);
+        }
+        if (run.wants(BenchmarkRow.SINGLE)) {
+            measureQuestions(Offer.SINGLE);
         }
     }
 
@@ -66,8 +80,8 @@ final class WaitBenchmark {
     private void measureWarm(String what, String command, int times) throws Exception {
         try (ProcessGroup group = new ProcessGroup()) {
             run.say(what + ", warm-up");
-            Crew crew = Crew.start(group, own);
-            Crew oldCrew = Crew.start(group, old);
+            Crew crew = Crew.start(group, own, Offer.USUAL);
+            Crew oldCrew = Crew.start(group, old, Offer.USUAL);
             var unused = crew.meanMillis(command, times) + oldCrew.meanMillis(command, times);
             run.eachRound(what, round -> {
                 ReleasePair<Double> millis =
@@ -77,10 +91,11 @@ final class WaitBenchmark {
         }
     }
 
-    private void measureQuestions(int jobs) throws Exception {
-        String what = String.format(Locale.ROOT, "%,d jobs that wait", jobs);
+    private void measureQuestions(Offer offer) throws Exception {
+        int jobs = Math.max(2, run.options().records() / 10);
+        String what = String.format(Locale.ROOT, "%,d jobs that wait%s", jobs, offer.label());
         run.eachRound(what, round -> {
-            ReleasePair<QuestionCost> costs = inTurns(round, () -> ask(own, jobs), () -> ask(old, jobs));
+            ReleasePair<QuestionCost> costs = inTurns(round, () -> ask(own, offer, jobs), () -> ask(old, offer, jobs));
             costs.report(run, what + ": until all have asked", MeasureUnit.MILLIS, QuestionCost::askedMillis);
             costs.report(run, what + ": until all are parked", MeasureUnit.MILLIS, QuestionCost::parkedMillis);
             costs.report(run, what + ": peak memory of the gateway", MeasureUnit.MEBIBYTES, QuestionCost::mebibytes);
@@ -88,10 +103,10 @@ final class WaitBenchmark {
         });
     }
 
-    private QuestionCost ask(BundleUnderTest bundle, int jobs) throws IOException, InterruptedException {
+    private QuestionCost ask(BundleUnderTest bundle, Offer offer, int jobs) throws IOException, InterruptedException {
         QuestionCost cost;
         try (ProcessGroup group = new ProcessGroup()) {
-            Crew crew = Crew.start(group, bundle);
+            Crew crew = Crew.start(group, bundle, offer);
             long gateway = crew.worker().pidOfChild();
             try (ThreadPeak threads = ThreadPeak.start(gateway)) {
                 double parked = crew.submitter().askNumber("order " + jobs);
@@ -99,7 +114,7 @@ final class WaitBenchmark {
                         .orElseThrow(() -> new IOException("the worker's gateway of " + bundle.tree() + " has died"));
                 cost = new QuestionCost(crew.submitter().askNumber("asked"), parked, peak, threads.count());
             }
-            if (bundle.equals(own)) { // 0.5.0 does not run a step that begins after a wait beside it
+            if (!offer.parksAtOnce()) { // which cuts the branch with the mail short
                 crew.submitter().ask("checkMails");
             }
         }
