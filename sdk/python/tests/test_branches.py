@@ -4,8 +4,9 @@ import asyncio
 import contextlib
 import functools
 import gc
+import math
 import threading
-from collections.abc import Awaitable
+from collections.abc import Awaitable, Callable
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 from unittest.mock import Mock, patch
@@ -13,6 +14,7 @@ from unittest.mock import Mock, patch
 import unibus
 from tests.harness import TIMEOUT, BusTest, Test, asynchronous, eventually, program, run
 from unibus import IncomingJob, sync
+from unibus._run_past import RunEvent, RunPast
 from unibus._services import Service
 from unibus.testing import FakeJob
 
@@ -363,6 +365,103 @@ class RacesTest(QuietTest):
             with self.fails("busy"):
                 await fake.run(handler)
             self.assertEqual((await fake.run(handler)).text, "paid")
+
+
+def past_of(events: str, stored: str = "") -> RunPast:
+    """Reads events such as ``begin a 0, end a 20``. The replay has begun ``a``."""
+    parts: list[Any] = [each.split() for each in events.split(",")]
+    past = RunPast(stored, [RunEvent(kind, f"1 {name}", int(age)) for kind, name, age in parts])
+    past.begin("1 a")
+    return past
+
+
+class HoldBoundsTest(Test):
+    def holds(self, past: RunPast, name: str = "a", *, is_step: bool = True, is_limited: bool = False) -> tuple[float | None, ...]:
+        """Returns the hold in order, and beside a use that the past lacks."""
+        id = f"1 {name}"
+        return tuple(past.hold_of(id, open_ids, is_step=is_step, is_limited=lambda: is_limited) for open_ids in ([id], [id, "1 new"]))
+
+    def test_each_cell_of_the_table(self) -> None:
+        self.assertEqual(self.holds(past_of("begin a 0, begin b 1, cancel a 3000")), (math.inf, math.inf))
+        self.assertEqual(self.holds(past_of("begin a 0, begin b 50, end a 3000")), (math.inf, 3))
+        self.assertEqual(self.holds(past_of("begin a 0, begin b 49, end b 2000, end a 3000")), (3, 1))
+
+    def test_semaphore_selects_the_last_cell_for_steps_without_a_cancel(self) -> None:
+        self.assertEqual(self.holds(past_of("begin a 0, begin b 50, end a 3000"), is_limited=True), (1, 1))
+        self.assertEqual(self.holds(past_of("begin a 0, begin b 50, end a 3000"), is_limited=True, is_step=False), (math.inf, math.inf))
+        self.assertEqual(self.holds(past_of("begin a 0, begin b 50, cancel a 3000"), is_limited=True), (math.inf, math.inf))
+
+    def test_uses_without_a_duration(self) -> None:
+        self.assertEqual(self.holds(past_of("begin a 0, begin b 1, end a 300"), is_step=False), (math.inf, 1))
+        self.assertEqual(self.holds(past_of("begin a 0, begin b 1", stored="a")), (math.inf, 1))
+        self.assertEqual(self.holds(past_of("begin a 0, begin b 1")), (1, 1))
+
+    def test_duration_spans_runs(self) -> None:
+        self.assertEqual(self.holds(past_of("begin a 500, begin b 510, end b 900, end a 200")), (0.6, 0.6))
+
+    def test_ended_bound_or_new_success_frees_the_batch_but_no_wait_in_order(self) -> None:
+        for closing in "end", "fail":
+            past = past_of(f"begin a 0, begin b 1, begin c 2, {closing} a 10, end b 20, end c 30, begin d 31, begin e 32, end d 231")
+            past.begin("1 b")
+            past.close("1 a", has_ended=True) if closing == "fail" else past.release("1 a")
+            self.assertEqual(list(past.missed_by("1 a")), [])
+            self.assertEqual(self.holds(past, "b"), (None, None))
+            self.assertEqual(self.holds(past, "b", is_step=False), (math.inf, None))
+            self.assertEqual(self.holds(past, "d"), (0.2, 0.2))
+
+
+class ReplayTest(QuietTest):
+    @asynchronous
+    async def test_steps_behind_a_semaphore_are_replayed_in_their_order(self) -> None:
+        async def handler(job: IncomingJob) -> None:
+            async def item(name: str) -> None:
+                async with limit:
+                    await job.step(name, lambda: asyncio.sleep(0))
+                order.append(name)
+
+            limit, order = asyncio.Semaphore(1 if orders else 4), list[str]()
+            await asyncio.gather(*map(item, "abcd"))
+            orders.append(order)
+            await job.sleep("nap", 1)
+
+        orders: list[list[str]] = []
+        await FakeJob("").run(handler)
+        self.assertEqual(orders, [list("abcd")] * 2)
+
+    @asynchronous
+    async def test_step_is_not_held_for_a_late_one_whose_semaphore_it_occupies(self) -> None:
+        async def handler(job: IncomingJob) -> None:
+            async def item(name: str, pause: float, work: Callable[[], object]) -> None:
+                await asyncio.sleep(pause)
+                async with limit:
+                    await job.step(name, work)
+
+            limit = asyncio.Semaphore(1 if has_begun.is_set() else 2)  # as if another job had one place in the replay
+            await asyncio.gather(item("a", 0, has_begun.wait), item("b", 0.1, has_begun.set))
+            await job.sleep("nap", 1)
+
+        has_begun = asyncio.Event()
+        await FakeJob("").run(handler)
+
+    @asynchronous
+    async def test_late_step_that_cancels_nothing_reopens_no_earlier_timeout(self) -> None:
+        async def handler(job: IncomingJob) -> None:
+            try:
+                action = await asyncio.wait_for(job.step("stock", stock), 0.06)
+            except asyncio.TimeoutError:
+                action = "refund"
+            await job.step(action, int)
+            try:
+                await asyncio.wait_for(asyncio.shield(job.step("mail", gave_up.wait)), mail_seconds)
+            finally:
+                gave_up.set()
+
+        fake, gave_up, stock, mail_seconds = FakeJob(""), asyncio.Event(), Mock(side_effect=[asyncio.Future(), "ship"]), 0.01
+        with self.assertRaises(asyncio.TimeoutError):
+            await fake.run(handler)
+        mail_seconds = TIMEOUT
+        await fake.run(handler)
+        self.assertEqual(list(fake.steps), ["refund", "mail"])
 
 
 ASKING_WORKER = """

@@ -1,6 +1,5 @@
 """Handlers whose loops catch every error, and so go on after their runs are over."""
 
-import asyncio
 import threading
 from collections.abc import Callable
 from typing import Any
@@ -9,7 +8,6 @@ from unittest.mock import patch
 import unibus
 from tests.harness import BusTest, Test, asynchronous, eventually, next_line, program, run
 from unibus import IncomingJob, sync
-from unibus.testing import FakeJob
 
 DAY = 86400
 
@@ -62,39 +60,6 @@ class Loops:
             except BaseException as error:
                 self.errors.append(type(error))
         self._running.remove(key)
-
-
-class FakeTest(Test):
-    @asynchronous
-    async def test_job_goes_on_and_later_calls_pause_and_raise_as_before(self) -> None:
-        async def on_loop(job: IncomingJob) -> str:
-            if not fake.sleeps:
-                await loops.on_loop(lambda: job.sleep("nap", 1))
-            return "done"
-
-        def on_thread(job: sync.IncomingJob) -> str:
-            if not fake.sleeps:
-                loops.on_thread(lambda: job.sleep("nap", 1))
-            return "done"
-
-        for handler in on_loop, unibus.in_thread(on_thread):
-            fake, loops = FakeJob(""), Loops(self)
-            with self.assertLogs("unibus", "WARNING") as logs:
-                self.assertEqual((await fake.run(handler)).text, "done")
-                self.assertGreaterEqual(len(loops.errors), 2001)
-                await eventually(lambda: len(loops.errors) > 2003)  # noqa: B023
-            self.assertEqual([fake.id in line for line in logs.output if "refused" in line], [True])
-            self.assertIs(loops.errors[-1], unibus.JobSleep)
-
-    @asynchronous
-    async def test_task_that_outlives_its_handler_leaves_the_loop_free(self) -> None:
-        async def handler(job: IncomingJob) -> None:
-            tasks.append(asyncio.create_task(loops.on_loop(lambda: job.step("poll", int))))
-
-        loops, tasks = Loops(self), list[object]()
-        with self.assertLogs("unibus", "WARNING"):
-            await FakeJob("").run(handler)
-            await eventually(lambda: len(loops.errors) > 2000)
 
 
 class QueueTest(BusTest):

@@ -7,7 +7,8 @@ from unittest.mock import patch
 
 import unibus
 import unibus.sync
-from tests.harness import HOME, TIMEOUT, Test, asynchronous, script
+from tests.harness import HOME, TIMEOUT, Test, asynchronous, eventually, script
+from tests.test_refusals import Loops
 from unibus.testing import FakeCall, FakeJob, FakeValues, TestBus
 
 
@@ -112,6 +113,39 @@ class FrozenClockTest(Test):
     def test_watch_of_values_times_out(self) -> None:
         with FakeValues().blocking.watch() as changes, self.assertRaisesRegex(TimeoutError, "."):
             self.frozen(lambda: changes.next(timeout=0.01))
+
+
+class RefusalsTest(Test):
+    @asynchronous
+    async def test_job_goes_on_and_later_calls_pause_and_raise_as_before(self) -> None:
+        async def on_loop(job: unibus.IncomingJob) -> str:
+            if not fake.sleeps:
+                await loops.on_loop(lambda: job.sleep("nap", 1))
+            return "done"
+
+        def on_thread(job: unibus.sync.IncomingJob) -> str:
+            if not fake.sleeps:
+                loops.on_thread(lambda: job.sleep("nap", 1))
+            return "done"
+
+        for handler in on_loop, unibus.in_thread(on_thread):
+            fake, loops = FakeJob(""), Loops(self)
+            with self.assertLogs("unibus", "WARNING") as logs:
+                self.assertEqual((await fake.run(handler)).text, "done")
+                self.assertGreaterEqual(len(loops.errors), 2001)
+                await eventually(lambda: len(loops.errors) > 2003)  # noqa: B023
+            self.assertEqual([fake.id in line for line in logs.output if "refused" in line], [True])
+            self.assertIs(loops.errors[-1], unibus.JobSleep)
+
+    @asynchronous
+    async def test_task_that_outlives_its_handler_leaves_the_loop_free(self) -> None:
+        async def handler(job: unibus.IncomingJob) -> None:
+            tasks.append(asyncio.create_task(loops.on_loop(lambda: job.step("poll", int))))
+
+        loops, tasks = Loops(self), list[object]()
+        with self.assertLogs("unibus", "WARNING"):
+            await FakeJob("").run(handler)
+            await eventually(lambda: len(loops.errors) > 2000)
 
 
 class TestBusTest(Test):

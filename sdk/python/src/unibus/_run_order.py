@@ -111,9 +111,9 @@ class RunOrder:
             self._wind_down()
         elif self._may_park:
             self._park()
-        elif self._watch.has_lent_slot and self._has_changed:
+        elif self._watch.has_lent_slot and self._has_changed:  # rule 1
             self._watch.ask(list(self._uses.pending.values()), "resuming")
-        elif self._saved or (self._cancelled_waits and self._uses.all):
+        elif self._saved or (self._cancelled_waits and self._uses.all):  # rule 2
             self._send(self._save)
         else:
             self._advance_uses()
@@ -186,24 +186,22 @@ class RunOrder:
     def _advance_uses(self) -> None:
         uses = self._uses
         stored, ended = uses.first_stored(), uses.first_ended()
-        self._start_all(uses.due)
-        head = uses.head() if self._events.is_noting() else None
-        missed = next(self._past.missed_by(head.id), None) if head else None
-        self._note_hold(bool(head and missed and self._hold(head, missed)))
-        if head:
-            if not missed:
-                self._follow(head)
-        elif stored:
+        self._start_all(uses.due)  # rule 3
+        if self._events.is_noting() and (head := uses.head()):  # rule 4
+            self._follow(head)
+            return
+        self._note_hold(False)
+        if stored:  # rule 5
             self.hand_over(stored)
-        elif uses.new_looks or uses.new_questions or uses.looking:
+        elif uses.new_looks or uses.new_questions or uses.looking:  # rule 6
             self._start_looks()
-        elif ended:
+        elif ended:  # rule 7
             self.hand_over(ended)
-        elif uses.new_steps and self._events.has_decided:
+        elif uses.new_steps and self._events.has_decided:  # rule 8 begins with a save after a decision
             self._send(self._save)
         else:
-            self._start_all(uses.new_steps)
-            self.rest()
+            self._start_all(uses.new_steps)  # rule 8
+            self.rest()  # rule 9
 
     def _hold(self, head: StepUse, missed: RunEvent) -> bool:
         """Waits for the events that the head misses. Returns false if that hold has ended now."""
@@ -227,11 +225,15 @@ class RunOrder:
             self._host.note_hold(is_held)
 
     def _follow(self, head: StepUse) -> None:
-        if head.outcome is not None:
+        if missed := next(self._past.missed_by(head.id), None):  # rule 4a
+            self._note_hold(self._hold(head, missed))
+            return
+        self._note_hold(False)
+        if head.outcome is not None:  # rule 4b
             self.hand_over(head)
-        elif head.stored in self._uses.pending:
+        elif head.stored in self._uses.pending:  # rule 4d
             self._follow_pending(head)
-        elif head.kind == "step" and not self._uses.is_stored(head):
+        elif head.kind == "step" and not self._uses.is_stored(head):  # rule 4c
             failure = self._past.closing(head.id)
             if self._uses.inside(head) or (failure and self._has_lost_patience(failure)):
                 self._skip([head.id])
