@@ -299,7 +299,7 @@ class RacesTest(QuietTest):
                 await job.sleep(name, 1)
 
         fake = FakeJob("")
-        with patch("unibus._run_order._PATIENCE_SECONDS", 0.01), self.assertLogs("unibus") as logs:
+        with patch("unibus._run_order._TIMEOUT_SECONDS", 0.01), self.assertLogs("unibus") as logs:
             await fake.run(handler)
         self.assertEqual(["'b'" in line for line in logs.output], [True])
 
@@ -377,7 +377,7 @@ def past_of(events: str, stored: str = "") -> RunPast:
 
 class HoldBoundsTest(Test):
     def holds(self, past: RunPast, name: str = "a", *, is_step: bool = True, is_limited: bool = False) -> tuple[float | None, ...]:
-        """Returns the hold in order, and beside a use that the past lacks."""
+        """Returns the hold in order, and beside an operation that the past lacks."""
         id = f"1 {name}"
         return tuple(past.hold_of(id, open_ids, is_step=is_step, is_limited=lambda: is_limited) for open_ids in ([id], [id, "1 new"]))
 
@@ -391,7 +391,7 @@ class HoldBoundsTest(Test):
         self.assertEqual(self.holds(past_of("begin a 0, begin b 50, end a 3000"), is_limited=True, is_step=False), (math.inf, math.inf))
         self.assertEqual(self.holds(past_of("begin a 0, begin b 50, cancel a 3000"), is_limited=True), (math.inf, math.inf))
 
-    def test_uses_without_a_duration(self) -> None:
+    def test_operations_without_a_duration(self) -> None:
         self.assertEqual(self.holds(past_of("begin a 0, begin b 1, end a 300"), is_step=False), (math.inf, 1))
         self.assertEqual(self.holds(past_of("begin a 0, begin b 1", stored="a")), (math.inf, 1))
         self.assertEqual(self.holds(past_of("begin a 0, begin b 1")), (1, 1))

@@ -54,7 +54,7 @@ class QueueTest(BusTest):
 
         async with self.queue.work("held", handler):
             for names, expected in ("ab", []), ("a", [True, False]):
-                with self.reported_holds() as holds, patch("unibus._run_order._PATIENCE_SECONDS", 0.5), patch("unibus._run_order._log"):
+                with self.reported_holds() as holds, patch("unibus._run_order._TIMEOUT_SECONDS", 0.5), patch("unibus._run_order._log"):
                     await (await self.queue.submit("held", names)).result()
                 self.assertEqual(holds, expected)
 

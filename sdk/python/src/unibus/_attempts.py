@@ -27,12 +27,12 @@ from ._gateway_host import GatewayHost
 from ._handler_slot import current_slot
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
 from ._one_wait_host import OneWaitHost
+from ._operations import Ended, RunOperation
 from ._run_host import RunHost
 from ._side_tasks import expect
 from ._step_values import StepOptions, Steps, StepWork
 from ._steps import StepRun
 from ._turn_host import TurnHost
-from ._uses import Ended, StepUse
 from ._wire import Json
 
 _T = TypeVar("_T")
@@ -56,7 +56,7 @@ class Attempt(Protocol):
 
     async def progress(self, text: str) -> None: ...
 
-    async def emit(self, content: Payload | None, step: StepUse | None) -> None: ...
+    async def emit(self, content: Payload | None, step: RunOperation | None) -> None: ...
 
 
 class _Attached(_JobData):
@@ -109,7 +109,7 @@ class IncomingJob(_JobFields):
                 return
             await attempt.emit(part, step)
 
-    async def _end_output(self, step: StepUse | None) -> None:
+    async def _end_output(self, step: RunOperation | None) -> None:
         if self._attempt.run.cut_pairs.end(step):
             with contextlib.suppress(UnibusError):  # text that is only shown fails no job
                 await self._attempt.emit(REPLACEMENT, step)
@@ -151,9 +151,9 @@ class IncomingJob(_JobFields):
             _wire.millis(timeout)  # refuses what is no duration
         options = StepOptions(keep_failure, timeout)
 
-        async def body(use: StepUse) -> object:
-            value = await StepWork(lambda: self._running().run, name, work, type, options).outcome(use)
-            await self._end_output(use)
+        async def body(operation: RunOperation) -> object:
+            value = await StepWork(lambda: self._running().run, name, work, type, options).outcome(operation)
+            await self._end_output(operation)
             return value
 
         outcome = await (await self._beginning(name)).run.step(name, body, options)
@@ -320,12 +320,12 @@ class IncomingJob(_JobFields):
                 raise TypeError(f"a name must be a string, unlike {name!r}")
         if hasattr(self, "_attempt") and self._attempt.run.asleep:
             self._attempt.run.log_late(name)
-        return await self._entering(begins_use=True)
+        return await self._entering(begins_operation=True)
 
-    async def _entering(self, *, begins_use: bool = False) -> Attempt:
+    async def _entering(self, *, begins_operation: bool = False) -> Attempt:
         """Checks a call of the handler, which may repeat it without end if it is refused."""
         if hasattr(self, "_attempt"):
-            await self._attempt.run.pace_refusal(begins_use=begins_use)
+            await self._attempt.run.pace_refusal(begins_operation=begins_operation)
         return self._running()
 
     def _running(self) -> Attempt:
@@ -451,7 +451,7 @@ class _GatewayAttempt:
     async def progress(self, text: str) -> None:
         await self._request("progress", {"text": text})
 
-    async def emit(self, content: Payload | None, step: StepUse | None) -> None:
+    async def emit(self, content: Payload | None, step: RunOperation | None) -> None:
         source = {"step": step.stored, "step_try": step.number} if step else {}
         await self._request("emit", {**source, **_wire.payload(content)})
 

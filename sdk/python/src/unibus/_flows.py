@@ -16,8 +16,8 @@ from ._files import Copies
 from ._gateway import Gateway
 from ._hooks import Scope
 from ._jobs import batches
+from ._operations import Ended
 from ._step_pages import StepPages
-from ._uses import Ended
 from ._wire import Json
 
 _DOWNLOADS_AT_ONCE = 4
@@ -35,7 +35,7 @@ class AskedQuestion:
 
 
 class Flows(Protocol):
-    """The queue, or a fake of it. Its coroutines are looks: they take names as they are stored, and return nothing while pending."""
+    """The queue, or a fake of it. Its coroutines are polls: they take names as they are stored, and return nothing while pending."""
 
     def submitting(self, options: list[Json], /) -> Scope:
         """Enters the hook, which may add headers to the options of the children."""
@@ -85,7 +85,7 @@ class GatewayFlows:
         past = await self.pages.take(name) if self.pages else {}
         if "ended_ms" in past and "answer" not in past:
             return Ended(None, past["ended_ms"])
-        ended = await self._look("sleep", {"name": name, "duration_ms": _wire.millis(duration)})
+        ended = await self._poll("sleep", {"name": name, "duration_ms": _wire.millis(duration)})
         return Ended(None, ended.time_ms) if ended else None
 
     async def spawn(self, name: str, children: dict[str, JobRequest], options: list[Json]) -> Ended[list[ChildJob]] | None:
@@ -98,7 +98,7 @@ class GatewayFlows:
             ]
             await copies.complete()
             for batch in batches(encoded):
-                ended = await self._look("children.spawn", {"name": name, "children": batch})
+                ended = await self._poll("children.spawn", {"name": name, "children": batch})
                 if ended is None:
                     return None
                 spawned += map(_wire.child, ended.value["children"])
@@ -109,7 +109,7 @@ class GatewayFlows:
         time_ms = 0
         while len(outcomes) < len(children):
             params = {"name": name, "children": children, "timeout_ms": timeout_ms, "offset": len(outcomes)}
-            if (ended := await self._look("children.join", params)) is None:
+            if (ended := await self._poll("children.join", params)) is None:
                 return None
             outcomes += ended.value["outcomes"]
             time_ms = ended.time_ms
@@ -122,7 +122,7 @@ class GatewayFlows:
                 load.cancel()
 
     async def signal(self, name: str, signal: str, allow: list[str] | None, timeout_ms: int | None) -> Ended[JobSignal | None] | None:
-        ended = await self._look("signals.wait", {"name": name, "signal": signal, "allow": allow, "timeout_ms": timeout_ms})
+        ended = await self._poll("signals.wait", {"name": name, "signal": signal, "allow": allow, "timeout_ms": timeout_ms})
         return Ended(_wire.signal(ended.value["signal"]) if "signal" in ended.value else None, ended.time_ms) if ended else None
 
     async def ask(self, name: str, question: AskedQuestion, in_turn: bool) -> Ended[JobAnswer | None] | None:
@@ -130,7 +130,7 @@ class GatewayFlows:
         if "answer" in past and (past["text"], past["choices"], past["allow"]) == (question.text, [*question.choices], [*question.allow]):
             return Ended(_wire.answer(past["answer"]), past["ended_ms"])
         params = {"name": name, "text": question.text, "choices": question.choices, "allow": question.allow or None, "in_turn": in_turn}
-        ended = await self._look("questions.ask", {**params, "timeout_ms": _wire.millis(question.timeout)})
+        ended = await self._poll("questions.ask", {**params, "timeout_ms": _wire.millis(question.timeout)})
         return Ended(_wire.answer(ended.value["answer"]) if "answer" in ended.value else None, ended.time_ms) if ended else None
 
     async def _load(self, outcome: Json, turns: asyncio.Semaphore) -> JobResult | CallError:
@@ -140,7 +140,7 @@ class GatewayFlows:
         async with turns:
             return await self.downloads.load(outcome["result"], _wire.job_result)
 
-    async def _look(self, method: str, params: Json) -> Ended[Json] | None:
+    async def _poll(self, method: str, params: Json) -> Ended[Json] | None:
         if self.pages:
             params = {**params, "pending": True}
         answer = await attempt_request(self.gateway, self.stream, method, params)

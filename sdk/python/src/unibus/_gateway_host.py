@@ -10,10 +10,10 @@ from ._data import Content
 from ._exchange import Exchange
 from ._flows import own_errors
 from ._gateway import Gateway
-from ._run_host import Look, WatchAnswer, WatchState
+from ._operations import Ended, RunOperation, is_valid_name
+from ._run_host import Poll, WatchAnswer, WatchState
 from ._run_past import RunEvent, RunPast
 from ._step_pages import StepPages
-from ._uses import Ended, StepUse, is_valid_name
 from ._wire import Json
 
 _EVENTS_IN_A_LINE = 200
@@ -52,9 +52,9 @@ class GatewayHost:
         params = {"name": name, "ordered": True, **_wire.payload(value)}
         return _wire.content(await self._request("steps.store", params, lambda answer: self.past.gain(answer.get("steps", ()))))
 
-    async def look(self, name: str, look: Look) -> Ended[object] | None:
+    async def poll(self, name: str, poll: Poll) -> Ended[object] | None:
         self._job.check()
-        return await look(name)
+        return await poll(name)
 
     def note(self, events: list[RunEvent]) -> None:
         wire = [{"age_ms": 0} | {name: value for name in _FIELDS if (value := getattr(event, name))} for event in events]
@@ -67,14 +67,14 @@ class GatewayHost:
     async def save(self, withdraw: list[str]) -> None:
         await self._request("runs.save", {"withdraw": withdraw})
 
-    async def watch(self, waits: list[StepUse], state: WatchState) -> WatchAnswer:
+    async def watch(self, waits: list[RunOperation], state: WatchState) -> WatchAnswer:
         if state == "idle":
             self.pages.clear()
-        answer = await self._request("runs.watch", {"waits": [use.stored for use in waits], "state": state})
+        answer = await self._request("runs.watch", {"waits": [operation.stored for operation in waits], "state": state})
         return WatchAnswer(answer.get("ready", ()), answer.get("park", False))
 
-    async def park(self, waits: list[StepUse]) -> None:
-        await self._request("runs.park", {"waits": [use.stored for use in waits]})
+    async def park(self, waits: list[RunOperation]) -> None:
+        await self._request("runs.park", {"waits": [operation.stored for operation in waits]})
 
     async def _request(self, method: str, params: Json, on_result: Callable[[Json], None] | None = None) -> Json:
         """Sends a request that goes on if its caller is cancelled."""

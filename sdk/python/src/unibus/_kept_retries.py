@@ -8,9 +8,9 @@ import concurrent.futures
 from . import _wire
 from ._errors import RetryAfterError
 from ._failures import causes_of, chosen_error
+from ._operations import RunOperation
 from ._run_events import RunEvents
 from ._step_failures import failure_text
-from ._uses import StepUse
 
 _TIMEOUTS = TimeoutError, asyncio.TimeoutError, concurrent.futures.TimeoutError  # one class from Python 3.11 on
 
@@ -24,10 +24,10 @@ class KeptRetries:
     def __init__(self, events: RunEvents) -> None:
         self._events = events
         self._thrown: list[BaseException] = []
-        self._undecided: list[tuple[StepUse, RetryAfterError, str]] = []
+        self._undecided: list[tuple[RunOperation, RetryAfterError, str]] = []
         self._kept: dict[str, RetryAfterError] = {}
 
-    def on_thrown(self, step: StepUse, thrown: BaseException, counts: str, *, is_kept: bool) -> None:
+    def on_thrown(self, step: RunOperation, thrown: BaseException, counts: str, *, is_kept: bool) -> None:
         self._thrown += [each for each in causes_of(thrown) if isinstance(each, (RetryAfterError, *_TIMEOUTS))]
         if not isinstance(error := chosen_error(thrown), RetryAfterError):
             return
@@ -36,7 +36,7 @@ class KeptRetries:
         elif step.keeps_failure:
             self._undecided.append((step, error, counts))
 
-    def go_on(self, name: str) -> list[StepUse]:
+    def go_on(self, name: str) -> list[RunOperation]:
         """Takes the beginning of a step or spawn, and returns the steps whose errors are kept now."""
         kept = [each for each in self._undecided if each[0].name != name]
         self._undecided.clear()

@@ -14,10 +14,10 @@ from ._errors import PermanentError, UnibusError
 from ._exchange import Exchange
 from ._flows import attempt_request
 from ._gateway import Gateway
-from ._run_host import Look, WatchAnswer, WatchState
+from ._operations import Ended, RunOperation
+from ._run_host import Poll, WatchAnswer, WatchState
 from ._run_past import RunEvent, RunPast
 from ._side_tasks import BranchPause, has_branches
-from ._uses import Ended, StepUse
 from ._wire import Json
 
 _QUESTION_STEP = re.compile(r"(?s)(.*) ↻[0-9a-f]{32}")
@@ -55,11 +55,11 @@ class OneWaitHost:
         self._also_absent = None
         return _wire.content(await attempt_request(self._gateway, self._job.id, "steps.store", {"name": name, **_wire.payload(value)}))
 
-    async def look(self, name: str, look: Look) -> Ended[object] | None:
+    async def poll(self, name: str, poll: Poll) -> Ended[object] | None:
         if name not in self._ready:
             return None
         self._ready.remove(name)
-        return await look(name)
+        return await poll(name)
 
     def note(self, events: list[RunEvent]) -> None:
         pass
@@ -70,11 +70,11 @@ class OneWaitHost:
     async def save(self, withdraw: list[str]) -> None:
         pass
 
-    async def watch(self, waits: list[StepUse], state: WatchState) -> WatchAnswer:
+    async def watch(self, waits: list[RunOperation], state: WatchState) -> WatchAnswer:
         if state == "resuming" or not waits:
             return WatchAnswer()
-        _refuse_overlap([use for use in waits if use.is_wait])
-        spawns = [use.stored for use in waits if use.kind == "spawn"]
+        _refuse_overlap([operation for operation in waits if operation.is_wait])
+        spawns = [operation.stored for operation in waits if operation.kind == "spawn"]
         first = waits[0] if spawns else await self._first(waits)
         if state == "busy":
             await asyncio.sleep(_SHORT_WORK_SECONDS if spawns or first.is_loose else _WORK_SECONDS)
@@ -84,23 +84,23 @@ class OneWaitHost:
         self._ready = set(ready)
         return WatchAnswer(ready)
 
-    async def park(self, waits: list[StepUse]) -> None:
+    async def park(self, waits: list[RunOperation]) -> None:
         pass
 
-    async def _first(self, waits: list[StepUse]) -> StepUse:
+    async def _first(self, waits: list[RunOperation]) -> RunOperation:
         """Prefers the questions of earlier runs, which may have their answers: a replay can reach them in another order."""
         if self._asked is None and len(waits) > 1 and waits[0].kind == "question":
             with contextlib.suppress(UnibusError):  # only the order depends on it
                 self._asked = {match[1] for step in (await self._job_info()).get("steps", []) if (match := _QUESTION_STEP.fullmatch(step))}
-        return next((use for use in waits if use.stored in (self._asked or ())), waits[0])
+        return next((operation for operation in waits if operation.stored in (self._asked or ())), waits[0])
 
-    async def _may_be_new(self, wait: StepUse) -> bool:
+    async def _may_be_new(self, wait: RunOperation) -> bool:
         with contextlib.suppress(UnibusError):  # the wait itself gets that error
             return await self.find_step(wait.stored) is None
         return False
 
 
-def _refuse_overlap(waits: list[StepUse]) -> None:
-    if len(waits) > 1 and {use.kind for use in waits} not in ({"sleep"}, {"question"}):
+def _refuse_overlap(waits: list[RunOperation]) -> None:
+    if len(waits) > 1 and {operation.kind for operation in waits} not in ({"sleep"}, {"question"}):
         advice = "upgrade the gateway, or wait in turn"
         raise PermanentError("step-overlap", f"{waits[-1].name!r} overlaps another wait, but this gateway has one at a time: {advice}")

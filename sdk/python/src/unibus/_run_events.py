@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+from ._operations import RunOperation
 from ._run_holds import LATE_SECONDS
 from ._run_host import RunHost
 from ._run_past import EventKind, RunEvent
-from ._uses import StepUse
 
 
 class RunEvents:
@@ -16,13 +16,13 @@ class RunEvents:
         """The name of the first step whose native time-out this run has repeated."""
         self._start = self.last_time = start
         self.last_kind: EventKind | None = None
-        self._last_use: StepUse | None = None
+        self._last_operation: RunOperation | None = None
         self._host = host
         self._past = host.past
         self._unsent: list[RunEvent] = []
-        self._timed_out: dict[str, StepUse] = {}
-        self._cancelled: dict[str, StepUse] = {}  # since the last event of another kind
-        self._unanswered: list[StepUse] = []  # begun since the handler last got the outcome of its latest use
+        self._timed_out: dict[str, RunOperation] = {}
+        self._cancelled: dict[str, RunOperation] = {}  # since the last event of another kind
+        self._unanswered: list[RunOperation] = []  # begun since the handler last got the outcome of its latest operation
         self._has_stopped = False
 
     def is_noting(self) -> bool:
@@ -35,32 +35,32 @@ class RunEvents:
         while self._unsent and self._unsent[-1].kind in ("fail", "cancel"):
             self._timed_out.pop(self._unsent.pop().use, None)
 
-    def begin(self, use: StepUse, only_rival: StepUse | None = None) -> None:
+    def begin(self, operation: RunOperation, only_rival: RunOperation | None = None) -> None:
         overdue = only_rival if only_rival and self._is_overdue(only_rival) else None
         if overdue:
             self._timed_out = {overdue.id: overdue}
-            if self._past.beginning(overdue.id) and self._past.beginning(use.id):
+            if self._past.beginning(overdue.id) and self._past.beginning(operation.id):
                 self.replayed_timeout = self.replayed_timeout or overdue.name
-        self._unanswered.append(use)
-        if self.is_noting() and not self._past.beginning(use.id):
-            is_loose = use.is_loose and not (overdue and overdue.is_loose)
-            self._unsent.append(RunEvent("begin", use.id, self._age(), use.outer[-1].id if use.outer else None, is_loose))
+        self._unanswered.append(operation)
+        if self.is_noting() and not self._past.beginning(operation.id):
+            is_loose = operation.is_loose and not (overdue and overdue.is_loose)
+            self._unsent.append(RunEvent("begin", operation.id, self._age(), operation.outer[-1].id if operation.outer else None, is_loose))
             self.has_decided |= overdue is not None
-        self._past.begin(use.id)
-        self._happen("begin", use)
+        self._past.begin(operation.id)
+        self._happen("begin", operation)
 
-    def close(self, kind: EventKind, use: StepUse, *, has_rival: bool = False, counts: str = "") -> None:
-        if self.is_noting() and not self._past.closing(use.id):
-            self._unsent.append(RunEvent(kind, use.id, self._age(), counts=counts))
-            self.has_decided |= kind == "cancel" or (has_rival and (kind == "fail" or use.is_wait))
-        if kind == "cancel" and use.kind == "step" and self._past.closed_as(use.id, "cancel") and self._is_late():
-            self.replayed_timeout = self.replayed_timeout or use.name
-        if kind != "cancel" and not self._has_stopped and self._unanswered[-1:] == [use]:
+    def close(self, kind: EventKind, operation: RunOperation, *, has_rival: bool = False, counts: str = "") -> None:
+        if self.is_noting() and not self._past.closing(operation.id):
+            self._unsent.append(RunEvent(kind, operation.id, self._age(), counts=counts))
+            self.has_decided |= kind == "cancel" or (has_rival and (kind == "fail" or operation.is_wait))
+        if kind == "cancel" and operation.kind == "step" and self._past.closed_as(operation.id, "cancel") and self._is_late():
+            self.replayed_timeout = self.replayed_timeout or operation.name
+        if kind != "cancel" and not self._has_stopped and self._unanswered[-1:] == [operation]:
             self._unanswered.clear()
-        self._past.close(use.id, has_ended=kind == "end")
-        self._happen(kind, use)
+        self._past.close(operation.id, has_ended=kind == "end")
+        self._happen(kind, operation)
 
-    def keep(self, step: StepUse, counts: str, error: str) -> None:
+    def keep(self, step: RunOperation, counts: str, error: str) -> None:
         if self.is_noting():
             self._unsent.append(RunEvent("keep", step.id, self._age(), counts=counts, error=error))
             self.has_decided = True
@@ -70,9 +70,9 @@ class RunEvents:
         self._past.forget(id)
 
     def timed_out_ids(self) -> list[str]:
-        """Returns the uses that the last native time-out has hit, if their events would hold them in a replay."""
+        """Returns the operations that the last native time-out has hit, if their events would hold them in a replay."""
         left = self._unanswered
-        if left and left[-1].kind == "step" and not any(use.id in self._timed_out for use in left):
+        if left and left[-1].kind == "step" and not any(operation.id in self._timed_out for operation in left):
             return []  # the handler has acted on that time-out, and a later step is late now
         return list(dict.fromkeys([*self._timed_out, *self._past.cancelled_inside(self._timed_out)]))
 
@@ -88,22 +88,22 @@ class RunEvents:
         self.send()
         await self._host.save(withdraw)
 
-    def _is_overdue(self, use: StepUse) -> bool:
+    def _is_overdue(self, operation: RunOperation) -> bool:
         """Returns whether a native time-out that cancels nothing may have hit a lone step."""
-        has_just_begun = use.kind == "step" and (self.last_kind, self._last_use) == ("begin", use)
+        has_just_begun = operation.kind == "step" and (self.last_kind, self._last_operation) == ("begin", operation)
         return has_just_begun and self._is_late()
 
     def _is_late(self) -> bool:
         return self._host.clock.now() - self.last_time >= LATE_SECONDS
 
-    def _happen(self, kind: EventKind, use: StepUse) -> None:
+    def _happen(self, kind: EventKind, operation: RunOperation) -> None:
         if kind != "cancel":
             self._cancelled = {}
         elif not self._has_stopped:
-            self._cancelled[use.id] = use
-            if use.kind == "step":
+            self._cancelled[operation.id] = operation
+            if operation.kind == "step":
                 self._timed_out = self._cancelled
-        self.last_kind, self._last_use, self.last_time = kind, use, self._host.clock.now()
+        self.last_kind, self._last_operation, self.last_time = kind, operation, self._host.clock.now()
 
     def _age(self) -> int:
         return int((self._host.clock.now() - self._start) * 1000)

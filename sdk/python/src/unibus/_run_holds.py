@@ -1,4 +1,4 @@
-"""Bounds the time for which a replay holds a use that misses events: rule 4a of docs/internals/job-runs.md."""
+"""Bounds the time for which a replay holds an operation that misses events: rule 4a of docs/internals/job-runs.md."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ LATE_SECONDS = 0.05
 """What happens after this long without an event may follow a timer or a pause."""
 LEAST_HOLD_SECONDS = 0.1
 _SHORT_HOLD_SECONDS = 1.0
-_UNTIL_PATIENCE_ENDS = math.inf
+_UNTIL_TIMEOUT = math.inf
 
 
 class RunHolds:
@@ -20,7 +20,7 @@ class RunHolds:
         self._closings = closings
         self._times_ms = _on_one_clock(ages_ms)
         self._released: set[str] = set()
-        self._batch_end = -1  # the uses that began before this place have left their noted order
+        self._batch_end = -1  # the operations that began before this place have left their noted order
 
     def is_released(self, id: str) -> bool:
         return id in self._released
@@ -28,20 +28,20 @@ class RunHolds:
     def seconds_of(
         self, id: str, missed: Sequence[int], open_ids: Iterable[str], *, is_step: bool, is_stored: bool, is_limited: bool
     ) -> float | None:
-        """Returns how long a use without a noted cancel is held from its beginning, or nothing if its batch is no longer held.
+        """Returns how long an operation without a noted cancel is held from its beginning, or nothing if its batch is no longer held.
 
         `is_limited` says that a task of the run waits at a semaphore, which a held step may occupy. That selects the shortest hold.
         """
         is_in_order = not is_limited and all(self._begins.get(other, math.inf) < missed[0] for other in open_ids)
-        first_took = self._first_took(id, is_stored) if is_step else _UNTIL_PATIENCE_ENDS
+        first_took = self._first_took(id, is_stored) if is_step else _UNTIL_TIMEOUT
         if not is_limited and self._has_late_beginning(missed):
-            return _UNTIL_PATIENCE_ENDS if is_in_order else first_took
+            return _UNTIL_TIMEOUT if is_in_order else first_took
         if self._begins[id] < self._batch_end and (is_step or not is_in_order):
             return None
         return first_took if is_in_order else min(first_took, _SHORT_HOLD_SECONDS)
 
     def release(self, id: str) -> None:
-        """Ends the hold of a use, and marks the batch of those that overlap it. Nothing is skipped, so outcomes keep their order."""
+        """Ends the hold of an operation, and marks the batch of those that overlap it. Nothing is skipped, so outcomes keep their order."""
         self._released.add(id)
         end = self._closings.get(id, len(self._times_ms))
         if end > self._batch_end:
@@ -53,7 +53,7 @@ class RunHolds:
     def _first_took(self, step: str, is_stored: bool) -> float:
         if step in self._closings:
             return (self._times_ms[self._closings[step]] - self._times_ms[self._begins[step]]) / 1000
-        return _UNTIL_PATIENCE_ENDS if is_stored else _SHORT_HOLD_SECONDS
+        return _UNTIL_TIMEOUT if is_stored else _SHORT_HOLD_SECONDS
 
     def _has_late_beginning(self, places: Iterable[int]) -> bool:
         times = self._times_ms

@@ -8,11 +8,11 @@ from typing import Literal, Protocol
 
 from ._clock import Clock
 from ._data import Content
+from ._operations import Ended, RunOperation
 from ._run_past import RunEvent, RunPast
-from ._uses import Ended, StepUse
 
 WatchState = Literal["busy", "idle", "resuming"]
-Look = Callable[[str], Awaitable[Ended[object] | None]]
+Poll = Callable[[str], Awaitable[Ended[object] | None]]
 """Takes the stored name of a wait or a spawn, and returns nothing while that is pending."""
 
 
@@ -36,8 +36,8 @@ class RunHost(Protocol):
 
     async def store_step(self, name: str, value: Content) -> Content: ...
 
-    async def look(self, name: str, look: Look) -> Ended[object] | None:
-        """Raises `JobSleep` if the look itself has parked the job."""
+    async def poll(self, name: str, poll: Poll) -> Ended[object] | None:
+        """Raises `JobSleep` if the poll itself has parked the job."""
 
     def note(self, events: list[RunEvent]) -> None: ...
 
@@ -46,7 +46,7 @@ class RunHost(Protocol):
 
     async def save(self, withdraw: list[str]) -> None: ...
 
-    async def watch(self, waits: list[StepUse], state: WatchState) -> WatchAnswer:
+    async def watch(self, waits: list[RunOperation], state: WatchState) -> WatchAnswer:
         """Is cancelled when another watch replaces it."""
 
-    async def park(self, waits: list[StepUse]) -> None: ...
+    async def park(self, waits: list[RunOperation]) -> None: ...

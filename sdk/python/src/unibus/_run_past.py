@@ -8,8 +8,8 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
+from ._operations import stored_name
 from ._run_holds import RunHolds
-from ._uses import stored_name
 
 EventKind = Literal["begin", "end", "fail", "cancel", "keep", "skip"]
 
@@ -72,7 +72,7 @@ class RunPast:
     def keep(self, id: str) -> RunEvent | None:
         return self._events[self._keeps[id]] if id in self._keeps else None
 
-    def has_uses_inside(self, id: str) -> bool:
+    def has_operations_inside(self, id: str) -> bool:
         return any(inner in self._begins for inner in self._inner.get(id, ()))
 
     def cancelled_inside(self, steps: Iterable[str]) -> list[str]:
@@ -91,18 +91,18 @@ class RunPast:
         return next((name for name in names if name in self.steps), None)
 
     def missed_by(self, id: str) -> Iterator[RunEvent]:
-        """Yields the events in the span of an open use that have not happened again."""
+        """Yields the events in the span of an open operation that have not happened again."""
         return (self._events[place] for place in self._missed_places(id))
 
     def hold_of(self, id: str, open_ids: Iterable[str], *, is_step: bool, is_limited: Callable[[], bool]) -> float | None:
-        """Returns how long a use that misses events is held from its beginning, or nothing if its batch is no longer held."""
+        """Returns how long an operation that misses events is held from its beginning, or nothing if its batch is no longer held."""
         if self.closed_as(id, "cancel"):
             return math.inf
         missed, is_stored = list(self._missed_places(id)), self._is_stored(id)
         return self._holds.seconds_of(id, missed, open_ids, is_step=is_step, is_stored=is_stored, is_limited=is_step and is_limited())
 
     def release(self, id: str) -> None:
-        """Ends the hold of a use, which then misses nothing."""
+        """Ends the hold of an operation, which then misses nothing."""
         self._holds.release(id)
 
     def _missed_places(self, id: str) -> Iterator[int]:

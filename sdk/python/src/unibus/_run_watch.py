@@ -5,8 +5,8 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable
 
+from ._operations import RunOperation
 from ._run_host import RunHost, WatchAnswer, WatchState
-from ._uses import StepUse
 
 
 class RunWatch:
@@ -15,10 +15,10 @@ class RunWatch:
         self._host = host
         self._on_answer = on_answer
         self._on_error = on_error
-        self._asked: tuple[list[StepUse], WatchState] = [], "busy"
+        self._asked: tuple[list[RunOperation], WatchState] = [], "busy"
         self._task: asyncio.Task[None] | None = None
 
-    def ask(self, waits: list[StepUse], state: WatchState) -> None:
+    def ask(self, waits: list[RunOperation], state: WatchState) -> None:
         """Replaces the outstanding watch, unless that is the same."""
         if (waits, state) != self._asked:
             self.drop()
@@ -31,7 +31,7 @@ class RunWatch:
             self._task.cancel()
         self._task, self._asked = None, ([], "busy")
 
-    async def _watch(self, waits: list[StepUse], state: WatchState) -> None:
+    async def _watch(self, waits: list[RunOperation], state: WatchState) -> None:
         await asyncio.sleep(0)  # the answer must not come inside `ask`, as it could with eager tasks
         try:
             answer = await self._host.watch(waits, state)

@@ -13,7 +13,7 @@ from typing import Any
 from ._clock import Clock
 from ._errors import JobSleep
 from ._failures import members_of
-from ._uses import StepUse
+from ._operations import RunOperation
 
 _POLL_SECONDS = 0.02
 _THREAD_SECONDS = 0.25
@@ -43,9 +43,9 @@ def _is_no_sleep(record: logging.LogRecord) -> bool:
     return error is None or not all(isinstance(each, JobSleep) for each in members_of(error))
 
 
-def has_branches(waits: list[StepUse]) -> bool:
-    """Returns whether a run with these pending waits may begin another use."""
-    return any(use.is_loose or not _is_ours(use.caller) for use in waits) or _has_other_tasks(waits)
+def has_branches(waits: list[RunOperation]) -> bool:
+    """Returns whether a run with these pending waits may begin another operation."""
+    return any(operation.is_loose or not _is_ours(operation.caller) for operation in waits) or _has_other_tasks(waits)
 
 
 def waits_at_semaphore(run: object) -> bool:
@@ -62,15 +62,15 @@ def _is_acquiring(coroutine: object) -> bool:
 
 
 class BranchPause:
-    """Gives a branch some time to begin a use, for the hosts that cannot let a run idle. That use cancels the pause."""
+    """Gives a branch some time to begin an operation, for the hosts that cannot let a run idle. That operation cancels the pause."""
 
     def __init__(self, seconds: float, clock: Clock) -> None:
         self._seconds = seconds
         self._clock = clock
 
-    async def wait(self, waits: list[StepUse]) -> None:
+    async def wait(self, waits: list[RunOperation]) -> None:
         end = self._clock.now() + self._seconds
-        await self._clock.sleep(_THREAD_SECONDS if any(use.is_loose for use in waits) else _POLL_SECONDS)
+        await self._clock.sleep(_THREAD_SECONDS if any(operation.is_loose for operation in waits) else _POLL_SECONDS)
         while _has_other_tasks(waits):
             if self._clock.now() > end:
                 self._seconds = 2 * _POLL_SECONDS  # they may only await other tasks, and must not delay each wait
@@ -78,8 +78,8 @@ class BranchPause:
             await self._clock.sleep(_POLL_SECONDS)
 
 
-def _has_other_tasks(waits: list[StepUse]) -> bool:
-    callers = {use.caller for wait in waits for use in (wait, *wait.outer)}
+def _has_other_tasks(waits: list[RunOperation]) -> bool:
+    callers = {operation.caller for wait in waits for operation in (wait, *wait.outer)}
     return any(not _is_ours(task) and context_of(task).get(current_run) is waits[0].run for task in asyncio.all_tasks() - callers)
 
 

@@ -4,23 +4,23 @@ from __future__ import annotations
 
 from collections import Counter
 
-from ._uses import StepUse, stored_name
+from ._operations import RunOperation, stored_name
 
 
 class StepNames:
     def __init__(self) -> None:
-        self.holders: dict[str, StepUse] = {}
+        self.holders: dict[str, RunOperation] = {}
         self._counts: Counter[str] = Counter()
-        self._used_inside: dict[str, list[StepUse]] = {}
-        self._failed: dict[str, StepUse] = {}  # for as long as another try can take over their inner steps
+        self._used_inside: dict[str, list[RunOperation]] = {}
+        self._failed: dict[str, RunOperation] = {}  # for as long as another try can take over their inner steps
 
-    def holds(self, use: StepUse) -> bool:
-        return self.holders.get(use.name) is use
+    def holds(self, operation: RunOperation) -> bool:
+        return self.holders.get(operation.name) is operation
 
-    def overlapping(self, use: StepUse) -> StepUse | None:
-        """Returns the open use that has the same name, or has used it inside."""
-        others = (step for step in self._used_inside.get(use.name, ()) if self.holds(step) and step not in use.outer)
-        return self.holders.get(use.name) or next(others, None)
+    def overlapping(self, operation: RunOperation) -> RunOperation | None:
+        """Returns the open operation that has the same name, or has used it inside."""
+        others = (step for step in self._used_inside.get(operation.name, ()) if self.holds(step) and step not in operation.outer)
+        return self.holders.get(operation.name) or next(others, None)
 
     def is_repeated(self, name: str) -> bool:
         return self._counts[name] > 0
@@ -28,35 +28,35 @@ class StepNames:
     def next_stored(self, name: str) -> str:
         return stored_name(name, self._counts[name] + 1)
 
-    def take(self, use: StepUse) -> None:
-        if failed := self._failed.pop(use.name, None):
+    def take(self, operation: RunOperation) -> None:
+        if failed := self._failed.pop(operation.name, None):
             for inner, count in failed.inner.items():
                 self._counts[inner] = count
-        use.stored = self.next_stored(use.name)
-        self.holders[use.name] = use
+        operation.stored = self.next_stored(operation.name)
+        self.holders[operation.name] = operation
 
-    def count(self, use: StepUse) -> None:
-        self._failed.pop(use.name, None)
-        self._raise_count(use.outer, use.name, self._counts[use.name] + 1)
+    def count(self, operation: RunOperation) -> None:
+        self._failed.pop(operation.name, None)
+        self._raise_count(operation.outer, operation.name, self._counts[operation.name] + 1)
 
-    def release(self, use: StepUse) -> None:
+    def release(self, operation: RunOperation) -> None:
         """Frees a name. Unless `count` follows, its next use is another try."""
-        del self.holders[use.name]
-        for name in use.inner:
-            self._used_inside[name].remove(use)
-        if use.inner:
-            self._failed[use.name] = use
+        del self.holders[operation.name]
+        for name in operation.inner:
+            self._used_inside[name].remove(operation)
+        if operation.inner:
+            self._failed[operation.name] = operation
 
-    def inner_counts(self, step: StepUse) -> str:
-        """Returns the note for a replay that skips the uses inside a step. It is empty if there were none."""
+    def inner_counts(self, step: RunOperation) -> str:
+        """Returns the note for a replay that skips the operations inside a step. It is empty if there were none."""
         return "\n".join(f"{inner.encode().hex()} {self._counts[inner]}" for inner in step.inner)
 
-    def skip_inner(self, around: tuple[StepUse, ...], note: str) -> None:
+    def skip_inner(self, around: tuple[RunOperation, ...], note: str) -> None:
         """Counts the names of a note as used inside these steps."""
         for inner, count in map(str.split, note.splitlines()):
             self._raise_count(around, bytes.fromhex(inner).decode(), int(count))
 
-    def _raise_count(self, around: tuple[StepUse, ...], name: str, count: int) -> None:
+    def _raise_count(self, around: tuple[RunOperation, ...], name: str, count: int) -> None:
         for step in around:
             if self.holds(step) and name not in step.inner:
                 step.inner[name] = self._counts[name]

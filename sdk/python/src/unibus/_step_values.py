@@ -17,8 +17,8 @@ from ._cut_pairs import CutPairs
 from ._data import Content, json_content
 from ._errors import CallError, PermanentError, RetryAfterError
 from ._failures import chosen_error
+from ._operations import Ended, OperationKind, RunOperation, stored_name
 from ._step_failures import REFUSALS, StepFailures, failure_text, kept_error
-from ._uses import Ended, StepUse, UseKind, stored_name
 
 _JSON = "application/json"
 _TEXT = "text/plain"
@@ -26,7 +26,7 @@ _TO_THREAD = inspect.unwrap(asyncio.threads.to_thread).__code__
 
 _T = TypeVar("_T")
 
-StepBody = Callable[[StepUse], Awaitable[object]]
+StepBody = Callable[[RunOperation], Awaitable[object]]
 """Finds or makes the value of a step. It returns a kept failure, since that counts as a use."""
 
 
@@ -49,36 +49,36 @@ class Steps(Protocol):
     def asks_in_turn(self) -> bool:
         """Is true until a question and a wait of another kind have been open together."""
 
-    def emitting_step(self) -> StepUse | None:
+    def emitting_step(self) -> RunOperation | None:
         """Returns the innermost running step of the caller."""
 
     def log_late(self, name: str) -> None:
-        """Reports a use that begins after the parking, unless that has caused it."""
+        """Reports an operation that begins after the parking, unless that has caused it."""
 
-    async def pace_refusal(self, *, begins_use: bool) -> None:
+    async def pace_refusal(self, *, begins_operation: bool) -> None:
         """Counts a call of the job if the run is about to refuse it, and pauses after too many of them."""
 
     async def step(self, name: str, body: StepBody, options: StepOptions) -> object: ...
 
-    async def wait(self, name: str, kind: UseKind, look: Callable[[str], Awaitable[Ended[_T] | None]]) -> _T:
-        """Returns the value of a wait or a spawn. Its looks run on the event loop, and get the stored name."""
+    async def wait(self, name: str, kind: OperationKind, poll: Callable[[str], Awaitable[Ended[_T] | None]]) -> _T:
+        """Returns the value of a wait or a spawn. Its polls run on the event loop, and get the stored name."""
 
     async def withdraw(self, name: str) -> bool: ...
 
-    async def call_within(self, step: StepUse, work: Callable[[], object], seconds: float) -> Ended[object] | None:
+    async def call_within(self, step: RunOperation, work: Callable[[], object], seconds: float) -> Ended[object] | None:
         """Calls the work of a step. If the time passes first, it seals the step and returns nothing."""
 
     async def find_step(self, name: str) -> Content | None: ...
 
     async def store_step(self, name: str, value: Content) -> Content: ...
 
-    async def end_work(self, step: StepUse) -> str:
+    async def end_work(self, step: RunOperation) -> str:
         """Cancels the waits that are still open inside a step, and returns the note of the names that it has used."""
 
-    async def skip_inner(self, step: StepUse, note: str) -> None: ...
+    async def skip_inner(self, step: RunOperation, note: str) -> None: ...
 
 
-async def call_work(step: StepUse, work: Callable[[], object]) -> object:
+async def call_work(step: RunOperation, work: Callable[[], object]) -> object:
     with step.keeping_slot():
         value = work()
         if inspect.iscoroutine(value) and value.cr_code is _TO_THREAD:
@@ -89,7 +89,7 @@ async def call_work(step: StepUse, work: Callable[[], object]) -> object:
         return await value if inspect.isawaitable(value) else value
 
 
-def _call_on_thread(step: StepUse, work: Callable[[], object]) -> object:
+def _call_on_thread(step: RunOperation, work: Callable[[], object]) -> object:
     """Keeps the slot itself, since a cancelled ``asyncio.to_thread`` returns while its thread goes on."""
     with step.keeping_slot():
         try:
@@ -107,7 +107,7 @@ class StepWork:
     type: object
     options: StepOptions
 
-    async def outcome(self, step: StepUse) -> object:
+    async def outcome(self, step: RunOperation) -> object:
         """Returns the value or the kept failure."""
         run = self.running()
         await run.failures.store(run.store_step)
@@ -117,7 +117,7 @@ class StepWork:
             return kept_error(failure.text)
         return await self._do(run, step)
 
-    async def _do(self, run: Steps, step: StepUse) -> object:
+    async def _do(self, run: Steps, step: RunOperation) -> object:
         failures, timeout = run.failures, self.options.timeout
         try:
             done = Ended(await call_work(step, self.work)) if timeout is None else await run.call_within(step, self.work, timeout)
@@ -138,13 +138,13 @@ class StepWork:
             return await self._keep(step, error)
         return self._read(stored)
 
-    def _check_wanted(self, step: StepUse) -> None:
+    def _check_wanted(self, step: RunOperation) -> None:
         """Raises if the outcome of the work must not be stored."""
         self.running()
         if step.is_sealed or step.has_lost_wait or step.is_cut_off:
             raise asyncio.CancelledError
 
-    async def _replay(self, step: StepUse, key: str) -> Content | None:
+    async def _replay(self, step: RunOperation, key: str) -> Content | None:
         stored = await self.running().find_step(key)
         if stored is not None and (note := await self.running().find_step(stored_name(key, 0))) is not None:
             await self.running().skip_inner(step, note.text)
@@ -154,7 +154,7 @@ class StepWork:
         value = decode_step(content)
         return value if self.type is None else _typed.convert(value, self.type, f"the value of the step {self.name!r}")
 
-    async def _store(self, step: StepUse, value: object) -> Content:
+    async def _store(self, step: RunOperation, value: object) -> Content:
         run, key = self.running(), step.stored
         step.is_storing = True
         encoded = encode_step(self.name, value)
@@ -164,13 +164,13 @@ class StepWork:
             await self.running().store_step(stored_name(key, 0), encode_step(self.name, counts))
         return await self.running().store_step(key, encoded)
 
-    async def _store_failure(self, step: StepUse, error: Exception) -> PermanentError:
+    async def _store_failure(self, step: RunOperation, error: Exception) -> PermanentError:
         step.is_storing = True
         kept, run = await self._keep(step, error), self.running()
         await run.failures.store(run.store_step)
         return kept
 
-    async def _keep(self, step: StepUse, error: Exception) -> PermanentError:
+    async def _keep(self, step: RunOperation, error: Exception) -> PermanentError:
         run, name, text = self.running(), stored_name(step.stored, "failed"), failure_text(error)
         counts = await run.end_work(step)
         run.failures.unstored.update({stored_name(name, 0): counts, name: text} if counts else {name: text})

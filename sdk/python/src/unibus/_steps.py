@@ -18,6 +18,7 @@ from ._exits import EXITS, interruption_of
 from ._failures import chosen_error
 from ._handler_slot import HandlerSlot, current_slot
 from ._kept_retries import KeptRetries, replayed_retry
+from ._operations import Ended, OperationKind, RunOperation, enclosing_steps, stored_name
 from ._refusals import PAUSE_SECONDS, Refusals, disown
 from ._run_events import RunEvents
 from ._run_host import RunHost
@@ -27,7 +28,6 @@ from ._side_tasks import current_run, expect
 from ._step_failures import StepFailures
 from ._step_names import StepNames
 from ._step_values import StepBody, StepOptions, call_work
-from ._uses import Ended, StepUse, UseKind, enclosing_steps, stored_name
 
 _log = logging.getLogger("unibus")
 
@@ -63,7 +63,7 @@ def _log_unused(service: str, name: str) -> None:
 
 
 class StepRun:
-    """The uses of one run. It lives on the event loop."""
+    """The operations of one run. It lives on the event loop."""
 
     def __init__(self, service: str, job: str, host: RunHost, *, owner: HandlerSlot | None = None, advises: bool = True) -> None:
         self.service = service
@@ -81,8 +81,8 @@ class StepRun:
         self._refusals = Refusals(service, job)
         self._slot = current_slot.get()
         self._start = self._clock.now()
-        self._has_uses = False  # most handlers have none, and need no order
-        self._repeatable: dict[str, StepUse] = {}  # the steps that threw and that a replay would run again, by their stored names
+        self._has_operations = False  # most handlers have none, and need no order
+        self._repeatable: dict[str, RunOperation] = {}  # the steps that threw and that a replay would run again, by their stored names
         self._handler: asyncio.Task[object] | None = None
         self._stopper: Alarm | None = None
         self._late_from = 0.0
@@ -92,7 +92,7 @@ class StepRun:
 
     @property
     def asleep(self) -> bool:
-        return self._has_uses and self._order.asleep
+        return self._has_operations and self._order.asleep
 
     @functools.cached_property
     def given_up(self) -> asyncio.Future[None]:
@@ -118,16 +118,16 @@ class StepRun:
         self.failures.has_handler = True
         current_run.set(self)
 
-    def emitting_step(self) -> StepUse | None:
-        return next((use for use in reversed(enclosing_steps.get()) if self.names.holds(use)), None)
+    def emitting_step(self) -> RunOperation | None:
+        return next((operation for operation in reversed(enclosing_steps.get()) if self.names.holds(operation)), None)
 
-    def count_refusal(self, *, begins_use: bool) -> bool:
+    def count_refusal(self, *, begins_operation: bool) -> bool:
         """Counts a call if the run is about to refuse it, and returns whether it must pause. Any thread may call it."""
-        is_refused = self.asleep or self.host.is_stopping() or (begins_use and (self.failures.fatal or self._is_caller_cut_off()))
+        is_refused = self.asleep or self.host.is_stopping() or (begins_operation and (self.failures.fatal or self._is_caller_cut_off()))
         return bool(is_refused) and self._refusals.count()
 
-    async def pace_refusal(self, *, begins_use: bool) -> None:
-        if not self.count_refusal(begins_use=begins_use):
+    async def pace_refusal(self, *, begins_operation: bool) -> None:
+        if not self.count_refusal(begins_operation=begins_operation):
             return
         if running_loop() is None:  # Python closes the coroutine, and stops trying at its next suspension
             await asyncio.sleep(0)
@@ -158,41 +158,43 @@ class StepRun:
             raise fatal
 
     async def step(self, name: str, body: StepBody, options: StepOptions, *, is_loose: bool = False) -> object:
-        async def perform(use: StepUse) -> Ended[object]:
-            if kept := self.host.past.keep(use.id):
-                self.names.skip_inner((*use.outer, use), kept.counts)
+        async def perform(operation: RunOperation) -> Ended[object]:
+            if kept := self.host.past.keep(operation.id):
+                self.names.skip_inner((*operation.outer, operation), kept.counts)
                 raise replayed_retry(kept.error)
-            with use.enclosing():
-                return Ended(await body(use))
+            with operation.enclosing():
+                return Ended(await body(operation))
 
-        return await self._use(StepUse(self, name, "step", perform, is_loose, options.keep_failure, options.timeout is not None))
+        return await self._operate(RunOperation(self, name, "step", perform, is_loose, options.keep_failure, options.timeout is not None))
 
-    async def wait(self, name: str, kind: UseKind, look: Callable[[str], Awaitable[Ended[_T] | None]], *, is_loose: bool = False) -> _T:
-        async def perform(use: StepUse) -> Ended[object] | None:
-            await (self.prepare_wait() if use.is_wait else self.failures.store(self.store_step))
+    async def wait(
+        self, name: str, kind: OperationKind, poll: Callable[[str], Awaitable[Ended[_T] | None]], *, is_loose: bool = False
+    ) -> _T:
+        async def perform(operation: RunOperation) -> Ended[object] | None:
+            await (self.prepare_wait() if operation.is_wait else self.failures.store(self.store_step))
             self._events.send()
             try:
-                return await self.host.look(use.stored, look)
+                return await self.host.poll(operation.stored, poll)
             except CallError as error:
                 if error.code in _FATAL:
                     self.failures.fatal = PermanentError(error.code, error.message)
                 raise
 
-        return cast(_T, await self._use(StepUse(self, name, kind, perform, is_loose)))
+        return cast(_T, await self._operate(RunOperation(self, name, kind, perform, is_loose)))
 
     async def withdraw(self, name: str) -> bool:
         await self._await_loose_question(f"ask {name}")
         self._check_running()
-        use = self.names.holders.get(f"ask {name}")
-        if use is None or use.kind != "question" or use.handed.done():
+        operation = self.names.holders.get(f"ask {name}")
+        if operation is None or operation.kind != "question" or operation.handed.done():
             return False
-        self._order.cancel(use, withdraws=True)
-        self._order.hand_over(use, PermanentError("question-withdrawn", f"the handler has withdrawn the question {name!r}"))
+        self._order.cancel(operation, withdraws=True)
+        self._order.hand_over(operation, PermanentError("question-withdrawn", f"the handler has withdrawn the question {name!r}"))
         await self._order.until_saved()
         self._check_running()
         return True
 
-    async def call_within(self, step: StepUse, work: Callable[[], object], seconds: float) -> Ended[object] | None:
+    async def call_within(self, step: RunOperation, work: Callable[[], object], seconds: float) -> Ended[object] | None:
         end = self._clock.now() + seconds
         task = asyncio.create_task(_call_in_task(step, work), name=f"unibus {step.stored}")
         task.add_done_callback(lambda _: task.cancelled() or task.exception())
@@ -212,7 +214,7 @@ class StepRun:
         await self.seal(step)
         return None
 
-    async def seal(self, step: StepUse) -> None:
+    async def seal(self, step: RunOperation) -> None:
         step.is_given_up = True
         self._order.seal(step)
 
@@ -223,11 +225,11 @@ class StepRun:
         self._events.send()
         return await self.host.store_step(name, value)
 
-    async def end_work(self, step: StepUse) -> str:
+    async def end_work(self, step: RunOperation) -> str:
         self._order.cancel_waits_inside(step)
         return self.names.inner_counts(step)
 
-    async def skip_inner(self, step: StepUse, note: str) -> None:
+    async def skip_inner(self, step: RunOperation, note: str) -> None:
         self.names.skip_inner((*step.outer, step), note)
 
     async def prepare_wait(self) -> None:
@@ -237,7 +239,7 @@ class StepRun:
             _log.warning(_WAIT_AFTER_FAILURE, self.service, next(iter(self._repeatable)))
 
     def on_parked(self, waits: int) -> None:
-        if waits > 1:  # `asyncio.wait` shows a parked wait as the winner of a race, so the handler goes on to its next use
+        if waits > 1:  # `asyncio.wait` shows a parked wait as the winner of a race, so the handler goes on to its next operation
             self._late_from = self._clock.now() + _REACTION_SECONDS
         if self._handler and not (self.is_blocking or self._order.has_ended):
             self._stopper = self._clock.call_later(_PARKED_SECONDS, functools.partial(self._stop_handler, self._handler))
@@ -250,7 +252,7 @@ class StepRun:
             _log.error(message, self.service, name)
 
     async def finish(self, *, cancelled: bool) -> None:
-        """Takes the end of the handler. It does not yield if no use is open, since the next handler may hold the loop for long."""
+        """Takes the end of the handler. It does not yield if no operation is open, since the next handler may hold the loop for long."""
         if self._is_given_up:
             raise asyncio.CancelledError  # the attempt has ended without this handler
         await self._finish(0 if cancelled else FINISH_SECONDS)
@@ -260,7 +262,7 @@ class StepRun:
         if self._stopper:
             self._stopper.cancel()
         try:
-            if self._has_uses:
+            if self._has_operations:
                 await self._order.finish(seconds)
                 if self._owner and (step := self._events.replayed_timeout):
                     self._owner.advice = _REPLAYED_TIMEOUT.format(step)
@@ -274,68 +276,70 @@ class StepRun:
                 await self.failures.store(self.store_step)
             await self._retries.give_up(error)
 
-    async def _use(self, use: StepUse) -> object:
-        use.outer = tuple(step for step in enclosing_steps.get() if step.run is self)
-        use.slot = self._slot
-        await self._admit(use)
-        self._begin(use)
+    async def _operate(self, operation: RunOperation) -> object:
+        operation.outer = tuple(step for step in enclosing_steps.get() if step.run is self)
+        operation.slot = self._slot
+        await self._admit(operation)
+        self._begin(operation)
         try:
-            outcome = await use.handed
+            outcome = await operation.handed
         except asyncio.CancelledError:
-            if self._order.cancel(use) and use.task:
-                use.is_given_up |= not (self._is_over or self.host.is_stopping())
-                await asyncio.wait([use.task])
+            if self._order.cancel(operation) and operation.task:
+                operation.is_given_up |= not (self._is_over or self.host.is_stopping())
+                await asyncio.wait([operation.task])
             raise
-        is_withdrawn = use.is_abandoned
+        is_withdrawn = operation.is_abandoned
         if not is_withdrawn:
-            self._close(use, outcome)
+            self._close(operation, outcome)
         if isinstance(outcome, Ended):
             return outcome.value
-        if self._stopper and use.caller is self._handler:
+        if self._stopper and operation.caller is self._handler:
             self._stopper.cancel()
         raise expect(outcome) if is_withdrawn or self.asleep or outcome is self.failures.fatal else outcome
 
-    async def _admit(self, use: StepUse) -> None:
+    async def _admit(self, operation: RunOperation) -> None:
         """Waits until the name of a use is free, or refuses it."""
         if self.failures.fatal:
             await asyncio.sleep(0)  # a handler that tries again and again must not hold the loop
         self._check_running()
-        while earlier := self.names.overlapping(use):
-            await _await_cancelled(earlier, use.name, self._clock)
+        while earlier := self.names.overlapping(operation):
+            await _await_cancelled(earlier, operation.name, self._clock)
             self._check_running()
-        if use.is_wait and (timed := next((step for step in use.outer if step.has_timeout), None)):
-            raise PermanentError("step-overlap", f"{use.name!r} waits inside the step {timed.name!r}, which has a timeout: wait outside it")
+        if operation.is_wait and (timed := next((step for step in operation.outer if step.has_timeout), None)):
+            raise PermanentError(
+                "step-overlap", f"{operation.name!r} waits inside the step {timed.name!r}, which has a timeout: wait outside it"
+            )
 
-    def _begin(self, use: StepUse) -> None:
-        stored_name(use.name, "failed")  # refuses what is no Unicode, before the name is taken
-        if not use.is_wait:
-            for kept in self._retries.go_on(use.name):
+    def _begin(self, operation: RunOperation) -> None:
+        stored_name(operation.name, "failed")  # refuses what is no Unicode, before the name is taken
+        if not operation.is_wait:
+            for kept in self._retries.go_on(operation.name):
                 self._settle(kept)
         elif self.asks_in_turn and (other := next((each for each in reversed(self.names.holders.values()) if each.is_wait), None)):
-            self.asks_in_turn = (other.kind == "question") == (use.kind == "question")
-        self.names.take(use)
-        if use.keeps_failure:  # the next try of a step is no reason to advise that option
-            self._settle(use)
-        for step in use.outer:
-            step.has_uses_inside = True
-        if self.names.is_repeated(use.name):
-            _log_once(self.service, use.name)
-        self._has_uses = True
-        self._order.begin(use)
+            self.asks_in_turn = (other.kind == "question") == (operation.kind == "question")
+        self.names.take(operation)
+        if operation.keeps_failure:  # the next try of a step is no reason to advise that option
+            self._settle(operation)
+        for step in operation.outer:
+            step.has_operations_inside = True
+        if self.names.is_repeated(operation.name):
+            _log_once(self.service, operation.name)
+        self._has_operations = True
+        self._order.begin(operation)
 
-    def _close(self, use: StepUse, outcome: Ended[object] | BaseException) -> None:
-        self._order.close(use, outcome)
+    def _close(self, operation: RunOperation, outcome: Ended[object] | BaseException) -> None:
+        self._order.close(operation, outcome)
         if isinstance(outcome, Ended):
-            self.names.count(use)
-            self._settle(use)
-        elif use.kind == "step":
-            is_kept = self.host.past.keep(use.id) is not None
+            self.names.count(operation)
+            self._settle(operation)
+        elif operation.kind == "step":
+            is_kept = self.host.past.keep(operation.id) is not None
             if not is_kept:
-                self._repeatable[use.stored] = use
-            self._retries.on_thrown(use, outcome, self.names.inner_counts(use), is_kept=is_kept)
+                self._repeatable[operation.stored] = operation
+            self._retries.on_thrown(operation, outcome, self.names.inner_counts(operation), is_kept=is_kept)
 
-    def _settle(self, use: StepUse) -> None:
-        self._repeatable = {key: step for key, step in self._repeatable.items() if key != use.stored and use not in step.outer}
+    def _settle(self, operation: RunOperation) -> None:
+        self._repeatable = {key: step for key, step in self._repeatable.items() if key != operation.stored and operation not in step.outer}
 
     def _check_running(self) -> None:
         if self.asleep:
@@ -349,14 +353,14 @@ class StepRun:
         around = enclosing_steps.get()
         if self._is_over or any(step.is_sealed for step in around) or (around and around[-1].has_lost_wait):
             return True
-        return self._has_uses and self._order.has_ended and not self.emitting_step()
+        return self._has_operations and self._order.has_ended and not self.emitting_step()
 
     async def _await_loose_question(self, name: str) -> None:
         """Waits for a question that an earlier run has withdrawn, since no replay waits for other threads."""
         past, end = self.host.past, self._clock.now() + _THREAD_SECONDS
         id = past.next_id(self.names.next_stored(name))
         if (beginning := past.beginning(id)) and beginning.loose and past.closed_as(id, "cancel"):
-            while name not in self.names.holders and self._clock.now() < end:  # too rare for an event at each use
+            while name not in self.names.holders and self._clock.now() < end:  # too rare for an event at each operation
                 await self._clock.sleep(0.005)
 
     def warn_of_unused_step(self) -> None:
@@ -369,7 +373,7 @@ class StepRun:
         handler.cancel()
 
 
-async def _call_in_task(step: StepUse, work: Callable[[], object]) -> Ended[object] | BaseException:
+async def _call_in_task(step: RunOperation, work: Callable[[], object]) -> Ended[object] | BaseException:
     """Returns an exit of the work, since a task that raises one stops its event loop."""
     try:
         return Ended(await call_work(step, work))
@@ -379,10 +383,17 @@ async def _call_in_task(step: StepUse, work: Callable[[], object]) -> Ended[obje
         return error
 
 
-async def _await_cancelled(earlier: StepUse, name: str, clock: Clock) -> None:
-    """Waits for the end of a use that stands in the way of a name. Raises unless that use has been cancelled."""
+async def _await_cancelled(earlier: RunOperation, name: str, clock: Clock) -> None:
+    """Waits for the end of an operation that stands in the way of a name. Raises unless that operation has been cancelled."""
     await let_tasks_react()  # the cancel may be on its way
-    gone = next((use for use in (earlier, *reversed(earlier.outer)) if use.is_abandoned and (use is earlier or use.task)), None)
+    gone = next(
+        (
+            operation
+            for operation in (earlier, *reversed(earlier.outer))
+            if operation.is_abandoned and (operation is earlier or operation.task)
+        ),
+        None,
+    )
     if gone is None:
         raise PermanentError("step-overlap", f"two steps named {name!r} overlap, so a replay could swap them: give each its own name")
     if task := gone.task:

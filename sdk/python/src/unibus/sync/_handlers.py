@@ -19,8 +19,8 @@ from .._exchange import Home
 from .._exits import as_failure
 from .._handler_slot import current_slot
 from .._hooks import NO_SCOPE, Scope, ScopedHandler
+from .._operations import RunOperation
 from .._steps import StepRun
-from .._uses import StepUse
 from ._steps import BlockingSteps
 from ._twins import _HandlerBound, _Twinned, blocking, run_here
 from ._waits import Cancellation, CancelledError, start_thread, this_thread
@@ -92,7 +92,7 @@ class _BlockingAttempt(_HandlerBound[_attempts.Attempt]):
     async def progress(self, text: str) -> None:
         self._run(lambda: self._twin.progress(text))
 
-    async def emit(self, content: Payload | None, step: StepUse | None) -> None:
+    async def emit(self, content: Payload | None, step: RunOperation | None) -> None:
         self._run(lambda: self._twin.emit(content, step))
 
 

@@ -15,10 +15,10 @@ from typing import Any, TypeVar
 
 from .._data import Content
 from .._errors import PermanentError
+from .._operations import Ended, OperationKind, RunOperation, stored_name
 from .._refusals import PAUSE_SECONDS
 from .._step_values import StepBody, StepOptions, call_work
 from .._steps import StepRun
-from .._uses import Ended, StepUse, UseKind, stored_name
 from ._twins import _HandlerBound, run_here
 from ._waits import Cancellation, start_thread, this_thread
 
@@ -41,10 +41,10 @@ class _ThreadStep:
 
     def __init__(self, step: Callable[[StepBody], Coroutine[Any, Any, object]], loop: asyncio.AbstractEventLoop) -> None:
         self._step = step
-        self._started: asyncio.Future[StepUse | None] = loop.create_future()
+        self._started: asyncio.Future[RunOperation | None] = loop.create_future()
         self._worked: asyncio.Future[Ended[object] | BaseException] = loop.create_future()
 
-    async def start(self) -> StepUse | None:
+    async def start(self) -> RunOperation | None:
         """Returns nothing if the step has its outcome without its body."""
         self._task = asyncio.create_task(self._step(self._body), name="unibus step")
         self._task.add_done_callback(self._on_done)
@@ -58,9 +58,9 @@ class _ThreadStep:
         self.report(outcome)
         return await self._task
 
-    async def _body(self, use: StepUse) -> object:
+    async def _body(self, operation: RunOperation) -> object:
         if not self._started.done():
-            self._started.set_result(use)
+            self._started.set_result(operation)
         if isinstance(outcome := await self._worked, Ended):
             return outcome.value
         raise outcome
@@ -78,7 +78,7 @@ class BlockingSteps(_HandlerBound[StepRun]):
         twin.is_blocking = True
         self.failures = twin.failures
         self.cut_pairs = twin.cut_pairs
-        self._own: list[StepUse] = []
+        self._own: list[RunOperation] = []
         """The running steps of the handler's own thread, the innermost last."""
 
     @property
@@ -92,12 +92,12 @@ class BlockingSteps(_HandlerBound[StepRun]):
     def log_late(self, name: str) -> None:
         self._twin.log_late(name)
 
-    def emitting_step(self) -> StepUse | None:
+    def emitting_step(self) -> RunOperation | None:
         """A thread outside all steps, such as that of a callback for tokens, emits for the step of the handler's thread."""
         return self._twin.emitting_step() or next(iter(self._own[-1:]), None)
 
-    async def pace_refusal(self, *, begins_use: bool) -> None:
-        if self._twin.count_refusal(begins_use=begins_use):
+    async def pace_refusal(self, *, begins_operation: bool) -> None:
+        if self._twin.count_refusal(begins_operation=begins_operation):
             with contextlib.suppress(RuntimeError):  # the loop is closed
                 self._home.loop.call_soon_threadsafe(self._twin.give_up_handler)
             time.sleep(PAUSE_SECONDS)  # noqa: ASYNC251 - this is the caller's own thread
@@ -105,21 +105,21 @@ class BlockingSteps(_HandlerBound[StepRun]):
     async def step(self, name: str, body: StepBody, options: StepOptions) -> object:
         step = _ThreadStep(functools.partial(self._twin.step, name, options=options, is_loose=self._is_loose()), self._home.loop)
         try:
-            use = self._run(step.start)
-            outcome = await self._perform(use, body) if use else Ended(None)
+            operation = self._run(step.start)
+            outcome = await self._perform(operation, body) if operation else Ended(None)
         except BaseException:  # one such as SystemExit must not reach the loop
             with contextlib.suppress(RuntimeError):  # the loop is closed
                 self._home.loop.call_soon_threadsafe(step.report, asyncio.CancelledError())
             raise
         return self._run(lambda: step.end(outcome))
 
-    async def wait(self, name: str, kind: UseKind, look: Callable[[str], Awaitable[Ended[_T] | None]]) -> _T:
-        return self._run(functools.partial(self._twin.wait, name, kind, look, is_loose=self._is_loose()))
+    async def wait(self, name: str, kind: OperationKind, poll: Callable[[str], Awaitable[Ended[_T] | None]]) -> _T:
+        return self._run(functools.partial(self._twin.wait, name, kind, poll, is_loose=self._is_loose()))
 
     async def withdraw(self, name: str) -> bool:
         return self._run(lambda: self._twin.withdraw(name))
 
-    async def call_within(self, step: StepUse, work: Callable[[], object], seconds: float) -> Ended[object] | None:
+    async def call_within(self, step: RunOperation, work: Callable[[], object], seconds: float) -> Ended[object] | None:
         def call(handler: Cancellation | None) -> None:
             this_thread.handler = handler
             try:
@@ -145,38 +145,38 @@ class BlockingSteps(_HandlerBound[StepRun]):
     async def store_step(self, name: str, value: Content) -> Content:
         return self._run(lambda: self._twin.store_step(name, value))
 
-    async def end_work(self, step: StepUse) -> str:
-        return self._run(lambda: self._twin.end_work(step)) if step.has_uses_inside else ""
+    async def end_work(self, step: RunOperation) -> str:
+        return self._run(lambda: self._twin.end_work(step)) if step.has_operations_inside else ""
 
-    async def skip_inner(self, step: StepUse, note: str) -> None:
+    async def skip_inner(self, step: RunOperation, note: str) -> None:
         self._run(lambda: self._twin.skip_inner(step, note))
 
     def _is_loose(self) -> bool:
         return this_thread.handler is not self._cancellation
 
-    async def _perform(self, use: StepUse, body: StepBody) -> Ended[object] | Exception:
+    async def _perform(self, operation: RunOperation, body: StepBody) -> Ended[object] | Exception:
         try:
-            if not use.is_loose:
-                self._own.append(use)
-            elif not use.outer and (during := list(self._own)):
-                await self._check_other_thread(use, during)
-            with use.enclosing():
-                return Ended(await body(use))
+            if not operation.is_loose:
+                self._own.append(operation)
+            elif not operation.outer and (during := list(self._own)):
+                await self._check_other_thread(operation, during)
+            with operation.enclosing():
+                return Ended(await body(operation))
         except Exception as error:
             if self._twin.host.is_stopping():  # nothing is handed over any more
                 raise
             return error
         finally:
-            if not use.is_loose:
-                self._own.remove(use)
+            if not operation.is_loose:
+                self._own.remove(operation)
 
-    async def _check_other_thread(self, use: StepUse, during: list[StepUse]) -> None:
+    async def _check_other_thread(self, operation: RunOperation, during: list[RunOperation]) -> None:
         """Warns of a step that may be inside those of the handler. During a repeated one, its stored value may be of an earlier use."""
         _warn_of_other_thread(self._twin.service)
         repeated = next((step for step in reversed(during) if step.stored != stored_name(step.name, 1)), None)
-        if repeated and await self.find_step(repeated.stored) is None and await self.find_step(use.stored) is not None:
+        if repeated and await self.find_step(repeated.stored) is None and await self.find_step(operation.stored) is not None:
             raise PermanentError(
                 "step-overlap",
-                f"the step {use.name!r} runs on another thread during the repeated step {repeated.name!r}, "
+                f"the step {operation.name!r} runs on another thread during the repeated step {repeated.name!r}, "
                 "so its stored value may be that of an earlier use: give each use of both its own name",
             )

@@ -35,7 +35,7 @@ class FakeClock:
         """Notes the order of signals and answers."""
         self._given[id(thing)] = next(self._places)
 
-    def look(self, name: str, timeout_ms: int | None, provided: Callable[[], object] = lambda: None, advice: str = "") -> int:
+    def poll(self, name: str, timeout_ms: int | None, provided: Callable[[], object] = lambda: None, advice: str = "") -> int:
         """Returns a number that orders the ends of waits, or 0 while this one is pending."""
         due = None if timeout_ms is None else self.now + timeout_ms / 1000
         wait = self.waits.setdefault(name, FakeWait(due, provided, advice))

@@ -17,12 +17,12 @@ from .._errors import CallError, PermanentError, UnibusError
 from .._exchange import running_loop
 from .._failures import chosen_error, handler_task
 from .._flows import AskedQuestion
+from .._operations import RunOperation
 from .._run_past import RunEvent
 from .._services import IncomingCall, ValueCallHandler, answer
 from .._side_tasks import BranchPause, current_run
 from .._step_values import decode_step
 from .._steps import StepRun
-from .._uses import StepUse
 from ..sync import _handlers
 from ._contents import ENDPOINT, content_of, make_file_if_large, small_content
 from ._conversation import FakeConversation, FakeTurns
@@ -113,7 +113,7 @@ class _FakeAttempt:
             raise UnibusError("invalid-params", "a progress has at most 256 bytes: store larger values as steps")
         self.reports.append(text)
 
-    async def emit(self, content: Payload | None, step: StepUse | None) -> None:
+    async def emit(self, content: Payload | None, step: RunOperation | None) -> None:
         self.emitted.append(small_content("a part of output", content))
 
 

@@ -15,7 +15,7 @@ from .._data import ChildJob, Content, JobAnswer, JobRequest, JobResult, JobSign
 from .._errors import CallError, PermanentError, UnibusError
 from .._flows import AskedQuestion
 from .._hooks import NO_SCOPE, Scope
-from .._uses import Ended
+from .._operations import Ended
 from .._wire import Json
 from ._clock import FakeClock
 from ._contents import ENDPOINT, content_of, make_file_if_large
@@ -56,7 +56,7 @@ class FakeFlows:
                 raise UnibusError("invalid-params", "a step of this job has the name of this sleep: give each a name of its own")
             self.steps.store(name, Content(b""))
             self.sleeps[name] = duration
-        ended = self.clock.look(name, _wire.millis(duration) or 0)
+        ended = self.clock.poll(name, _wire.millis(duration) or 0)
         return Ended(None, ended) if ended else None
 
     async def spawn(self, name: str, children: dict[str, JobRequest], options: list[Json]) -> Ended[list[ChildJob]]:
@@ -80,7 +80,7 @@ class FakeFlows:
         self._joins.add(name)
         late = next((child for child in children if child not in self._ended), None)
         advice = f"its child {late!r}: give its result to FakeJob(children=...)"
-        ended = self.clock.look(name, timeout_ms, lambda: children if late is None else None, advice)
+        ended = self.clock.poll(name, timeout_ms, lambda: children if late is None else None, advice)
         return Ended([self._outcome(child) for child in children], ended) if ended else None
 
     async def signal(self, name: str, signal: str, allow: list[str] | None, timeout_ms: int | None) -> Ended[JobSignal | None] | None:
@@ -88,7 +88,7 @@ class FakeFlows:
             senders = allow or [self._submitter]
             return next((each for each in list(self.signals.values()) if each.name == signal and each.sender in senders), None)
 
-        ended = self.clock.look(name, timeout_ms, find, f"the signal {signal!r}: call FakeJob.signal with a sender that it accepts")
+        ended = self.clock.poll(name, timeout_ms, find, f"the signal {signal!r}: call FakeJob.signal with a sender that it accepts")
         if name not in self._heard:
             found = None if self.clock.waits[name].has_timed_out else find()
             if found and found in self._heard.values():

@@ -6,10 +6,10 @@ from collections.abc import Callable
 
 from .._clock import Clock
 from .._data import Content
-from .._run_host import Look, WatchAnswer, WatchState
+from .._operations import Ended, RunOperation
+from .._run_host import Poll, WatchAnswer, WatchState
 from .._run_past import RunEvent, RunPast
 from .._side_tasks import BranchPause, has_branches
-from .._uses import Ended, StepUse
 from ._flows import FakeFlows
 from ._real_clock import REAL_CLOCK
 
@@ -43,8 +43,8 @@ class FakeHost:
         self.past.gain([name])
         return stored
 
-    async def look(self, name: str, look: Look) -> Ended[object] | None:
-        return await look(name)
+    async def poll(self, name: str, poll: Poll) -> Ended[object] | None:
+        return await poll(name)
 
     def note(self, events: list[RunEvent]) -> None:
         self._events += events
@@ -56,7 +56,7 @@ class FakeHost:
         for name in withdraw:
             self.flows.withdraw(name)
 
-    async def watch(self, waits: list[StepUse], state: WatchState) -> WatchAnswer:
+    async def watch(self, waits: list[RunOperation], state: WatchState) -> WatchAnswer:
         if state == "resuming" or not waits:
             return WatchAnswer()
         names = _names(waits)
@@ -68,18 +68,20 @@ class FakeHost:
             return self._refuse(names)
         return self._end(name) if self._virtual.waits[name].has_parked else WatchAnswer(park=True)
 
-    async def park(self, waits: list[StepUse]) -> None:
+    async def park(self, waits: list[RunOperation]) -> None:
         if name := self._next(waits):
             self._virtual.waits[name].has_parked = True
         if name := self._virtual.first(_names(waits)):
             self._end(name)
 
-    def _next(self, waits: list[StepUse]) -> str | None:
+    def _next(self, waits: list[RunOperation]) -> str | None:
         """Returns the wait that would end first, or else a new question, since a replay may change that."""
-        new = (use.stored for use in waits if use.kind == "question" and not self._virtual.waits[use.stored].has_parked)
+        new = (
+            operation.stored for operation in waits if operation.kind == "question" and not self._virtual.waits[operation.stored].has_parked
+        )
         return self._virtual.first(_names(waits)) or next(new, None)
 
-    async def _await_branches(self, waits: list[StepUse]) -> None:
+    async def _await_branches(self, waits: list[RunOperation]) -> None:
         end = self.clock.now() + _ENDLESS_SECONDS
         await self._pause.wait(waits)
         while self._next(waits) is None and self.clock.now() < end:  # any thread may provide it
@@ -107,5 +109,5 @@ class FakeHost:
         return WatchAnswer(names)
 
 
-def _names(waits: list[StepUse]) -> list[str]:
-    return [use.stored for use in sorted(waits, key=lambda use: use.number)]
+def _names(waits: list[RunOperation]) -> list[str]:
+    return [operation.stored for operation in sorted(waits, key=lambda operation: operation.number)]

@@ -11,7 +11,7 @@ from .. import _wire
 from .._data import JobAnswer
 from .._errors import PermanentError, UnibusError
 from .._flows import AskedQuestion
-from .._uses import Ended
+from .._operations import Ended
 from ._clock import FakeClock
 from ._contents import ENDPOINT
 
@@ -42,7 +42,7 @@ class FakeQuestions:
             self._store(use, question)
             self._clock.waits.pop(use, None)
         advice = f"the answer to {_TOOL_CALL.sub('', question.name)!r}: call FakeJob.answer"
-        ended = self._clock.look(use, _wire.millis(question.timeout), lambda: next(iter(self._answers_to(question.name)), None), advice)
+        ended = self._clock.poll(use, _wire.millis(question.timeout), lambda: next(iter(self._answers_to(question.name)), None), advice)
         if not ended:
             return None
         if use not in self._outcomes:

@@ -16,17 +16,17 @@ from ._handler_slot import HandlerSlot
 _T_co = TypeVar("_T_co", covariant=True)
 _DERIVED = re.compile(r" ↻[0-9]+\Z")
 
-UseKind = Literal["step", "spawn", "sleep", "join", "signal", "question"]
+OperationKind = Literal["step", "spawn", "sleep", "join", "signal", "question"]
 
-enclosing_steps: contextvars.ContextVar[tuple[StepUse, ...]] = contextvars.ContextVar("enclosing_steps", default=())
+enclosing_steps: contextvars.ContextVar[tuple[RunOperation, ...]] = contextvars.ContextVar("enclosing_steps", default=())
 
 
-def stored_name(name: str, use: int | Literal["failed"]) -> str:
+def stored_name(name: str, operation: int | Literal["failed"]) -> str:
     """Returns the name under which a use of a name is stored. All languages follow the rule in gateway/PROTOCOL.md."""
-    if use == 1 and not _DERIVED.search(name):
+    if operation == 1 and not _DERIVED.search(name):
         return name
-    derived = f"{name} ↻{use}"
-    return derived if is_valid_name(derived) else f"{hashlib.sha256(name.encode()).hexdigest()} ↻0{use}"
+    derived = f"{name} ↻{operation}"
+    return derived if is_valid_name(derived) else f"{hashlib.sha256(name.encode()).hexdigest()} ↻0{operation}"
 
 
 def is_valid_name(name: str) -> bool:
@@ -35,19 +35,19 @@ def is_valid_name(name: str) -> bool:
 
 @dataclass(frozen=True)
 class Ended(Generic[_T_co]):
-    """The value of a use, and the time at which a wait has ended."""
+    """The value of an operation, and the time at which a wait has ended."""
 
     value: _T_co
     time_ms: int = 0
 
 
 @dataclass(eq=False)
-class StepUse:
+class RunOperation:
     run: object
     name: str
-    kind: UseKind
-    action: Callable[[StepUse], Awaitable[Ended[object] | None]]
-    """Does a step, or looks at a wait or a spawn. It returns nothing while that is pending."""
+    kind: OperationKind
+    action: Callable[[RunOperation], Awaitable[Ended[object] | None]]
+    """Does a step, or polls a wait or a spawn. It returns nothing while that is pending."""
     is_loose: bool = False
     keeps_failure: bool = False
     has_timeout: bool = False
@@ -57,11 +57,11 @@ class StepUse:
     number: int = 0
     """Counts the beginnings of its run."""
     begun_at: float = 0.0
-    outer: tuple[StepUse, ...] = ()
+    outer: tuple[RunOperation, ...] = ()
     """The steps around it, the innermost last. They may have closed."""
     inner: dict[str, int] = field(default_factory=dict)
     """The names that were used inside it, each with its count before that."""
-    has_uses_inside: bool = False
+    has_operations_inside: bool = False
 
     slot: HandlerSlot | None = None
     caller: asyncio.Task[object] | None = field(default_factory=asyncio.current_task)
@@ -77,9 +77,9 @@ class StepUse:
     is_storing: bool = False
     """Its work is done, so a cancel no longer interrupts it."""
     is_sealed: bool = False
-    """Its work has timed out, or its run is over. No use can begin inside it, and neither its value nor theirs count."""
+    """Its work has timed out, or its run is over. No operation can begin inside it, and neither its value nor theirs count."""
     has_lost_wait: bool = False
-    """The end of the handler has dropped a wait inside it. Its work can begin no use, but the steps that it has begun still finish."""
+    """The end of the handler has dropped a wait inside it. Its work can begin no operation, but its open steps still finish."""
     is_given_up: bool = False
     """The handler has chosen to go on without its work, which may hang for ever, and so keeps no slot."""
 
