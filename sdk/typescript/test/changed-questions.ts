@@ -5,12 +5,18 @@ import { open, SMALL, test, until } from './fixture.js';
 
 const QUEUE = { flows: true, history: SMALL };
 
-/** Lets a job ask `sales` and then `legal`, and gives it to new code, which has another text for the answered question. */
-async function withChangedText(queue: Room, handler: (job: WorkerJob, text: string) => unknown): Promise<SubmittedJob> {
+/** Answers the questions of a job until it asks `legal`, and gives it to new code, which has another text for `sales`. */
+async function withChangedText(
+  queue: Room,
+  handler: (job: WorkerJob, text: string) => unknown,
+  answered = ['sales'],
+): Promise<SubmittedJob> {
   const old = await queue.work('order', (job) => handler(job, 'Publish?'));
   const job = await queue.submit('order');
-  await untilAsked(queue, 'sales');
-  await job.answer('yes');
+  for (const name of answered) {
+    await untilAsked(queue, name);
+    await job.answer('yes');
+  }
   await untilAsked(queue, 'legal');
   await old.close({ graceMs: 600_000 });
   await queue.work('order', (job) => handler(job, 'Publish it?'));
@@ -24,9 +30,11 @@ function untilAsked(queue: Room, name: string): Promise<void> {
 test('changed questions: a signal still ends the job if nothing rests on the old answer', async () => {
   await using bus = await open();
   const queue = await bus.createRoom('changed.unused', QUEUE);
-  const job = await withChangedText(queue, ({ ask, waitForSignal }, text) =>
-    Promise.race([ask('sales', text).then(() => ask('legal', 'Lawful?')), waitForSignal('stop').then(() => 'stopped')]),
-  );
+  const order = ({ ask, waitForSignal }: WorkerJob, text: string) => {
+    const approve = async () => [await ask('sales', text), await ask('finance', 'Cheap?'), await ask('legal', 'Lawful?')];
+    return Promise.race([approve(), waitForSignal('stop').then(() => 'stopped')]);
+  };
+  const job = await withChangedText(queue, order, ['sales', 'finance']);
   await job.signal('stop');
   assert.equal((await job.result()).text, 'stopped');
 });

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { WorkerJob } from 'unibus';
+import { agent } from 'unibus/agents';
 import { FakeJob } from 'unibus/testing';
 import { open, SMALL, test, until } from './fixture.js';
 
@@ -35,6 +36,14 @@ test('refusals: a handler that catches its JobSleep is given up, and its job goe
     warn.mock.calls.map((call) => GIVEN_UP.test(call.arguments[0])),
     loops.map(() => true),
   );
+});
+
+test('refusals: so is an agent that catches each error of its tools', async (t) => {
+  t.mock.method(console, 'warn', () => {});
+  const caught: unknown[] = [];
+  const job = new FakeJob('');
+  await job.run(agent((turn) => insist(() => turn.tool('nap', '{}', () => turn.job.sleep('nap', 1)), caught)));
+  assert.equal(caught.length, 1 + 2000);
 });
 
 test('refusals: a cancelled or failed attempt ends with its own error, also from inside a step', async (t) => {

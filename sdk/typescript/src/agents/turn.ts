@@ -71,11 +71,11 @@ export class TurnRun<Message> {
 
   /** Refuses a call inside a step, since a replay skips the stored step, and would give the numbers of its calls to later ones. */
   #track<T>(method: string, call: () => Promise<T>): Promise<T> {
-    if (this.#context.host.currentRun().emittingStep().step) {
-      throw this.#context.journal.fail(
-        unsupported(`${method} inside a tool or step`, 'call it directly there, or spawn another agent as a child job'),
-      );
+    const { host, journal } = this.#context;
+    if (host.currentRun().emittingStep().step) {
+      throw journal.fail(unsupported(`${method} inside a tool or step`, 'call it directly there, or spawn another agent as a child job'));
     }
+    if (journal.hasEnded) return handled(call().catch((error) => host.currentRun().refuse(error)));
     const result = handled(call());
     this.#calls.push(result);
     return result;

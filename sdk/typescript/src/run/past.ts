@@ -3,6 +3,8 @@ import { storedName } from './names.js';
 
 /** What begins after this long without an event may follow a native timer or a pause. */
 export const LATE_MS = 50;
+/** Follows the name of a question in the step that holds it. The name alone holds the answer. */
+const QUESTION_ID = /^ ↻[0-9a-f]{32}$/;
 
 /** An event of the past. */
 export interface Entry {
@@ -211,9 +213,14 @@ export class RunPast {
   idsAfterUnusedOutcome(id: string): string[] | undefined {
     const place = this.closingOf(id)?.place ?? this.#entries.length;
     const later = this.#entries.slice(place + 1).filter((entry) => this.#counts(entry));
-    const hasNoEffect = ({ event: { kind, use: id } }: Entry) =>
-      (kind === 'begin' || kind === 'end') && /^(ask|signal) /.test(nameIn(id)) && !this.isStored(nameIn(id));
+    const hasNoEffect = ({ event: { kind, use: id } }: Entry) => (kind === 'begin' || kind === 'end') && this.#onlyWaits(nameIn(id));
     return later.every(hasNoEffect) ? [...new Set(later.map(({ event }) => event.use))] : undefined;
+  }
+
+  /** Returns whether a stored name is that of a question, or of a wait for a signal that has not ended. A step may have a name like theirs. */
+  #onlyWaits(stored: string): boolean {
+    const storesQuestion = (step: string) => step.startsWith(stored) && QUESTION_ID.test(step.slice(stored.length));
+    return /^(ask|signal) /.test(stored) && (!this.isStored(stored) || [...this.#steps.keys()].some(storesQuestion));
   }
 
   /** Returns whether an event is neither void nor skipped. */

@@ -142,7 +142,7 @@ export class StepRun {
     try {
       this.#checkRunning(this.#outer());
     } catch (error) {
-      return await this.#refuse(error);
+      return await this.refuse(error);
     }
     const question = this.#order.open.find((operation) => operation.kind === 'question' && operation.name === name);
     if (!question || this.#isEnded) return false;
@@ -215,7 +215,7 @@ export class StepRun {
     try {
       this.#checkRunning(outer);
     } catch (error) {
-      return await this.#refuse(error);
+      return await this.refuse(error);
     }
     this.#checkOverlap(name, kind, outer);
     if (this.#begun++ === 0) onAbort(this.abort.signal, (reason) => this.#order.stop(this.#excused(reason)));
@@ -242,7 +242,7 @@ export class StepRun {
   }
 
   /** Rejects a call that cannot begin, unless the handler is given up. */
-  async #refuse(error: unknown): Promise<never> {
+  async refuse(error: unknown): Promise<never> {
     const isOver = this.abort.signal.aborted || this.failures.fatal || this.#isEnded;
     if (isOver && this.failures.hasHandler) this.#refusals.count(error);
     if (this.#refusals.isGivenUp) return await this.#abandonCaller();

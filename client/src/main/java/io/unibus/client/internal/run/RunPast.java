@@ -40,7 +40,7 @@ final class RunPast {
         /** The milliseconds between the event before it and its beginning. */
         long quiet;
 
-        /** The milliseconds from its beginning to its closing. */
+        /** The milliseconds from its beginning to its closing. It is never 0, which would mean no hold at all. */
         long duration = ENDLESS;
 
         /** True once its hold has ended, so that it misses nothing. */
@@ -82,7 +82,7 @@ final class RunPast {
             span.quiet = span.from == 0
                     ? 0
                     : span.beginning.age() - events.get(span.from - 1).age();
-            span.duration = span.to == NONE ? ENDLESS : times[span.to] - times[span.from];
+            span.duration = span.to == NONE ? ENDLESS : Math.max(1, times[span.to] - times[span.from]);
             String outer = span.beginning.outer();
             while (!outer.isEmpty() && span.outer.add(outer)) {
                 outer = spanOf(outer).map(next -> next.beginning.outer()).orElse("");
