@@ -24,8 +24,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs a shared gateway as a process: beside its command, as process 1, and through a restart. */
+/** Runs a shared gateway as a process: beside its command, in a container, and through a restart. */
 @Timeout(value = 5 * HangLimit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class GatewayCommandIT {
     private static final List<String> SIGNALS = List.of("HUP", "INT", "QUIT", "USR1", "USR2", "TTIN", "WINCH", "TERM");
@@ -77,21 +79,43 @@ final class GatewayCommandIT {
         assertThat(socket.getParent()).doesNotExist();
     }
 
-    @Test
-    void containerWithAnInitEndsAfterTheGateway() throws Exception {
-        String init = "printf docker-init >/proc/1/comm; \"$0\" \"$@\"; exit";
-        Process container = scene.startBy(
-                List.of("unshare", "--pid", "--kill-child", "--mount-proc", "sh", "-c", init),
-                "bob",
-                "gateway",
-                "--",
-                "sh",
-                "-c",
-                "echo $UNIBUS_GATEWAY; exit 7");
+    /** A gateway that is killed leaves its socket, and the jobs of the command wait for their leases. {@code timeout} stands for any init. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "\"$@\"; exit",
+                "bash -c '\"$@\"; exit' inner \"$@\"; exit",
+                "exec timeout 1h \"$@\"",
+                "exec timeout 1h sh -c '\"$@\"; exit' inner \"$@\""
+            })
+    void containerEndsAfterTheGatewayOfACrashedCommand(String entryScript) throws Exception {
+        Process container = startInContainer(
+                entryScript, "echo $UNIBUS_GATEWAY; echo ${UNIBUS_PARENT_STAYS-none}; kill -s KILL $$");
         Path socket = Path.of(line(container));
 
-        assertThat(exitCode(container)).isEqualTo(7);
+        assertThat(line(container)).isEqualTo("none");
+        assertThat(exitCode(container)).isEqualTo(137);
         assertThat(socket.getParent()).doesNotExist();
+    }
+
+    /** The scripts stand for a system, for a shell at a terminal, and for a program that starts the launcher among other work. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "printf systemd >/proc/1/comm; \"$@\" & echo $!; wait",
+                "printf init >/proc/1/comm; \"$@\" & echo $!; wait",
+                "set -m; \"$@\" & echo $!; wait",
+                "timeout 1h sh -c 'echo $$; exec \"$@\"' inner \"$@\""
+            })
+    void launcherBecomesTheCommandInAContainerThatOutlivesIt(String entryScript) throws Exception {
+        Process container = startInContainer(entryScript + "; cat", "echo $$; echo $UNIBUS_GATEWAY");
+
+        String launcher = line(container);
+        assertThat(line(container)).isEqualTo(launcher);
+        Path directory = Path.of(line(container)).resolveSibling("");
+        Polling.everyMillis(10).await("the removal of the socket", () -> Files.notExists(directory));
+        container.getOutputStream().close();
+        assertThat(exitCode(container)).isZero();
     }
 
     @Test
@@ -158,6 +182,17 @@ final class GatewayCommandIT {
             assertThat(exitCode(old)).isEqualTo(143);
             greet(socket);
         }
+    }
+
+    private Process startInContainer(String entryScript, String script) throws IOException {
+        return scene.startBy(
+                List.of("unshare", "--pid", "--kill-child", "--mount-proc", "bash", "-c", entryScript, "entry"),
+                "bob",
+                "gateway",
+                "--",
+                "sh",
+                "-c",
+                script);
     }
 
     private Process startAt(Path socket) throws IOException {
