@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A process of {@code unibus dev}, with the file that has all its output. The scenario ends it. */
+/** A process of {@code unibus dev} or of a worker, with the file that has all its output. The scenario ends it. */
 record DevRun(Process process, Path log) {
     static DevRun start(Scenario scenario, ProcessBuilder command) throws IOException {
         Path log = scenario.logs().resolve(scenario.nextName("dev") + ".log");

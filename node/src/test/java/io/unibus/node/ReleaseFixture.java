@@ -19,7 +19,7 @@ import java.util.zip.ZipInputStream;
  * An unpacked copy of what a release really stored. {@code dev/make-release-fixtures} makes the archives, and says what
  * is in them.
  *
- * @param store {@code sqlite} or {@code kv}
+ * @param store {@code sqlite} or {@code kv}, or {@code dev} for the folder of {@code unibus dev}
  */
 public record ReleaseFixture(String store, Path directory) {
     /**

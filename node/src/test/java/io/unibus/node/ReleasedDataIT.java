@@ -69,7 +69,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  *
  * <p>{@code node/src/test/resources/releases} has what a release really stored, with its snapshots and responses.
  * {@code dev/make-release-fixtures VERSION COMMIT} makes these archives, and this test opens them: add each release
- * here and in {@code ReleasedStateDirectoryTest}. The messages and files of 0.1 to 0.5 expire in December 2036.
+ * here, in {@code ReleasedRunsIT} and in {@code ReleasedStateDirectoryTest}. The messages and files of 0.1 to 0.6 expire from December 2036 on.
  * {@code ReleasedExamplesIT} runs the examples of 0.0.
  */
 final class ReleasedDataIT {
@@ -94,7 +94,9 @@ final class ReleasedDataIT {
         "0.4, sqlite",
         "0.4, kv",
         "0.5, sqlite",
-        "0.5, kv"
+        "0.5, kv",
+        "0.6, sqlite",
+        "0.6, kv"
     })
     void nodeHasTheRecordsOfTheRelease(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
@@ -118,7 +120,9 @@ final class ReleasedDataIT {
         "0.4, sqlite",
         "0.4, kv",
         "0.5, sqlite",
-        "0.5, kv"
+        "0.5, kv",
+        "0.6, sqlite",
+        "0.6, kv"
     })
     void snapshotsAreImportedWhole(String version, String store) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
@@ -131,7 +135,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.0", "0.1", "0.2", "0.3", "0.4", "0.5"})
+    @CsvSource({"0.0", "0.1", "0.2", "0.3", "0.4", "0.5", "0.6"})
     void commandsReadADatabaseBeforeTheFirstStartAndLeaveItAsItIs(String version) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "sqlite", directory);
         Path database = fixture.dataDir().resolve("unibus.db");
@@ -148,7 +152,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.0", "0.1", "0.2", "0.3", "0.4", "0.5"})
+    @CsvSource({"0.0", "0.1", "0.2", "0.3", "0.4", "0.5", "0.6"})
     void bucketsAreRescuedBeforeTheFirstStart(String version) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "kv", directory);
 
@@ -199,7 +203,9 @@ final class ReleasedDataIT {
         "0.4, sqlite",
         "0.4, kv",
         "0.5, sqlite",
-        "0.5, kv"
+        "0.5, kv",
+        "0.6, sqlite",
+        "0.6, kv"
     })
     void peerReadsTheHistoryAndGoesOnAtItsSavedPosition(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
@@ -247,7 +253,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1", "0.2", "0.3", "0.4", "0.5"})
+    @CsvSource({"0.1", "0.2", "0.3", "0.4", "0.5", "0.6"})
     void clusterKeyGivesTheSameAuthority(String version) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "kv", directory);
 
@@ -256,7 +262,18 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.2, sqlite", "0.2, kv", "0.3, sqlite", "0.3, kv", "0.4, sqlite", "0.4, kv", "0.5, sqlite", "0.5, kv"})
+    @CsvSource({
+        "0.2, sqlite",
+        "0.2, kv",
+        "0.3, sqlite",
+        "0.3, kv",
+        "0.4, sqlite",
+        "0.4, kv",
+        "0.5, sqlite",
+        "0.5, kv",
+        "0.6, sqlite",
+        "0.6, kv"
+    })
     void profileJobsAndInvitationRemainUsable(String version, String store) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
 
@@ -267,7 +284,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.2, kv", "0.3, kv", "0.4, kv", "0.5, kv"})
+    @CsvSource({"0.2, kv", "0.3, kv", "0.4, kv", "0.5, kv", "0.6, kv"})
     void snapshotRestoresMessagesJobsAndInvitation(String version, String store) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
         Path restored = directory.resolve("restored");
@@ -284,7 +301,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.3, sqlite", "0.3, kv", "0.4, sqlite", "0.4, kv", "0.5, sqlite", "0.5, kv"})
+    @CsvSource({"0.3, sqlite", "0.3, kv", "0.4, sqlite", "0.4, kv", "0.5, sqlite", "0.5, kv", "0.6, sqlite", "0.6, kv"})
     void queueSharedHistoryAndFileRemainUsable(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
 
@@ -295,7 +312,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.3, kv", "0.4, kv", "0.5, kv"})
+    @CsvSource({"0.3, kv", "0.4, kv", "0.5, kv", "0.6, kv"})
     void snapshotRestoresQueueSharedHistoryAndFile(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
         Path restored = directory.resolve("restored");
@@ -309,7 +326,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.4, sqlite", "0.4, kv", "0.5, sqlite", "0.5, kv"})
+    @CsvSource({"0.4, sqlite", "0.4, kv", "0.5, sqlite", "0.5, kv", "0.6, sqlite", "0.6, kv"})
     void limitsHoldAndWaitingParentContinues(String version, String store) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
 
@@ -320,7 +337,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.4, kv", "0.5, kv"})
+    @CsvSource({"0.4, kv", "0.5, kv", "0.6, kv"})
     void snapshotRestoresLimitsAndWaitingParent(String version, String store) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
         Path restored = directory.resolve("restored");
@@ -334,7 +351,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.5, sqlite", "0.5, kv"})
+    @CsvSource({"0.5, sqlite", "0.5, kv", "0.6, sqlite", "0.6, kv"})
     void questionsKeptFailuresAndNotesHold(String version, String store) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
 
@@ -344,7 +361,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.5, kv"})
+    @CsvSource({"0.5, kv", "0.6, kv"})
     void snapshotRestoresQuestionsKeptFailuresAndNotes(String version, String store) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
         Path restored = directory.resolve("restored");
