@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * the Dockerfile and the settings of {@code compose.yaml}. No engine runs, and neither does the stage that builds the jar.
  */
 final class ContainersIT {
+    private static final String INNER_URLS = "'--public-url=https://a:8420,https://b:8420,https://c:8420'";
     private static final List<String> IN_NAMESPACES =
             List.of("unshare", "--net", "--pid", "--kill-child", "--mount-proc");
 
@@ -100,7 +101,7 @@ final class ContainersIT {
 
     /** The nodes of 0.4.0 have other names, and their invitations lead into their own network by default. */
     @ParameterizedTest
-    @CsvSource({ReleasedTree.VERSION + ", '--public-url=https://a:8420,https://b:8420,https://c:8420'", "0.4.0, ''"})
+    @CsvSource({ReleasedTree.VERSION + ", " + INNER_URLS, "0.5.0, " + INNER_URLS, "0.4.0, ''"})
     void volumesAndPeersOfTheReleasedComposeFileKeepWorking(String version, String inviteOptions) {
         provideRelease(version);
         variables.put("INVITE_OPTIONS", inviteOptions);

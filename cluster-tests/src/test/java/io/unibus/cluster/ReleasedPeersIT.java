@@ -50,16 +50,22 @@ final class ReleasedPeersIT {
 
     @Test
     void callsJobsMcpFilesAndQueuesPassBetweenVersions() throws Exception {
-        assertAllPassesWithTheLastRelease(/* isWorkerReleased= */ true);
+        assertAllPasses(ReleasedTree.VERSION, /* isWorkerReleased= */ true);
     }
 
     @Test
     void workPassesFromACallerOfTheLastRelease() throws Exception {
-        assertAllPassesWithTheLastRelease(/* isWorkerReleased= */ false);
+        assertAllPasses(ReleasedTree.VERSION, /* isWorkerReleased= */ false);
     }
 
-    private void assertAllPassesWithTheLastRelease(boolean isWorkerReleased) throws Exception {
-        Team team = meet(ReleasedTree.provide(scenario.unibus()), ReleasedTree.VERSION, isWorkerReleased);
+    @ParameterizedTest(name = "the worker is of the release: {0}")
+    @ValueSource(booleans = {true, false})
+    void workPassesWithTheReleaseBeforeRaces(boolean isWorkerReleased) throws Exception {
+        assertAllPasses("0.5.0", isWorkerReleased);
+    }
+
+    private void assertAllPasses(String version, boolean isWorkerReleased) throws Exception {
+        Team team = meet(ReleasedTree.of(scenario.unibus(), version), version, isWorkerReleased);
 
         assertCallsJobsAndMcpPass(team.worker, team.caller);
         assertCallsWait(team.worker, team.caller);

@@ -17,7 +17,7 @@ final class ReleasedPythonIT {
     final Scenario scenario = new Scenario();
 
     @ParameterizedTest
-    @ValueSource(strings = {ReleasedTree.VERSION, "0.4.0", "0.3.0", "0.2.0"})
+    @ValueSource(strings = {ReleasedTree.VERSION, "0.5.0", "0.4.0", "0.3.0", "0.2.0"})
     void libraryPassesItsTestsWithThisGateway(String version) throws Exception {
         SdkTools tools = new SdkTools(scenario);
         tools.assumePython();
