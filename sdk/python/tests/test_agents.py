@@ -60,6 +60,25 @@ class FakeTest(Test):
 
 class ModelTest(FakeTest):
     @asynchronous
+    async def test_reply_that_catches_each_error_of_an_ended_run_is_given_up(self) -> None:
+        async def broken(say: Say) -> None:
+            raise StatusError(401)
+
+        async def reply(turn: Turn) -> None:
+            with contextlib.suppress(StatusError):
+                await turn.model(broken)
+            while len(caught) < 3000:
+                try:
+                    await turn.tool("pay", "{}", int)
+                except Exception as error:
+                    caught.append(error)
+
+        caught: list[Exception] = []
+        with self.assertLogs("unibus", "WARNING"), self.assertRaises(StatusError):
+            await FakeJob("").run(agent(reply))
+        self.assertEqual(len(caught), 1 + 2000)
+
+    @asynchronous
     async def test_transient_errors_are_waited_out_and_their_text_is_dropped(self) -> None:
         errors = [StatusError(429), StatusError(529), ConnectionResetError(), unibus.RetryAfterError("busy", "later", 60)]
 

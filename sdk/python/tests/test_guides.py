@@ -9,6 +9,7 @@ import io
 import json
 import os
 import re
+import sqlite3
 import tempfile
 import textwrap
 from datetime import datetime, timezone
@@ -176,6 +177,14 @@ class GuidesTest(BusTest):
         self.assertEqual((result.text, job.sleeps), ("Improve: Write about tea", {"cool-off": 3600}))
         quote = await Guide("job-steps.md", ask_supplier=lambda: "12 EUR").handler("quote")
         self.assertEqual((await FakeJob("").run(quote)).text, "12 EUR")
+
+    @asynchronous
+    async def test_transactions_inside_steps(self) -> None:
+        with contextlib.closing(sqlite3.connect(":memory:")) as database:
+            database.execute("CREATE TABLE bookings (job, amount)")
+            await FakeJob("").run(await Guide("job-steps.md", database=database).handler("transfer"))
+            database.rollback()
+            self.assertEqual(database.execute("SELECT amount FROM bookings").fetchall(), [(-10,), (10,)])
 
     @asynchronous
     async def test_reminder_and_first_of_two(self) -> None:

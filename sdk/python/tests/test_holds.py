@@ -90,6 +90,7 @@ class QueueTest(BusTest):
                 await job.ask("sales", text)
                 if service == "acts":
                     await job.step("act", int)
+                await job.ask("finance", "Is it cheap?")
                 await job.ask("legal", "Is it lawful?")
 
             new = [job.ask("note", "Anything else?")] if text == "New" else []
@@ -97,8 +98,9 @@ class QueueTest(BusTest):
 
         job, text = await self.queue.submit(service), "Old"
         async with self.queue.work(service, handler):
-            await self.asked(job, "sales")
-            await job.answer("yes")
+            for name in "sales", "finance":
+                await self.asked(job, name)
+                await job.answer("yes")
             await self.asked(job, "legal")
         text = "New"
         worker = await self.queue.work(service, handler)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import bisect
 import math
+import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Literal
@@ -123,8 +124,11 @@ class RunPast:
 
     def only_listens(self, event: RunEvent) -> bool:
         """Returns whether an event begins or ends a question or a wait for a signal, by which a job does not act."""
-        is_listener = event.use.partition(" ")[2].startswith(("ask ", "signal ")) and not self._is_stored(event.use)
-        return is_listener and event.kind in ("begin", "end")
+        name = event.use.partition(" ")[2]
+        if event.kind not in ("begin", "end") or not name.startswith(("ask ", "signal ")):
+            return False
+        # A step may have a name like theirs. But the name of a question holds its answer, and the same with an id holds the question.
+        return not self._is_stored(event.use) or any(re.fullmatch(re.escape(name) + " ↻[0-9a-f]{32}", step) for step in self.steps)
 
     def begin(self, id: str) -> None:
         self._taken.add(id)

@@ -50,6 +50,10 @@ class TurnRun:
     def refuse(self, what: str, advice: str) -> NoReturn:
         self.fail(unsupported(what, advice))
 
+    async def pace_refusal(self) -> None:
+        """Counts a call that an ended run is about to refuse, so that a loop which catches every error cannot hold the event loop."""
+        await self._steps.pace_refusal(begins_operation=True)
+
     def require_running(self) -> None:
         """Raises what a framework or a tool may have swallowed: a wait, a cancel, or the error that ends the run."""
         self.job._running()

@@ -51,6 +51,7 @@ class Turn:
         If you catch its error, your next call of this method stands in for the failed one, and the turn cannot go on without that.
         So a call that may fail belongs in ``job.step(..., keep_failure=True)``.
         """
+        await self._run.pace_refusal()
         self._run.require_outside_steps("Turn.model")
         if self._is_in_model:
             self._run.refuse("two calls of Turn.model at once", "await the first, or give the others steps of their own")
@@ -73,6 +74,7 @@ class Turn:
         with checking_arguments():
             if not (isinstance(name, str) and isinstance(arguments, str) and callable(work)):
                 raise TypeError("Turn.tool needs the tool's name, its arguments as the text that the model wrote, and a function")
+        await self._run.pace_refusal()
         self._run.require_outside_steps("Turn.tool")
         self._require_intact()
         call = call_name(name, arguments)

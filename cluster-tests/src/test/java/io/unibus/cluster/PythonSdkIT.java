@@ -24,6 +24,7 @@ final class PythonSdkIT {
             "test_files",
             "test_flows",
             "test_gateway",
+            "test_holds",
             "test_hook",
             "test_order",
             "test_package",
