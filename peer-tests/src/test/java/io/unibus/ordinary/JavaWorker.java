@@ -1,0 +1,78 @@
+package io.unibus.ordinary;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.unibus.client.UnibusClient;
+import io.unibus.client.call.ServiceHandle;
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobQueue;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The program that runs {@link JavaHandlers}, also with the jar of a release. {@link WorkerProcess} describes its lines. */
+final class JavaWorker {
+    private static final Map<String, Method> HANDLERS = Stream.of(JavaHandlers.class.getDeclaredMethods())
+            .filter(method -> !Modifier.isPrivate(method.getModifiers()) && !method.isSynthetic())
+            .collect(Collectors.toMap(method -> method.getName().toLowerCase(Locale.ROOT), method -> method));
+
+    private JavaWorker() {}
+
+    public static void main(String[] arguments) {
+        try {
+            obey();
+        } catch (IOException | RuntimeException | LinkageError e) {
+            e.printStackTrace();
+        }
+        System.exit(0); // the pools of the handlers would keep the process alive
+    }
+
+    private static void obey() throws IOException {
+        Map<String, ServiceHandle> services = new HashMap<>();
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+        try (UnibusClient client = UnibusClient.builder().stateless().connect()) {
+            System.out.println("ready " + String.join(" ", HANDLERS.keySet()));
+            for (String line = input.readLine(); line != null; line = input.readLine()) {
+                String[] words = line.split(" ", -1);
+                if (words[0].equals("work")) {
+                    ServiceOffer offer = offer(words[1], Integer.parseInt(words[4]), Boolean.parseBoolean(words[5]));
+                    services.put(words[1], work(client.room(words[2]).jobs(), offer, HANDLERS.get(words[3])));
+                } else {
+                    services.remove(words[1]).close();
+                }
+                System.out.println("did " + words[0] + " " + words[1]);
+            }
+        }
+    }
+
+    private static ServiceOffer offer(String service, int slots, boolean parksAtOnce) {
+        ServiceOffer offer = ServiceOffer.named(service).concurrency(slots);
+        return parksAtOnce ? offer.parkAtOnce(true) : offer; // the jars of the releases lack this method
+    }
+
+    private static ServiceHandle work(JobQueue queue, ServiceOffer offer, Method handler) {
+        World world = new World(queue, Path.of(offer.name()));
+        return queue.work(offer, job -> job.reply(call(handler, job, world)));
+    }
+
+    private static String call(Method handler, IncomingJob job, World world) throws Exception {
+        try {
+            return (String) handler.invoke(null, job, world);
+        } catch (InvocationTargetException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw (Exception) e.getCause();
+        }
+    }
+}

@@ -1,0 +1,61 @@
+// What the handlers of one service act on.
+import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Room, WorkerJob } from 'unibus';
+
+export type Limit = <T>(work: () => Promise<T>) => Promise<T>;
+
+/** Returns a function that lets so many pieces of work run at once, and the others in their order. */
+export function limitOf(places: number): Limit {
+  const waiting: (() => void)[] = [];
+  let free = places;
+  return async (work) => {
+    if (free > 0) free--;
+    else await new Promise<void>((admit) => waiting.push(admit));
+    try {
+      return await work();
+    } finally {
+      const admit = waiting.shift();
+      if (admit) admit();
+      else free++;
+    }
+  };
+}
+
+/** Its files outlive the worker. Its limit, its connections and its memory belong to the process. */
+export class World {
+  readonly #queue: Room;
+  readonly #directory: string;
+  readonly sharedLimit = limitOf(3);
+  freeConnections = 2;
+  pictures = 0;
+
+  constructor(queue: Room, directory: string) {
+    this.#queue = queue;
+    this.#directory = directory;
+  }
+
+  path(name: string): string {
+    return join(this.#directory, name);
+  }
+
+  record(job: WorkerJob, effect: string): string {
+    appendFileSync(this.path(`${job.text}.effects`), `${effect}\n`);
+    return effect;
+  }
+
+  hasHappened(job: WorkerJob, event: string): boolean {
+    return existsSync(this.path(`${job.text} ${event}`));
+  }
+
+  /** Notes an event, and returns whether it is new to this job. */
+  isFirst(job: WorkerJob, event: string): boolean {
+    if (this.hasHappened(job, event)) return false;
+    writeFileSync(this.path(`${job.text} ${event}`), '');
+    return true;
+  }
+
+  async signal(job: WorkerJob, name: string): Promise<void> {
+    await (await this.#queue.job(job.id)).signal(name);
+  }
+}
