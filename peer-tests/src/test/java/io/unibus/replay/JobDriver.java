@@ -27,7 +27,6 @@ final class JobDriver {
     private final boolean awaitsParking;
     private final Set<String> failures = new HashSet<>();
     private final Set<String> seenWaits = new HashSet<>();
-    private final Set<String> answeredNames = new HashSet<>();
     private Optional<LiveOutput> output = Optional.empty();
     private boolean isOver;
 
@@ -114,12 +113,9 @@ final class JobDriver {
         }
         if (now.awaitedSignal().filter(name -> name.startsWith(ANSWER)).isPresent()
                 || pendingCalls().anyMatch(Op.Ask.class::isInstance)) {
-            // A replay goes no further than an answered question that has changed, even if others are older.
-            List<OpenQuestion> open = job.questions();
-            open.stream()
-                    .filter(question -> question.equals(open.get(0)) || answeredNames.contains(question.name()))
+            job.question()
                     .filter(question -> !seenWaits.contains(ANSWER + question.id()))
-                    .forEach(question -> answer(question, now));
+                    .ifPresent(question -> answer(question, now));
         }
         Op.find(Op.Wait.class, List.copyOf(pendingCalls().toList())).forEach(this::send);
         for (Op.Wait wait : trial.waits()) {
@@ -147,7 +143,6 @@ final class JobDriver {
         try {
             if (!ask.course().timesOut() || question.deadline().isEmpty()) {
                 job.answer(" yes", Optional.of(question.text()), Optional.of(question.id()));
-                answeredNames.add(ask.name());
                 trial.tell("a question is answered", model -> model.answered(ask, question.text()));
             }
             seenWaits.add(ANSWER + question.id());
