@@ -1,9 +1,12 @@
 """Runs the generated handlers of BranchesIT, also with released libraries. BranchOp.java describes them."""
 
 import asyncio
+import logging
 import sys
 import time
 from collections.abc import Awaitable, Callable
+from contextvars import ContextVar
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import unibus
@@ -15,6 +18,14 @@ else:  # importing the package of the tests would put this tree's library before
 
 services: list[unibus.Service] = []
 branches: set[asyncio.Task[str]] = set()
+current_run: ContextVar[tuple[int, int]] = ContextVar("current_run")  # its key and its number
+
+
+def report_stall(line: logging.LogRecord) -> bool:
+    """Reports the warning about a replay that has waited in vain, and lets each line of the log pass."""
+    if "has waited in vain" in line.getMessage():
+        say(0, *current_run.get(), "stall", 0, line.getMessage())
+    return True
 
 
 def outcome_with_delay(error: BaseException) -> str:
@@ -32,6 +43,7 @@ class Run:
         self.job, self.key, self.number = job, key, number
         self.lose = canceller()
         self.locks = asyncio.Lock(), asyncio.Lock()
+        self.semaphores: dict[int, asyncio.Semaphore] = {}
 
     async def play(self, op: Op) -> str:
         match op["op"]:
@@ -39,6 +51,13 @@ class Run:
                 return await self.act(op)
             case "Pause":
                 await asyncio.sleep(op["millis"] / 1000)
+            case "Read":
+                await asyncio.to_thread(Path(__file__).read_bytes)
+            case "Retry":
+                return await self.retry(op)
+            case "Limit":
+                async with self.semaphores.setdefault(op["semaphore"], asyncio.Semaphore(op["permits"])):
+                    return await self.play(op["body"])
             case "Catch":
                 return await self.guard(op["body"], op["error"])
             case "Lock":
@@ -77,10 +96,17 @@ class Run:
                 raise
             return caught
 
+    async def retry(self, op: Op) -> str:
+        if (outcome := await self.guard(op["body"], "planned")) != "planned":
+            return outcome
+        await asyncio.sleep(op["pause"] / 1000)
+        return await self.play(op["body"])
+
     async def limit(self, op: Op) -> str:
         try:
             await asyncio.wait_for(self.play(op["body"]) if op["cancels"] else asyncio.shield(self.start(op["body"])), op["millis"] / 1000)
         except asyncio.TimeoutError:
+            say(0, self.key, self.number, "late", 0, op["millis"])
             return "late"
         return "timely"
 
@@ -154,6 +180,7 @@ class Run:
 async def handle(job: unibus.IncomingJob) -> str:
     script = job.json()
     [number] = await ask(script["key"], 0, "run")
+    current_run.set((script["key"], int(number)))
     try:
         return await Run(job, script["key"], int(number)).play(script["handler"])
     finally:
@@ -174,4 +201,5 @@ async def obey(bus: unibus.Bus, command: str, key: str, room: str) -> None:
 
 
 if __name__ == "__main__":
+    logging.getLogger("unibus").addFilter(report_stall)
     asyncio.run(main(obey))

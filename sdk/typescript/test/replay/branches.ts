@@ -1,4 +1,6 @@
 // Runs the generated handlers of BranchesIT, also with released libraries. BranchOp.java describes them.
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { readFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { CallError, RetryAfterError, type Service, type WorkerJob } from 'unibus';
 import { ask, obey, outcomeOf, say } from './lines.js';
@@ -14,10 +16,45 @@ type Op =
   | Reported
   | { op: 'Act'; id: number; pause: number; body: Op }
   | { op: 'Pause'; millis: number }
+  | { op: 'Read' }
+  | { op: 'Retry'; pause: number; body: Op }
+  | { op: 'Limit'; semaphore: number; permits: number; body: Op }
   | { op: 'Catch'; error: string; body: Op }
   | { op: 'Lock'; lock: number; body: Op }
   | { op: 'Timeout'; millis: number; body: Op }
   | { op: 'Sequence' | 'All' | 'First'; parts: Op[] };
+
+const currentRun = new AsyncLocalStorage<{ key: number; run: unknown }>();
+
+/** Writes a line of the log, and reports the warning about a replay that has waited in vain. */
+function log(line: string): void {
+  console.error(line);
+  if (!line.includes('as in an earlier run')) return;
+  const current = currentRun.getStore();
+  if (!current) throw new Error(`No run is known for this warning: ${line}`);
+  say(0, current.key, current.run, 'stall', 0, line);
+}
+
+class Semaphore {
+  readonly #waiting: (() => void)[] = [];
+  #free: number;
+
+  constructor(permits: number) {
+    this.#free = permits;
+  }
+
+  async hold(body: () => Promise<string>): Promise<string> {
+    if (this.#free > 0) this.#free--;
+    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    try {
+      return await body();
+    } finally {
+      const next = this.#waiting.shift();
+      if (next) next();
+      else this.#free++;
+    }
+  }
+}
 
 function outcomeWithDelay(error: unknown): string {
   return outcomeOf(error) + (error instanceof RetryAfterError ? `-${error.delayMs}` : '');
@@ -27,6 +64,7 @@ async function handle(job: WorkerJob): Promise<string> {
   const { key, handler } = job.json<{ key: number; handler: Op }>();
   const [run] = await ask(key, 0, 'run');
   const lastHolders = new Map<number, Promise<string>>();
+  const semaphores = new Map<number, Semaphore>();
 
   async function play(op: Op): Promise<string> {
     switch (op.op) {
@@ -37,6 +75,20 @@ async function handle(job: WorkerJob): Promise<string> {
       }
       case 'Pause':
         return pause(op.millis, '-');
+      case 'Read':
+        await readFile(new URL(import.meta.url));
+        return '-';
+      case 'Retry': {
+        const outcome = await play({ op: 'Catch', error: 'planned', body: op.body });
+        if (outcome !== 'planned') return outcome;
+        if (op.pause) await pause(op.pause);
+        return play(op.body);
+      }
+      case 'Limit': {
+        const semaphore = semaphores.get(op.semaphore) ?? new Semaphore(op.permits);
+        semaphores.set(op.semaphore, semaphore);
+        return semaphore.hold(() => play(op.body));
+      }
       case 'Catch':
         return play(op.body).catch((error) => (outcomeWithDelay(error) === `!${op.error}` ? op.error : Promise.reject(error)));
       case 'Lock': {
@@ -44,8 +96,11 @@ async function handle(job: WorkerJob): Promise<string> {
         lastHolders.set(op.lock, holder);
         return holder;
       }
-      case 'Timeout':
-        return Promise.race([play(op.body).then(() => 'timely'), pause(op.millis, 'late', { ref: false })]);
+      case 'Timeout': {
+        const side = await Promise.race([play(op.body).then(() => 'timely'), pause(op.millis, 'late', { ref: false })]);
+        if (side === 'late') say(0, key, run, 'late', 0, op.millis);
+        return side;
+      }
       case 'Sequence':
         for (const part of op.parts) await play(part);
         return '-';
@@ -104,7 +159,7 @@ async function handle(job: WorkerJob): Promise<string> {
     throw fate === 'BUSY' ? new RetryAfterError('busy', 'as planned', 250) : new CallError('planned', 'as planned');
   }
 
-  return play(handler).finally(() => say(0, key, run, 'over', 0, '-'));
+  return currentRun.run({ key, run }, play, handler).finally(() => say(0, key, run, 'over', 0, '-'));
 }
 
 const services: Service[] = [];
@@ -116,4 +171,4 @@ await obey(async (bus, command, room) => {
     await Promise.all(services.splice(0).map((service) => service.close()));
   }
   return '-';
-});
+}, log);

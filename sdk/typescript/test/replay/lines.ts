@@ -19,8 +19,11 @@ export function outcomeOf(error: unknown): string {
 }
 
 /** Carries out the commands of the input until it ends. */
-export async function obey(perform: (bus: Bus, command: string, argument: string) => Promise<string>): Promise<void> {
-  const bus = await connect({ executable: process.argv[2] });
+export async function obey(
+  perform: (bus: Bus, command: string, argument: string) => Promise<string>,
+  log?: (line: string) => void,
+): Promise<void> {
+  const bus = await connect({ executable: process.argv[2], log });
   for await (const line of createInterface({ input: process.stdin })) {
     const [first = '', ...rest] = line.split(' ');
     answers.get(first)?.(rest);

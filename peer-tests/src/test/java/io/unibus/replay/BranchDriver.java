@@ -45,6 +45,7 @@ final class BranchDriver implements Interpreter.World, AutoCloseable {
     private final Map<Long, BranchTrial> trialsByKey = new ConcurrentHashMap<>();
     private final ExecutorService people = Executors.newFixedThreadPool(32);
     private final AtomicLong lastKey = new AtomicLong();
+    private final WorkerLag lag = new WorkerLag();
     private volatile long lastEvent;
 
     BranchDriver(TestBus bus) {
@@ -57,7 +58,9 @@ final class BranchDriver implements Interpreter.World, AutoCloseable {
         if (trial.isRight()) {
             lastEvent = System.nanoTime();
         }
-        return trial.report(run, event, id, outcome);
+        String answer = trial.report(run, event, id, outcome);
+        lag.take(new WorkerLag.RunKey(key, run), event, id, answer);
+        return answer;
     }
 
     /** Runs trials with workers that follow one another. The last one works to the end. */
@@ -160,6 +163,7 @@ final class BranchDriver implements Interpreter.World, AutoCloseable {
             for (BranchTrial trial : next) {
                 long key = lastKey.incrementAndGet();
                 trialsByKey.put(key, trial);
+                trial.excuseTimersIf(lag::isHigh);
                 requests.add(REQUEST.text(new BranchWorker.Content(key, trial.handler).toJson()));
             }
             for (JobHandle handle : room.jobs().submitAll(requests)) {

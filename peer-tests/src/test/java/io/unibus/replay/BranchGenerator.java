@@ -20,6 +20,11 @@ final class BranchGenerator {
     /** A time within which an idle run parks. */
     static final int PARKING_MILLIS = 5_500;
 
+    /** A native time-out that is twenty times as long as the work inside it. */
+    static final int AMPLE_MILLIS = 6_000;
+
+    private static final int SHORT_WORK_MILLIS = AMPLE_MILLIS / 20;
+
     /** A place in a handler, with the patterns that may not stand there. */
     private record Place(int depth, Set<Pattern> banned) {
         Place inner(Pattern... more) {
@@ -58,8 +63,8 @@ final class BranchGenerator {
 
     BranchOp handler() {
         BranchOp body = any(new Place(0, Set.of()));
-        boolean awaitsUpgrade = family == Family.RELEASE_0_4 || family == Family.RELEASE_0_5;
-        BranchOp replay = awaitsUpgrade || isLong() ? signal(Cue.PARKING) : new BranchOp.Hazard(id(), Fate.THROW);
+        BranchOp replay =
+                family.awaitsUpgrade() || isLong() ? signal(Cue.PARKING) : new BranchOp.Hazard(id(), Fate.THROW);
         return sequence(body, replay, step(0));
     }
 
@@ -91,12 +96,14 @@ final class BranchGenerator {
             case CLEAR_RACE -> act(new BranchOp.First(id(), oneIn(2), mixed(List.of(step(0)), step(600))));
             case SHORT_TIMER -> shortTimer();
             case AMPLE_TIMER -> act(new BranchOp.Timeout(DAY_MILLIS, true, step()));
+            case TIMED_STEP -> act(timed(shortStep(fate())));
             case SEQUENCE -> new BranchOp.Sequence(some(2, 3, () -> any(place.inner())));
             case ALL -> all(some(2, 3, () -> any(place.inner())));
             case FIRST -> race(place);
             case LOCK -> lock(place);
             case OUTER_STEP -> new BranchOp.Outer(id(), any(inStep(place)));
             case LOCKED_TOOLS -> all(some(2, 2, () -> new BranchOp.Outer(id(), lock(inStep(place)))));
+            case LIMITED_BATCH -> limitedBatch();
             case APPROVAL -> approval(place);
             case ANY_TIMER -> act(new BranchOp.Timeout(random.nextInt(100, 1_500), true, any(place.inner())));
         };
@@ -114,7 +121,9 @@ final class BranchGenerator {
                         Pattern.OPEN_TOGETHER,
                         Pattern.WITHDRAWAL,
                         Pattern.STEPS_BESIDE_WAIT,
+                        Pattern.LIMITED_BATCH,
                         Pattern.AMPLE_TIMER,
+                        Pattern.TIMED_STEP,
                         Pattern.SHORT_TIMER,
                         Pattern.ANY_TIMER)
                 : place.inner(Pattern.OUTER_STEP, Pattern.LOCKED_TOOLS);
@@ -125,9 +134,40 @@ final class BranchGenerator {
         return new BranchOp.Lock(place.isInStep() ? 1 : 0, any(place.inner(Pattern.LOCK, Pattern.LOCKED_TOOLS)));
     }
 
+    /** Makes a batch whose branches all have the same code, as those of a loop do. */
+    private BranchOp limitedBatch() {
+        int semaphore = id();
+        int permits = random.nextInt(2, 4);
+        boolean retries = !oneIn(3);
+        int backoff = oneIn(3) ? 0 : millis();
+        boolean keepsPermit = oneIn(4);
+        boolean isTimed = oneIn(2);
+        Optional<Supplier<BranchOp>> prelude = pick(List.of(
+                Optional.empty(),
+                Optional.of(BranchOp.Read::new),
+                Optional.of(() -> new BranchOp.Pause(random.nextInt(1, 30)))));
+        return all(some(permits + 1, 8, () -> {
+            BranchOp step = shortStep(retries && oneIn(3) ? Fate.THROW : oneIn(4) ? fate() : Fate.OK);
+            BranchOp call = isTimed ? timed(step) : step;
+            BranchOp limited = new BranchOp.Limit(
+                    semaphore, permits, retries && keepsPermit ? new BranchOp.Retry(backoff, call) : call);
+            BranchOp tried = retries && !keepsPermit ? new BranchOp.Retry(backoff, limited) : limited;
+            BranchOp item = isTimed ? new BranchOp.Act(id(), 0, Fate.OK, tried) : tried;
+            return prelude.map(first -> sequence(first.get(), item)).orElse(item);
+        }));
+    }
+
+    private BranchOp shortStep(Fate fate) {
+        return step(random.nextInt(1, SHORT_WORK_MILLIS), fate, false);
+    }
+
+    private static BranchOp timed(BranchOp step) {
+        return new BranchOp.Timeout(AMPLE_MILLIS, true, step);
+    }
+
     /** Makes a race that no pause and no lock decides. One of its branches may never end. */
     private BranchOp race(Place place) {
-        Place inner = place.inner(Pattern.PAUSE, Pattern.LOCK, Pattern.LOCKED_TOOLS);
+        Place inner = place.inner(Pattern.PAUSE, Pattern.LOCK, Pattern.LOCKED_TOOLS, Pattern.LIMITED_BATCH);
         List<BranchOp> racers = mixed(some(1, 2, () -> any(inner)), oneIn(3) ? endlessWait() : any(inner));
         int pause = !place.banned().contains(Pattern.PAUSE) && oneIn(4) ? millis() : 0;
         return new BranchOp.Act(id(), pause, fate(), new BranchOp.First(id(), !oneIn(4), racers));

@@ -53,7 +53,9 @@ final class BranchJob {
             phase = now.phase();
             trial.tell(
                     "the job is " + phase,
-                    judge -> now.errors().forEach(error -> judge.attemptFailed(error.code(), error.text())));
+                    judge -> now.errors()
+                            .forEach(error ->
+                                    judge.attemptFailed(error.code(), error.text(), System.currentTimeMillis())));
         }
         if (phase == JobPhase.FAILED) {
             trial.fail(

@@ -102,6 +102,15 @@ sealed interface BranchOp {
     /** A native sleep outside of steps. */
     record Pause(int millis) implements BranchOp {}
 
+    /** The reading of a small file outside of steps, after which branches go on in any order. */
+    record Read() implements BranchOp {}
+
+    /** A block that is tried again after the error {@code planned} and a pause. */
+    record Retry(int pause, BranchOp body) implements Wrapper {}
+
+    /** A block that holds a permit of the run's semaphore with this number. */
+    record Limit(int semaphore, int permits, BranchOp body) implements Wrapper {}
+
     /** A block that turns one error into its outcome. */
     record Catch(String error, BranchOp body) implements Wrapper {}
 

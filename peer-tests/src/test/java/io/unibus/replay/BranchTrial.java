@@ -5,6 +5,7 @@ import io.unibus.replay.EffectJudge.Breach;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -30,6 +31,8 @@ final class BranchTrial {
     @GuardedBy("this")
     private String verdict = "passed";
 
+    private volatile BooleanSupplier isWorkerSlow = () -> false;
+
     BranchTrial(Family family, Language language, long seed) {
         this.family = family;
         this.language = language;
@@ -41,6 +44,11 @@ final class BranchTrial {
     /** Returns a new trial of the same handler. */
     BranchTrial again() {
         return new BranchTrial(family, language, seed);
+    }
+
+    /** Sets the source that tells whether the worker is so slow that any timer may fire. */
+    void excuseTimersIf(BooleanSupplier isSlow) {
+        isWorkerSlow = isSlow;
     }
 
     /** Implements {@link Interpreter.World#report}. */
@@ -63,7 +71,15 @@ final class BranchTrial {
                 note(where + " gives " + outcome);
                 judge.end(id, outcome, System.currentTimeMillis());
             }
-            default -> note("run " + run + " is over");
+            case BranchWorker.STALL -> fail(Breach.STALL, "run " + run + " warns: " + outcome);
+            case "late" -> {
+                note("run " + run + ": a timer of " + outcome + " ms fires");
+                judge.timerFired(run, Integer.parseInt(outcome), System.currentTimeMillis());
+            }
+            default -> {
+                note("run " + run + " is over");
+                judge.endRun(run);
+            }
         }
         return "-";
     }
@@ -87,8 +103,9 @@ final class BranchTrial {
 
     synchronized void fail(Breach kind, String detail) {
         if (breach.isEmpty()) {
-            breach = Optional.of(kind);
-            verdict = kind + ": " + detail;
+            Breach found = kind == Breach.TIMER && isWorkerSlow.getAsBoolean() ? Breach.OVERLOAD : kind;
+            breach = Optional.of(found);
+            verdict = found + ": " + detail;
         }
     }
 
@@ -98,6 +115,11 @@ final class BranchTrial {
 
     boolean isRight() {
         return breach().isEmpty();
+    }
+
+    /** Returns whether the library is to blame for a breach. A trial on an overloaded machine is neither right nor wrong. */
+    boolean isWrong() {
+        return breach().filter(kind -> kind != Breach.OVERLOAD).isPresent();
     }
 
     synchronized int eventCount() {

@@ -28,19 +28,17 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests with generated handlers that races, time-outs, locks and waits side by side have the effects of one run, also beside released
+ * Tests with generated handlers that races, time-outs, locks, semaphores and waits side by side have the effects of one run, also beside released
  * workers. {@code docs/internals/testing.md} lists the properties that select seeds, a language and a family.
  */
 final class BranchesIT {
-    private static final String RELEASE_0_4 = "7d03c53";
-    private static final String RELEASE_0_5 = "e022c526";
     private static final int QUICK_SEEDS = 32;
     private static final int SEEDS = 2_000;
-    private static final int RELEASE_SEEDS = 300;
-    private static final int MIXED_SEEDS = 100;
+    private static final int LIMIT_SEEDS = 200;
     private static final int TIMER_SEEDS = 300;
     private static final int DESCRIBED = Integer.getInteger("unibus.traces", 5);
 
@@ -49,9 +47,6 @@ final class BranchesIT {
 
     @RegisterExtension
     final TestBus bus = new TestBus();
-
-    @AutoClose
-    private final BranchDriver driver = new BranchDriver(bus);
 
     @AutoClose("shutdownNow")
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -65,132 +60,174 @@ final class BranchesIT {
                 .orElseGet(() -> Stream.of(Language.values()));
     }
 
-    static Stream<Language> libraries() {
+    private static Stream<Language> libraries() {
         return languages().filter(language -> language != Language.JAVA);
     }
 
-    /** Runs the languages side by side, since a few handlers spend most of their time waiting to park. */
     @Test
-    void aFewHandlersAreRightInEachLanguage() throws Exception {
+    void aFewHandlersAreRightInEachLanguage() {
+        sideBySide(languages(), bench -> bench.checkLaw(QUICK_SEEDS, BranchesIT::familyWithinTheLaw));
+    }
+
+    /** Runs one language at a time, since so many handlers keep the cores busy. */
+    @ParameterizedTest
+    @MethodSource("languages")
+    void branchesHaveTheEffectsOfOneRun(Language language) {
+        sideBySide(Stream.of(language), bench -> bench.checkLaw(SEEDS, BranchesIT::familyWithinTheLaw));
+    }
+
+    /** Runs one language at a time, so that the timers stay ample. */
+    @ParameterizedTest
+    @MethodSource("languages")
+    void noReplayStallsBehindASemaphore(Language language) {
+        sideBySide(Stream.of(language), bench -> bench.checkLaw(LIMIT_SEEDS, seed -> Family.LIMITS));
+    }
+
+    @Test
+    void nativeTimersInBranchesAreCounted() {
+        sideBySide(languages(), Bench::countTimersInBranches);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void handlersOfAReleaseStayRight(BranchRelease release) {
+        sideBySide(libraries(), bench -> bench.checkHandlersOf(release));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"V0_5", "V0_6"})
+    void releasedLibraryWorksWithThisGateway(BranchRelease release) {
+        sideBySide(libraries(), bench -> bench.checkLibraryOf(release));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"V0_5", "V0_6"})
+    void releasedWorkersTakeTurnsWithNewOnes(BranchRelease release) {
+        sideBySide(libraries(), bench -> bench.checkTurnsWith(release));
+    }
+
+    /** Runs a check in several languages at once, since a few hundred handlers spend most of their time waiting to park. */
+    private void sideBySide(Stream<Language> languages, Check check) {
         List<Future<?>> checks = new ArrayList<>();
-        for (Language language : languages().toList()) {
-            BranchWorker worker = start(language);
-            checks.add(threads.submit(() -> checkLaw(language, worker, QUICK_SEEDS)));
+        languages.forEach(language -> checks.add(threads.submit(() -> {
+            try (BranchDriver driver = new BranchDriver(bus)) {
+                check.run(new Bench(language, driver));
+            }
+            return true;
+        })));
+        assertAll(checks.stream().map(each -> each::get));
+    }
+
+    private interface Check {
+        void run(Bench bench) throws IOException, InterruptedException;
+    }
+
+    /** The checks of one language. They have a driver of their own, which tells by their events alone whether jobs hang. */
+    private final class Bench {
+        private final Language language;
+        private final BranchDriver driver;
+
+        Bench(Language language, BranchDriver driver) {
+            this.language = language;
+            this.driver = driver;
         }
-        assertAll(checks.stream().map(check -> check::get));
-    }
 
-    @ParameterizedTest
-    @MethodSource("languages")
-    void branchesHaveTheEffectsOfOneRun(Language language) throws Exception {
-        checkLaw(language, start(language), SEEDS);
-    }
-
-    @ParameterizedTest
-    @MethodSource("languages")
-    void nativeTimersInBranchesAreCounted(Language language) throws Exception {
-        int count = count(TIMER_SEEDS);
-        List<BranchTrial> trials = endlessTrials(language, seed -> Family.BRANCHED_TIMERS)
-                .filter(trial -> BranchGenerator.hasTimerInBranch(trial.handler))
-                .limit(count)
-                .toList();
-        try (BranchWorker worker = start(language)) {
-            driver.run(trials, List.of(worker), SHORT_PATIENCE);
-        }
-        summarize(language + " with native timers in branches", trials);
-        wrongOnes(trials).forEach(trial -> System.out.println(trial.headline()));
-    }
-
-    @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("libraries")
-    void handlersOfRelease04StayRight(Language language) throws Exception {
-        checkRelease(language, RELEASE_0_4, Family.RELEASE_0_4);
-    }
-
-    @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("libraries")
-    void handlersOfRelease05StayRight(Language language) throws Exception {
-        checkRelease(language, RELEASE_0_5, Family.RELEASE_0_5);
-    }
-
-    @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("libraries")
-    void releasedLibraryWorksWithThisGateway(Language language) throws Exception {
-        List<BranchTrial> trials = trials(language, count(MIXED_SEEDS), seed -> Family.ONE_WAIT);
-        try (BranchWorker worker = launcher().start(language, launcher().release(RELEASE_0_5), THIS_TREE)) {
-            driver.run(trials, List.of(worker), BranchDriver.PATIENCE);
-        }
-        requireRight(language + " of 0.5.0 with this gateway", trials);
-    }
-
-    @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("libraries")
-    void releasedWorkersTakeTurnsWithNewOnes(Language language) throws Exception {
-        Path release = launcher().release(RELEASE_0_5);
-        List<BranchTrial> oldFirst = trials(language, count(MIXED_SEEDS), seed -> Family.ONE_WAIT);
-        List<BranchTrial> newFirst = again(oldFirst);
-        try (BranchWorker old = launcher().start(language, release, release);
-                BranchWorker current = start(language)) {
-            driver.run(oldFirst, List.of(old, current, old, current), BranchDriver.PATIENCE);
-            driver.run(newFirst, List.of(current, old, current, old), BranchDriver.PATIENCE);
-        }
-        requireRight(language + " in turns, 0.5.0 first", oldFirst);
-        requireRight(language + " in turns, 0.5.0 second", newFirst);
-    }
-
-    /** Runs handlers within the law's conditions with a worker that is restarted once, and closes it. */
-    private void checkLaw(Language language, BranchWorker worker, int seeds) {
-        try (worker) {
-            List<BranchTrial> trials =
-                    trials(language, count(seeds), seed -> seed % 8 == 0 ? Family.SEQUENTIAL_TIMERS : Family.LAW);
-            driver.run(trials, List.of(worker, worker), BranchDriver.PATIENCE);
+        /** Runs handlers within the law's conditions with a worker that is restarted once. */
+        void checkLaw(int seeds, LongFunction<Family> family) throws IOException, InterruptedException {
+            List<BranchTrial> trials = trials(language, count(seeds), family);
+            try (BranchWorker worker = start()) {
+                driver.run(trials, List.of(worker, worker), BranchDriver.PATIENCE);
+            }
             requireRight(language + " within the law", trials);
         }
-    }
 
-    /**
-     * Finds handlers that are right with a release. Runs them with this tree, and once more with an upgrade while they wait. They have no
-     * races, which a release stores nothing about, and gets right only by chance.
-     */
-    private void checkRelease(Language language, String commit, Family family) throws Exception {
-        Path release = launcher().release(commit);
-        int count = count(RELEASE_SEEDS);
-        List<BranchTrial> candidates = endlessTrials(language, seed -> family)
-                .filter(trial ->
-                        trial.handler.find(BranchOp.First.class).findAny().isEmpty())
-                .limit(2L * count - 1)
-                .toList();
-        try (BranchWorker old = launcher().start(language, release, release);
-                BranchWorker current = start(language)) {
-            driver.run(candidates, List.of(old), SHORT_PATIENCE);
-            summarize(language + " with " + commit, candidates);
-            List<BranchTrial> trials = again(candidates.stream()
-                    .filter(BranchTrial::isRight)
-                    .limit(count)
-                    .toList());
-            assertThat(trials.size())
-                    .as("the handlers that are right with %s", commit)
-                    .isEqualTo(count);
+        void countTimersInBranches() throws IOException, InterruptedException {
+            List<BranchTrial> trials = endlessTrials(language, seed -> Family.BRANCHED_TIMERS)
+                    .filter(trial -> BranchGenerator.hasTimerInBranch(trial.handler))
+                    .limit(count(TIMER_SEEDS))
+                    .toList();
+            try (BranchWorker worker = start()) {
+                driver.run(trials, List.of(worker), SHORT_PATIENCE);
+            }
+            summarize(language + " with native timers in branches", trials);
+            wrongOnes(trials).forEach(trial -> System.out.println(trial.headline()));
+        }
 
-            driver.run(trials, List.of(current), BranchDriver.PATIENCE);
-            requireRight(language + " with this tree", trials);
+        /** Finds handlers that are right with a release. Runs them with this tree, and once more with an upgrade while they wait. */
+        void checkHandlersOf(BranchRelease release) throws IOException, InterruptedException {
+            int count = count(release.seeds);
+            List<BranchTrial> candidates = endlessTrials(language, release::familyOf)
+                    .filter(trial -> release.admits(trial.handler))
+                    .limit(release.candidatesFor(count))
+                    .toList();
+            try (BranchWorker old = start(release, treeOf(release));
+                    BranchWorker current = start()) {
+                driver.run(candidates, List.of(old), SHORT_PATIENCE);
+                summarize(language + " with " + release, candidates);
+                List<BranchTrial> trials = again(candidates.stream()
+                        .filter(BranchTrial::isRight)
+                        .limit(count)
+                        .toList());
+                assertThat(trials.size())
+                        .as("the handlers that are right with %s", release)
+                        .isEqualTo(count);
 
-            List<BranchTrial> upgraded = driver.upgrade(again(trials), old, current);
-            requireRight(language + " upgraded from " + commit, upgraded);
-            assertThat(upgraded.size())
-                    .as("the jobs that waited at the upgrade")
-                    .isGreaterThan(count * 4 / 5);
+                driver.run(trials, List.of(current), BranchDriver.PATIENCE);
+                requireRight(language + " of " + release + " with this tree", trials);
+
+                List<BranchTrial> upgraded = driver.upgrade(again(trials), old, current);
+                requireRight(language + " upgraded from " + release, upgraded);
+                assertThat(upgraded.size())
+                        .as("the jobs that waited at the upgrade")
+                        .isGreaterThan(count * 4 / 5);
+            }
+        }
+
+        void checkLibraryOf(BranchRelease release) throws IOException, InterruptedException {
+            List<BranchTrial> trials = trials(language, count(release.mixedSeeds()), seed -> release.familyOfGuides());
+            try (BranchWorker worker = start(release, THIS_TREE)) {
+                driver.run(trials, List.of(worker), BranchDriver.PATIENCE);
+            }
+            requireRight(language + " of " + release + " with this gateway", trials);
+        }
+
+        void checkTurnsWith(BranchRelease release) throws IOException, InterruptedException {
+            List<BranchTrial> oldFirst =
+                    trials(language, count(release.mixedSeeds()), seed -> release.familyOfGuides());
+            List<BranchTrial> newFirst = again(oldFirst);
+            try (BranchWorker old = start(release, treeOf(release));
+                    BranchWorker current = start()) {
+                driver.run(oldFirst, List.of(old, current, old, current), BranchDriver.PATIENCE);
+                driver.run(newFirst, List.of(current, old, current, old), BranchDriver.PATIENCE);
+            }
+            requireRight(language + " in turns, " + release + " first", oldFirst);
+            requireRight(language + " in turns, " + release + " second", newFirst);
+        }
+
+        private BranchWorker start() throws IOException, InterruptedException {
+            return language == Language.JAVA
+                    ? new JavaBranchWorker(bus.connect("worker"), driver)
+                    : launcher(driver).start(language);
+        }
+
+        /** Starts a released library. Its stalls do not count, since the replays of 0.6.0 are known to have them. */
+        private BranchWorker start(BranchRelease release, Path gateway) throws IOException, InterruptedException {
+            return launcher((key, run, event, id, outcome) ->
+                            event.equals(BranchWorker.STALL) ? "-" : driver.report(key, run, event, id, outcome))
+                    .start(language, treeOf(release), gateway);
+        }
+
+        private Path treeOf(BranchRelease release) throws IOException, InterruptedException {
+            return launcher(driver).release(release.commit);
+        }
+
+        private InterpreterLauncher launcher(Interpreter.World world) {
+            return new InterpreterLauncher(bus, directory, InterpreterLauncher.Program.BRANCHES, world);
         }
     }
 
-    private BranchWorker start(Language language) throws IOException, InterruptedException {
-        return language == Language.JAVA
-                ? new JavaBranchWorker(bus.connect("worker"), driver)
-                : launcher().start(language);
-    }
-
-    private InterpreterLauncher launcher() {
-        return new InterpreterLauncher(bus, directory, InterpreterLauncher.Program.BRANCHES, driver);
+    private static Family familyWithinTheLaw(long seed) {
+        return seed % 8 == 0 ? Family.SEQUENTIAL_TIMERS : Family.LAW;
     }
 
     private static Optional<String> selected(String property) {
@@ -244,7 +281,7 @@ final class BranchesIT {
     /** Returns the trials with a breach, those with the shortest traces first. */
     private static List<BranchTrial> wrongOnes(List<BranchTrial> trials) {
         return trials.stream()
-                .filter(trial -> !trial.isRight())
+                .filter(BranchTrial::isWrong)
                 .sorted(Comparator.comparing(BranchTrial::eventCount))
                 .toList();
     }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /** Judges the effects of one handler with branches. It accepts any winner of a race, and knows nothing of what a worker stores. Not thread-safe. */
 final class EffectJudge {
@@ -20,12 +21,21 @@ final class EffectJudge {
         /** A use gave an outcome that nothing had caused. */
         WRONG_OUTCOME,
         HANG,
+        /** A replay gave up waiting for an event of its past, as if the code had changed. */
+        STALL,
+        /** A replay let a timer fire that was ample for the work itself. */
+        TIMER,
         /** The job or an attempt failed with an error that was not planned. */
-        FAILURE
+        FAILURE,
+        /** The machine was so slow that a timer was not ample. That ends a trial, but is no fault of the library. */
+        OVERLOAD
     }
 
     /** Allows for the rounding of the clocks of two clients. */
     private static final long MARGIN_MILLIS = 50;
+
+    /** A replay may hold a step, and those before it, for as long as each first took. So a timer is ample only for far shorter steps. */
+    private static final long SLOW_MILLIS = BranchGenerator.AMPLE_MILLIS / 3;
 
     /** The latest try of some work. */
     private record Try(int run, String side, Fate fate) {}
@@ -37,12 +47,22 @@ final class EffectJudge {
     private final Set<Integer> returned = new HashSet<>();
     private final Set<Integer> sent = new HashSet<>();
     private final Set<Integer> lostRuns = new HashSet<>();
+    private final Set<Integer> endedRuns = new HashSet<>();
 
     /** The runs whose unfinished work may run again. */
     private final Set<Integer> brokenRuns = new HashSet<>();
 
     /** The names of the steps that a short native timer cancels. On a busy worker, it can fire before a replay has read their values. */
     private final List<String> hurriedSteps;
+
+    /** The ids of the steps inside a native timer of a few seconds. */
+    private final Set<Integer> timedSteps;
+
+    /** The beginnings of those that are open, and have given no value in any run. */
+    private final Map<Integer, Long> timedSince = new HashMap<>();
+
+    /** Whether one of them was slow before it first gave a value. */
+    private boolean wasSlow;
 
     private int runs;
 
@@ -53,6 +73,11 @@ final class EffectJudge {
                 .flatMap(timer -> timer.find(BranchOp.Step.class))
                 .map(BranchOp.Step::name)
                 .toList();
+        this.timedSteps = handler.find(BranchOp.Timeout.class)
+                .filter(timer -> timer.millis() == BranchGenerator.AMPLE_MILLIS)
+                .flatMap(timer -> timer.find(BranchOp.Step.class))
+                .map(BranchOp.Step::id)
+                .collect(Collectors.toSet());
         handler.find(BranchOp.Reported.class).forEach(op -> ops.put(op.id(), op));
     }
 
@@ -61,8 +86,27 @@ final class EffectJudge {
         return ++runs;
     }
 
+    void endRun(int run) {
+        endedRuns.add(run);
+    }
+
     void begin(int id, long now) {
         beginnings.putIfAbsent(id, now);
+        if (timedSteps.contains(id) && !returned.contains(id)) {
+            timedSince.put(id, now);
+        }
+    }
+
+    /** Takes the firing of a native timer. One of a few seconds must not fire, unless its step is really slow. */
+    void timerFired(int run, int millis, long now) {
+        if (millis == BranchGenerator.AMPLE_MILLIS && !endedRuns.contains(run)) {
+            judgeAmpleTimer(now);
+        }
+    }
+
+    private void judgeAmpleTimer(long now) {
+        boolean isSlow = wasSlow || timedSince.values().stream().anyMatch(since -> now - since > SLOW_MILLIS);
+        onBreach.accept(isSlow ? Breach.OVERLOAD : Breach.TIMER, "an ample timer has fired");
     }
 
     /** Begins some work, on one side of a decision. Returns its fate, and the milliseconds that it takes. */
@@ -105,6 +149,8 @@ final class EffectJudge {
 
     /** Takes an outcome. An error is judged only when it fails an attempt. */
     void end(int id, String outcome, long now) {
+        Long since = timedSince.remove(id);
+        wasSlow |= since != null && now - since > SLOW_MILLIS;
         if (outcome.startsWith("!")) {
             return;
         }
@@ -130,7 +176,10 @@ final class EffectJudge {
     }
 
     /** Takes the error of an attempt, as the queue has it. */
-    void attemptFailed(String code, String text) {
+    void attemptFailed(String code, String text, long now) {
+        if (code.equals("replay-diverged") && timedSteps.stream().anyMatch(id -> text.contains("'n" + id + "'"))) {
+            judgeAmpleTimer(now); // the report of that timer may still be on its way
+        }
         boolean keepsItsSide = code.equals("replay-diverged")
                 && hurriedSteps.stream().anyMatch(name -> text.contains("'" + name + "'"));
         if (!keepsItsSide && !code.equals("planned") && !(code.equals("abandoned") && !lostRuns.isEmpty())) {

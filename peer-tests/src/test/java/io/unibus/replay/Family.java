@@ -11,6 +11,7 @@ import static io.unibus.replay.Pattern.FAILING_STEP;
 import static io.unibus.replay.Pattern.FIRST;
 import static io.unibus.replay.Pattern.JOIN;
 import static io.unibus.replay.Pattern.KEPT_FAILURE;
+import static io.unibus.replay.Pattern.LIMITED_BATCH;
 import static io.unibus.replay.Pattern.LOCK;
 import static io.unibus.replay.Pattern.LOCKED_TOOLS;
 import static io.unibus.replay.Pattern.OPEN_TOGETHER;
@@ -26,6 +27,7 @@ import static io.unibus.replay.Pattern.SLEEP;
 import static io.unibus.replay.Pattern.STEP;
 import static io.unibus.replay.Pattern.STEPS_BESIDE_WAIT;
 import static io.unibus.replay.Pattern.STEP_TIMEOUT;
+import static io.unibus.replay.Pattern.TIMED_STEP;
 import static io.unibus.replay.Pattern.WITHDRAWAL;
 
 import java.util.List;
@@ -37,6 +39,8 @@ enum Family {
     LAW,
     /** Native time-outs around the steps of an otherwise sequential handler, which the law also covers. */
     SEQUENTIAL_TIMERS,
+    /** Semaphores and ample native timers, which it covers too. */
+    LIMITS,
     /** Native timers in branches, which it does not cover. */
     BRANCHED_TIMERS,
     /** Those of {@link #LAW} that need only the API of 0.5.0. */
@@ -45,6 +49,10 @@ enum Family {
     RELEASE_0_4,
     /** Handlers of which many are right with 0.5.0. */
     RELEASE_0_5,
+    /** Handlers of which most are right with 0.6.0, races included. */
+    RELEASE_0_6,
+    /** Those of {@link #SEQUENTIAL_TIMERS} that wait for an upgrade. */
+    RELEASE_0_6_TIMERS,
     /** Handlers that obey the guides of 0.5.0. */
     ONE_WAIT;
 
@@ -87,8 +95,27 @@ enum Family {
                         OPEN_TOGETHER,
                         LOCKED_TOOLS);
             case LAW -> RACES.with(STEP_TIMEOUT, WITHDRAWAL);
+            case RELEASE_0_6 -> LAW.with(LIMITED_BATCH, TIMED_STEP, TIMED_STEP);
+            case LIMITS ->
+                List.of(
+                        STEP,
+                        FAILING_STEP,
+                        TIMED_STEP,
+                        TIMED_STEP,
+                        TIMED_STEP,
+                        PAUSE,
+                        SLEEP,
+                        SIGNAL,
+                        QUESTION,
+                        SEQUENCE,
+                        ALL,
+                        OUTER_STEP,
+                        LIMITED_BATCH,
+                        LIMITED_BATCH,
+                        LIMITED_BATCH,
+                        LIMITED_BATCH);
             case BRANCHED_TIMERS -> RACES.with(ANY_TIMER, ANY_TIMER, ANY_TIMER, ANY_TIMER, SHORT_TIMER, SHORT_TIMER);
-            case SEQUENTIAL_TIMERS ->
+            case SEQUENTIAL_TIMERS, RELEASE_0_6_TIMERS ->
                 List.of(STEP, SLEEP, JOIN, SIGNAL, SHORT_TIMER, SHORT_TIMER, AMPLE_TIMER, SEQUENCE);
             case ONE_WAIT ->
                 List.of(
@@ -105,6 +132,12 @@ enum Family {
                         SEQUENCE,
                         OUTER_STEP);
         };
+    }
+
+    /** Returns whether each handler ends with a wait that parks, during which its worker can be upgraded. */
+    boolean awaitsUpgrade() {
+        return List.of(RELEASE_0_4, RELEASE_0_5, RELEASE_0_6, RELEASE_0_6_TIMERS)
+                .contains(this);
     }
 
     private List<Pattern> with(Pattern... more) {

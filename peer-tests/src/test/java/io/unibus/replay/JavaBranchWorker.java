@@ -12,11 +12,15 @@ import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSignal;
 import io.unibus.client.job.SignalWait;
 import io.unibus.client.job.StepOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionService;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
@@ -25,17 +29,26 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
 
 /** Runs handlers with branches with the Java client, in this process. */
 final class JavaBranchWorker implements BranchWorker {
+    private static final Logger LOG = Logger.getLogger(UnibusClient.class.getName());
+
     private final UnibusClient client;
     private final Interpreter.World world;
     private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final Map<String, Run> latestRuns = new ConcurrentHashMap<>();
+    private final StallListener stalls = new StallListener();
     private List<ServiceHandle> services = List.of();
 
     JavaBranchWorker(UnibusClient client, Interpreter.World world) {
         this.client = client;
         this.world = world;
+        LOG.addHandler(stalls);
     }
 
     @Override
@@ -54,6 +67,7 @@ final class JavaBranchWorker implements BranchWorker {
     private void handle(IncomingJob job) throws Exception {
         Content content = Content.parse(job.text());
         Run run = new Run(job, content.key(), Integer.parseInt(world.report(content.key(), 0, "run", 0, "-")));
+        latestRuns.put(job.id(), run);
         try {
             job.reply(run.play(content.handler()));
         } finally {
@@ -77,6 +91,26 @@ final class JavaBranchWorker implements BranchWorker {
     public void close() {
         client.close();
         threads.shutdownNow();
+        LOG.removeHandler(stalls);
+    }
+
+    /** Reports the warnings about replays that have waited in vain. */
+    private final class StallListener extends Handler {
+        @Override
+        public void publish(LogRecord line) {
+            if (line.getMessage().contains("as its earlier run did")) {
+                Run run = latestRuns.get(String.valueOf(line.getParameters()[0]));
+                if (run != null) {
+                    run.report(STALL, 0, new SimpleFormatter().formatMessage(line));
+                }
+            }
+        }
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public void close() {}
     }
 
     /** One run of a handler. */
@@ -85,6 +119,7 @@ final class JavaBranchWorker implements BranchWorker {
         private final long key;
         private final int number;
         private final List<Semaphore> locks = List.of(new Semaphore(1, true), new Semaphore(1, true));
+        private final Map<Integer, Semaphore> semaphores = new ConcurrentHashMap<>();
 
         Run(IncomingJob job, long key, int number) {
             this.job = job;
@@ -104,7 +139,13 @@ final class JavaBranchWorker implements BranchWorker {
             } else if (op instanceof BranchOp.Catch guarded) {
                 return guard(guarded);
             } else if (op instanceof BranchOp.Lock locked) {
-                return lock(locked);
+                return playWithPermit(locks.get(locked.lock()), locked.body());
+            } else if (op instanceof BranchOp.Limit limit) {
+                return playWithPermit(
+                        semaphores.computeIfAbsent(limit.semaphore(), absent -> new Semaphore(limit.permits())),
+                        limit.body());
+            } else if (op instanceof BranchOp.Retry retry) {
+                return retry(retry);
             } else if (op instanceof BranchOp.Timeout timeout) {
                 return limit(timeout);
             } else if (op instanceof BranchOp.First first) {
@@ -113,6 +154,8 @@ final class JavaBranchWorker implements BranchWorker {
                 awaitAll(all);
             } else if (op instanceof BranchOp.Pause pause) {
                 Thread.sleep(pause.millis());
+            } else if (op instanceof BranchOp.Read) {
+                Files.readAllBytes(Path.of("pom.xml"));
             } else {
                 for (BranchOp part : op.parts()) {
                     play(part);
@@ -138,13 +181,22 @@ final class JavaBranchWorker implements BranchWorker {
             }
         }
 
-        private String lock(BranchOp.Lock locked) throws Exception {
-            locks.get(locked.lock()).acquire();
+        private String playWithPermit(Semaphore semaphore, BranchOp body) throws Exception {
+            semaphore.acquire();
             try {
-                return play(locked.body());
+                return play(body);
             } finally {
-                locks.get(locked.lock()).release();
+                semaphore.release();
             }
+        }
+
+        private String retry(BranchOp.Retry retry) throws Exception {
+            String outcome = guard(new BranchOp.Catch("planned", retry.body()));
+            if (!outcome.equals("planned")) {
+                return outcome;
+            }
+            Thread.sleep(retry.pause());
+            return play(retry.body());
         }
 
         private String limit(BranchOp.Timeout timeout) throws Exception {
@@ -153,6 +205,7 @@ final class JavaBranchWorker implements BranchWorker {
                 body.get(timeout.millis(), TimeUnit.MILLISECONDS);
                 return "timely";
             } catch (TimeoutException e) {
+                report("late", 0, String.valueOf(timeout.millis()));
                 return "late";
             } catch (ExecutionException e) {
                 throw causeOf(e);

@@ -31,6 +31,8 @@ enum Pattern {
     SHORT_TIMER,
     /** A native time-out around a step that never reaches it. */
     AMPLE_TIMER,
+    /** The same with a time-out of a few seconds, which a replay reaches if it stalls. */
+    TIMED_STEP,
     SEQUENCE,
     ALL,
     FIRST,
@@ -38,6 +40,8 @@ enum Pattern {
     OUTER_STEP,
     /** Two steps side by side that take one lock. */
     LOCKED_TOOLS,
+    /** Steps side by side behind a semaphore. Some are tried twice, follow a pause, or have a time-out of a few seconds. */
+    LIMITED_BATCH,
     /** A wait whose signal is caused by a step beside it. */
     APPROVAL,
     /** A native time-out around anything. */

@@ -1,0 +1,51 @@
+package io.unibus.replay;
+
+/** The releases beside which {@link BranchesIT} runs handlers. */
+enum BranchRelease {
+    V0_4("7d03c53", 100),
+    V0_5("e022c526", 100),
+    V0_6("7a975587", 300);
+
+    final String commit;
+
+    /** The number of handlers that are right with it, and must stay so. */
+    final int seeds;
+
+    BranchRelease(String commit, int seeds) {
+        this.commit = commit;
+        this.seeds = seeds;
+    }
+
+    Family familyOf(long seed) {
+        return switch (this) {
+            case V0_4 -> Family.RELEASE_0_4;
+            case V0_5 -> Family.RELEASE_0_5;
+            case V0_6 -> seed % 8 == 0 ? Family.RELEASE_0_6_TIMERS : Family.RELEASE_0_6;
+        };
+    }
+
+    /** Returns whether a handler can be right with it by more than chance. */
+    boolean admits(BranchOp handler) {
+        return storesOrder() || handler.find(BranchOp.First.class).findAny().isEmpty();
+    }
+
+    /** Returns how many handlers to try, in order to find so many right ones. */
+    int candidatesFor(int count) {
+        return storesOrder() ? count * 5 / 4 : 2 * count - 1;
+    }
+
+    /** Returns a family whose handlers all obey its guides. */
+    Family familyOfGuides() {
+        return storesOrder() ? Family.LAW : Family.ONE_WAIT;
+    }
+
+    /** Returns the number of handlers for tests that mix it with this tree. */
+    int mixedSeeds() {
+        return seeds / 3;
+    }
+
+    /** Returns whether it stores the order of a run's events, and so the winners of races. */
+    private boolean storesOrder() {
+        return compareTo(V0_6) >= 0;
+    }
+}
