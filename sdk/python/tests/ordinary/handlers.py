@@ -319,7 +319,8 @@ async def fallback_then_time_out(job: IncomingJob, world: World) -> str:
 async def fallback_then_sleep(job: IncomingJob, world: World) -> str:
     await job.wait_for_signal("go")
     await _pay_by_card_or_invoice(job, world, declines=True)
-    await job.sleep("settle", 3)
+    # The jobs do not wake together, since one that finds no slot within a second is replayed.
+    await job.sleep("settle", 4 if job.text == "0" else 0.1)
     return "ok"
 
 

@@ -291,7 +291,8 @@ export async function fallbackThenSleep(job: WorkerJob, world: World): Promise<s
   }
   await job.waitForSignal('go');
   await job.step('card', charge).catch(() => act(job, world, 'invoice'));
-  await job.sleep('settle', 3000);
+  // The jobs do not wake together, since one that finds no slot within a second is replayed.
+  await job.sleep('settle', job.text === '0' ? 4000 : 100);
   return 'ok';
 }
 

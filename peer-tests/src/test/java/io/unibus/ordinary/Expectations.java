@@ -61,14 +61,16 @@ final class Expectations {
                     .but(sometimes(UNBOUNDED_HOLD, FAILS, STALLS).on(ON_0_6, FROM_0_6)),
             handler("limitWithRetries")
                     .effects(12, "call")
-                    .but(always(UNBOUNDED_HOLD, STALLS).on(ON_0_6)),
+                    .but(always(UNBOUNDED_HOLD, STALLS).on(ON_0_6).in(PYTHON, TYPESCRIPT)),
             handler("callerRunsPool").onlyIn(JAVA).effects(12, "upload").but(MAY_STALL),
             handler("readThenStep").effects(12, "upload").but(MAY_STALL),
             handler("settledBatch").effects(12, "call").attempts(2, 2).but(MAY_STALL),
             handler("ampleTimer")
                     .effects("prepare")
                     .effects(6, "card")
-                    .but(always(UNBOUNDED_HOLD, EFFECTS, FAILS, STALLS).on(ON_0_6)),
+                    .but(always(UNBOUNDED_HOLD, EFFECTS, FAILS, STALLS)
+                            .on(ON_0_6)
+                            .in(PYTHON, TYPESCRIPT)),
             handler("alertAndRaise")
                     .timeLimit(13)
                     .effects("alert", "index", "upload")
@@ -105,7 +107,7 @@ final class Expectations {
             handler("watchdog").effects(7, "look").but(CROWDED).but(CROWDED_NOW),
             handler("transactionInSteps").backlog(3, 1).result("debit+credit"),
             handler("transactionAroundWait")
-                    .backlog(2, 1)
+                    .backlog(4, 1)
                     .result("debit+credit")
                     .but(always(OPEN_TRANSACTION, RESULT).on(ON_0_5, NOW, FROM_0_5))
                     .but(sometimes(OPEN_TRANSACTION, RESULT).on(ON_0_6, FROM_0_6)),

@@ -394,7 +394,8 @@ final class JavaHandlers {
     static String fallbackThenSleep(IncomingJob job, World world) throws Exception {
         job.waitForSignal("go");
         payByCardOrInvoice(job, world, 0);
-        job.sleep("settle", Duration.ofSeconds(3));
+        // The jobs do not wake together, since one that finds no slot within a second is replayed.
+        job.sleep("settle", Duration.ofMillis(job.text().equals("0") ? 4000 : 100));
         return "ok";
     }
 

@@ -32,7 +32,7 @@ final class JavaWorker {
         try {
             obey();
         } catch (IOException | RuntimeException | LinkageError e) {
-            e.printStackTrace();
+            System.getLogger("worker").log(System.Logger.Level.ERROR, "the worker has failed", e);
         }
         System.exit(0); // the pools of the handlers would keep the process alive
     }
