@@ -9,11 +9,13 @@ import threading
 from collections.abc import Awaitable, Callable
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
+from unittest import mock
 from unittest.mock import Mock, patch
 
 import unibus
 from tests.harness import TIMEOUT, BusTest, Test, asynchronous, eventually, program, run
 from unibus import IncomingJob, sync
+from unibus._run_events import RunEvents
 from unibus._run_past import RunEvent, RunPast
 from unibus._services import Service
 from unibus.testing import FakeJob
@@ -385,10 +387,18 @@ class HoldBoundsTest(Test):
         self.assertEqual(self.holds(past_of("begin a 0, begin b 1, cancel a 3000")), (math.inf, math.inf))
         self.assertEqual(self.holds(past_of("begin a 0, begin b 50, end a 3000")), (math.inf, 3))
         self.assertEqual(self.holds(past_of("begin a 0, begin b 49, end b 2000, end a 3000")), (3, 1))
+        self.assertEqual(self.holds(past_of("begin a 0, begin b 50, end a 3000"), is_step=False), (math.inf, 3))
 
-    def test_semaphore_selects_the_last_cell_for_steps_without_a_cancel(self) -> None:
-        self.assertEqual(self.holds(past_of("begin a 0, begin b 50, end a 3000"), is_limited=True), (1, 1))
-        self.assertEqual(self.holds(past_of("begin a 0, begin b 50, end a 3000"), is_limited=True, is_step=False), (math.inf, math.inf))
+    def test_step_that_succeeds_closes_the_retry_that_a_crash_has_left_open(self) -> None:
+        host = mock.Mock(past=RunPast((), [RunEvent("begin", "1 a", 0), RunEvent("fail", "1 a", 5), RunEvent("begin", "2 a", 6)]))
+        host.clock.now.return_value, host.is_stopping.return_value = 0.0, False
+        events = RunEvents(host, 0.0)
+        events.close("end", mock.Mock(id="1 a", kind="step"))
+        events.send()
+        host.note.assert_called_once_with([RunEvent("end", "2 a", 0)])
+
+    def test_step_behind_a_semaphore_is_out_of_order(self) -> None:
+        self.assertEqual(self.holds(past_of("begin a 0, begin b 50, end a 3000"), is_limited=True), (3, 3))
         self.assertEqual(self.holds(past_of("begin a 0, begin b 50, cancel a 3000"), is_limited=True), (math.inf, math.inf))
 
     def test_operations_without_a_duration(self) -> None:
@@ -456,7 +466,7 @@ class ReplayTest(QuietTest):
             finally:
                 gave_up.set()
 
-        fake, gave_up, stock, mail_seconds = FakeJob(""), asyncio.Event(), Mock(side_effect=[asyncio.Future(), "ship"]), 0.01
+        fake, gave_up, stock, mail_seconds = FakeJob(""), asyncio.Event(), Mock(side_effect=[asyncio.Future(), "ship"]), 0.06
         with self.assertRaises(asyncio.TimeoutError):
             await fake.run(handler)
         mail_seconds = TIMEOUT

@@ -68,6 +68,12 @@ test('holds: a step that never ended works after a short hold', async () => {
   assert.deepEqual(lines, [...HOLD, 'steps.store a', 'finish done']);
 });
 
+test('holds: a step that succeeds closes the retry that a crash has left open', async () => {
+  const past = pastOf('+a !a');
+  past.events.push({ kind: 'begin', use: '2 a', age_ms: HOUR });
+  assert.ok((await replayOf(past, inTurn('a', 'b'))).includes('runs.note end 2 a, begin 1 b'));
+});
+
 test('holds: a failed step that now succeeds frees its batch', async () => {
   const lines = await replayOf(pastOf('+a +b !a +c', HOUR, '-b -c'), (job) => Promise.all([job.step('a', String), inTurn('b', 'c')(job)]));
   assert.deepEqual(lines, ['steps.store a', 'finish ["","done"]']);

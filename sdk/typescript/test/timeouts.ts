@@ -34,6 +34,23 @@ test('time-outs: one that the handler has acted on stays when a later one fails 
   assert.deepEqual(effects, ['refund']);
 });
 
+test('time-outs: one that is thrown again is forgotten, although the handler has just begun another step', async () => {
+  const fake = new FakeJob('');
+  const end = new AbortController();
+  const handler = async (job: WorkerJob) => {
+    try {
+      return await lateStep(job, 'stock', end.signal);
+    } catch (error) {
+      await job.step('alert', () => 1);
+      void job.step('metric', () => 1);
+      end.abort();
+      throw error;
+    }
+  };
+  await assert.rejects(fake.run(handler), /Timed out/);
+  assert.equal((await fake.run(handler)).text, 'in time');
+});
+
 test('time-outs: an attempt that fails after it has replayed one names the step', async () => {
   const lines: string[] = [];
   await using bus = await open({ log: (line) => lines.push(line), onError() {} });

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import math
+
 from ._operations import RunOperation
 from ._run_holds import LATE_SECONDS
 from ._run_host import RunHost
@@ -24,6 +26,7 @@ class RunEvents:
         self._cancelled: dict[str, RunOperation] = {}  # since the last event of another kind
         self._unanswered: list[RunOperation] = []  # begun since the handler last got the outcome of its latest operation
         self._has_stopped = False
+        self._stopped_at = math.inf
 
     def is_noting(self) -> bool:
         if self._host.is_stopping():
@@ -32,6 +35,7 @@ class RunEvents:
 
     def stop(self) -> None:
         self._has_stopped = True
+        self._stopped_at = min(self._stopped_at, self._host.clock.now())
         while self._unsent and self._unsent[-1].kind in ("fail", "cancel"):
             self._timed_out.pop(self._unsent.pop().use, None)
 
@@ -40,7 +44,7 @@ class RunEvents:
         if overdue:
             self._timed_out = {overdue.id: overdue}
             if self._past.beginning(overdue.id) and self._past.beginning(operation.id):
-                self.replayed_timeout = self.replayed_timeout or overdue.name
+                self.replayed_timeout = self.replayed_timeout or overdue.stored
         self._unanswered.append(operation)
         if self.is_noting() and not self._past.beginning(operation.id):
             is_loose = operation.is_loose and not (overdue and overdue.is_loose)
@@ -53,8 +57,10 @@ class RunEvents:
         if self.is_noting() and not self._past.closing(operation.id):
             self._unsent.append(RunEvent(kind, operation.id, self._age(), counts=counts))
             self.has_decided |= kind == "cancel" or (has_rival and (kind == "fail" or operation.is_wait))
+        if kind == "end" and self.is_noting() and (retry := self._past.unclosed_retry_of(operation.id)):
+            self._unsent.append(RunEvent("end", retry, self._age()))  # later replays know a stored step by its last try
         if kind == "cancel" and operation.kind == "step" and self._past.closed_as(operation.id, "cancel") and self._is_late():
-            self.replayed_timeout = self.replayed_timeout or operation.name
+            self.replayed_timeout = self.replayed_timeout or operation.stored
         if kind != "cancel" and not self._has_stopped and self._unanswered[-1:] == [operation]:
             self._unanswered.clear()
         self._past.close(operation.id, has_ended=kind == "end")
@@ -72,7 +78,8 @@ class RunEvents:
     def timed_out_ids(self) -> list[str]:
         """Returns the operations that the last native time-out has hit, if their events would hold them in a replay."""
         left = self._unanswered
-        if left and left[-1].kind == "step" and not any(operation.id in self._timed_out for operation in left):
+        is_step_late = left and left[-1].kind == "step" and self._stopped_at - left[-1].begun_at >= LATE_SECONDS
+        if is_step_late and not any(operation.id in self._timed_out for operation in left):
             return []  # the handler has acted on that time-out, and a later step is late now
         return list(dict.fromkeys([*self._timed_out, *self._past.cancelled_inside(self._timed_out)]))
 

@@ -30,12 +30,14 @@ class RunHolds:
     ) -> float | None:
         """Returns how long an operation without a noted cancel is held from its beginning, or nothing if its batch is no longer held.
 
-        `is_limited` says that a task of the run waits at a semaphore, which a held step may occupy. That selects the shortest hold.
+        `is_limited` says that a task of the run waits at a semaphore, which a held step may occupy. The replay then counts as out of order.
         """
         is_in_order = not is_limited and all(self._begins.get(other, math.inf) < missed[0] for other in open_ids)
         first_took = self._first_took(id, is_stored) if is_step else _UNTIL_TIMEOUT
-        if not is_limited and self._has_late_beginning(missed):
-            return _UNTIL_TIMEOUT if is_in_order else first_took
+        if self._has_late_beginning(missed):
+            if is_in_order:
+                return _UNTIL_TIMEOUT
+            return first_took if is_step else max(self._time_open(id), _SHORT_HOLD_SECONDS)
         if self._begins[id] < self._batch_end and (is_step or not is_in_order):
             return None
         return first_took if is_in_order else min(first_took, _SHORT_HOLD_SECONDS)
@@ -51,9 +53,12 @@ class RunHolds:
             self._batch_end = end
 
     def _first_took(self, step: str, is_stored: bool) -> float:
-        if step in self._closings:
-            return (self._times_ms[self._closings[step]] - self._times_ms[self._begins[step]]) / 1000
-        return _UNTIL_TIMEOUT if is_stored else _SHORT_HOLD_SECONDS
+        return self._time_open(step) if is_stored or step in self._closings else _SHORT_HOLD_SECONDS
+
+    def _time_open(self, id: str) -> float:
+        if id not in self._closings:
+            return _UNTIL_TIMEOUT
+        return (self._times_ms[self._closings[id]] - self._times_ms[self._begins[id]]) / 1000
 
     def _has_late_beginning(self, places: Iterable[int]) -> bool:
         times = self._times_ms

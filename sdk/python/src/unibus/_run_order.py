@@ -145,6 +145,8 @@ class RunOrder:
         if is_idle and (left := self._idle_from - self._clock.now()) > 0:
             self._pace.after(left)
             return
+        if is_idle:
+            self._events.send()  # the host replays no run in which a step has failed
         self._has_changed = False
         self._watch.ask(list(self._operations.pending.values()), "idle" if is_idle else "busy")
 

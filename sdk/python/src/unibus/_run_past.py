@@ -147,6 +147,13 @@ class RunPast:
     def was_retried(self, id: str) -> bool:
         return self.closed_as(id, "fail") is not None and id not in self._keeps and _next_try(id) in self._begins
 
+    def unclosed_retry_of(self, id: str) -> str | None:
+        """Returns the last try after a failed one, if its run was cut off before it closed."""
+        last = id
+        while self.was_retried(last):
+            last = _next_try(last)
+        return None if last == id or last in self._closings else last
+
     def void_inside(self, id: str) -> None:
         for inner in self._inside([id]):
             self._taken.add(inner)

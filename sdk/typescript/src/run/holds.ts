@@ -18,7 +18,8 @@ export function holdOf(head: RunOperation, missed: readonly Entry[], open: reado
   const isInOrder = open.every(({ id }) => (past.beginningOf(id)?.place ?? firstPlace) < firstPlace);
   const firstTookMs = durationOf(head, past);
   const missesLateBeginning = missed.some(({ isLate }) => isLate);
-  if (missesLateBeginning) return isInOrder ? UNBOUNDED : firstTookMs;
+  if (missesLateBeginning && isInOrder) return UNBOUNDED;
+  if (missesLateBeginning) return head.kind === 'step' ? firstTookMs : Math.max(timeOpen(head.id, past), SHORT_HOLD_MS);
   const isWaitInOrder = head.kind !== 'step' && isInOrder;
   if (past.isInFreedBatch(head.id) && !isWaitInOrder) return undefined;
   return isInOrder ? firstTookMs : Math.min(firstTookMs, SHORT_HOLD_MS);
@@ -27,7 +28,10 @@ export function holdOf(head: RunOperation, missed: readonly Entry[], open: reado
 /** Returns how long a step first took. Waits, spawns and stored steps without a closing have no duration. */
 function durationOf({ kind, id, stored }: RunOperation, past: RunPast): number {
   if (kind !== 'step') return UNBOUNDED;
+  return past.isStored(stored) || past.closingOf(id) ? timeOpen(id, past) : SHORT_HOLD_MS;
+}
+
+function timeOpen(id: string, past: RunPast): number {
   const [beginning, closing] = [past.beginningOf(id), past.closingOf(id)];
-  if (beginning && closing) return closing.timeMs - beginning.timeMs;
-  return past.isStored(stored) ? UNBOUNDED : SHORT_HOLD_MS;
+  return beginning && closing ? closing.timeMs - beginning.timeMs : UNBOUNDED;
 }

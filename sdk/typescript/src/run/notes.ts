@@ -10,7 +10,7 @@ export class RunNotes {
   readonly #unsent: RunEvent[] = [];
   readonly #decisions = new Set<RunEvent>();
   #last: RunEvent | undefined;
-  #isClosed = false;
+  #closedMs: number | undefined;
 
   constructor(host: RunHost, past: RunPast) {
     this.#host = host;
@@ -27,6 +27,11 @@ export class RunNotes {
     return this.#clock.ageMs();
   }
 
+  /** The age at which the handler has ended or was stopped, or else the present one. */
+  get endMs(): number {
+    return this.#closedMs ?? this.ageMs;
+  }
+
   /** The time since the last event. */
   get quietMs(): number {
     return this.ageMs - (this.#last?.ageMs ?? 0);
@@ -41,7 +46,7 @@ export class RunNotes {
     const event = { ...fields, ageMs: this.ageMs };
     this.#last = event;
     this.#past.repeat(event.kind, event.use);
-    if (this.#isClosed || this.#past.has(event.kind, event.use)) return;
+    if (this.#closedMs !== undefined || this.#past.has(event.kind, event.use)) return;
     this.#unsent.push(event);
     if (decides) this.#decisions.add(event);
   }
@@ -63,7 +68,7 @@ export class RunNotes {
 
   /** Adds no further events, and drops the failures that have ended the handler, since the next attempt need not repeat them. */
   close(): void {
-    this.#isClosed = true;
+    this.#closedMs ??= this.ageMs;
     const kept = this.#unsent.findLastIndex(({ kind }) => kind !== 'fail' && kind !== 'cancel') + 1;
     for (const event of this.#unsent.splice(kept)) this.#decisions.delete(event);
   }

@@ -309,6 +309,8 @@ export class RunOrder {
     const hasRival = this.#open.hasRival(operation);
     this.#open.remove(operation);
     this.#notes.add({ kind: outcome.kind, use: operation.id }, { decides: hasRival && (operation.isWait || outcome.kind === 'fail') });
+    const retry = outcome.kind === 'end' && this.#past.unclosedRetryOf(operation.id);
+    if (retry) this.#notes.add({ kind: 'end', use: retry }); // later replays know a stored step by its last try
     this.#listener.closing(operation, outcome);
     operation.settle(outcome);
     this.#change(hasRival || outcome.kind === 'fail'); // a handler that tries again and again must not hold the loop
@@ -317,8 +319,10 @@ export class RunOrder {
   /** Applies rule 9. */
   #rest(): void {
     const pending = this.#open.inState('pending');
+    const isIdle = pending.length > 0 && !this.#open.isPolling && !this.#open.isWorking;
+    if (isIdle) this.#notes.send(); // the host replays no run in which a step has failed
     if (pending.length === 0) this.#watch.end();
-    else this.#watch.set(pending, this.#open.isPolling || this.#open.isWorking ? 'busy' : 'idle');
+    else this.#watch.set(pending, isIdle ? 'idle' : 'busy');
   }
 
   /** Runs the steps that are left, with the spawns inside them. Waits stay as they are. */

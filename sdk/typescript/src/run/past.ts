@@ -139,6 +139,13 @@ export class RunPast {
     return this.closingOf(id)?.event.kind === 'fail' && !this.keepOf(id) && this.has('begin', nextTry(id));
   }
 
+  /** Returns the last try after a failed one, if its run was cut off before it closed. */
+  unclosedRetryOf(id: string): string | undefined {
+    let last = id;
+    while (this.wasRetried(last)) last = nextTry(last);
+    return last === id || this.closingOf(last) ? undefined : last;
+  }
+
   /** Makes the operations inside a try void, since this run leaves out its work. */
   voidInside(id: string): void {
     for (const inner of this.#allInside(id)) {

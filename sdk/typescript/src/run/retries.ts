@@ -2,6 +2,7 @@ import { RetryAfterError } from '../errors.js';
 import { shortened } from '../failures.js';
 import type { RunNotes } from './notes.js';
 import type { RunOperation } from './operation.js';
+import { LATE_MS } from './past.js';
 
 /**
  * Keeps the {@link RetryAfterError} of a step that keeps failures, once the handler has gone on to other work.
@@ -73,7 +74,9 @@ export class KeptRetries {
   /** Returns the step of the last time-out, unless the handler has gone on and then left a later step behind, which explains its error. */
   #lastTimeout(): RunOperation | undefined {
     const step = this.#timedOut;
-    const isLaterStepLate = step && this.#unanswered.at(-1)?.kind === 'step' && !this.#unanswered.includes(step);
+    const last = this.#unanswered.at(-1);
+    const isLate = last?.kind === 'step' && this.#notes.endMs - last.begunMs >= LATE_MS;
+    const isLaterStepLate = step && isLate && !this.#unanswered.includes(step);
     return isLaterStepLate ? undefined : step;
   }
 }

@@ -6,6 +6,7 @@ import static io.unibus.client.QueueScene.MOMENT;
 import static io.unibus.client.QueueScene.PARKED;
 import static io.unibus.client.QueueScene.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.run.RunHost;
@@ -325,6 +326,33 @@ final class BranchPromisesTest {
         assertThat(effects).containsExactly("own", "pooled");
     }
 
+    @Test
+    void retryThatALostRunHasLeftOpenHoldsNoLaterReplay() {
+        List<Duration> durations = new ArrayList<>();
+        JobHandle job = start(run -> {
+            long start = world.time.nanos();
+            FutureTask<String> other = fork(() -> run.step("other", effect("other", MOMENT)));
+            if (run.attempt() == 1) {
+                assertThatThrownBy(() -> run.step("card", () -> String.valueOf(Integer.parseInt("busy"))));
+                run.step("card", () -> {
+                    get(other, LONG);
+                    run.giveUp();
+                    return "";
+                });
+            }
+            FutureTask<String> mail = fork(() -> run.step("mail", effect("mail", MOMENT)));
+            run.step("card", effect("card", Duration.ofSeconds(1)));
+            pause(Duration.ofMillis(100));
+            act(run, "receipt");
+            get(mail, LONG);
+            durations.add(Duration.ofNanos(world.time.nanos() - start));
+        });
+
+        job.await(LONG);
+        assertThat(durations).hasSize(2).last().matches(time -> time.compareTo(MOMENT) < 0);
+        assertThat(effects).containsExactly("other", "card", "receipt", "mail");
+    }
+
     /** Starts three approvals that race against a signal, answers two, and rewords the first. */
     private JobHandle rewordAnsweredQuestion(boolean actsOnAnswer) {
         AtomicReference<String> text = new AtomicReference<>("Publish?");
@@ -490,6 +518,48 @@ final class BranchPromisesTest {
         world.time.pass(LONG);
 
         assertThat(effects).startsWith("other", "mail");
+    }
+
+    /** Runs three jobs on a worker with one slot. */
+    private void runInOneSlot(JobHandler handler) {
+        List<JobHandle> jobs = scene.jobs(world.alice).submitAll(Collections.nCopies(3, JOB.attempts(1)));
+        scene.jobs(world.bob).work(ServiceOffer.named("work").concurrency(1), handler);
+        jobs.forEach(job -> job.await(MINUTE));
+    }
+
+    @Test
+    void pauseEndsBesideALoopOfShortWaitsInOneSlot() {
+        runInOneSlot(run -> {
+            FutureTask<String> work = fork(() -> {
+                pause(MOMENT);
+                act(run, "first");
+                pause(MOMENT);
+                return act(run, "second");
+            });
+            while (!work.isDone()) {
+                run.sleep("beat", Duration.ofSeconds(1));
+            }
+        });
+
+        assertThat(effects).hasSize(6);
+    }
+
+    @Test
+    void stepThatFailsBesideAWaitIsNotRepeatedForASharedSlot() {
+        runInOneSlot(run -> {
+            FutureTask<String> nap = fork(sleeping(run, "nap", MOMENT));
+            pause(Duration.ofMillis(100));
+            try {
+                run.step("card", () -> {
+                    throw new IllegalStateException(
+                            effect("card", Duration.ZERO).call());
+                });
+            } catch (IllegalStateException e) {
+                get(nap, LONG);
+            }
+        });
+
+        assertThat(effects).hasSize(3);
     }
 
     @Test

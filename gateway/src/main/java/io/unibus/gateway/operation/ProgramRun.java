@@ -39,6 +39,7 @@ final class ProgramRun {
         if (parksAtOnce) {
             host.keepSlot(Duration.ZERO);
         } else if (state != RunHost.State.RESUMING) { // first, or the next job could find no seat
+            slot.onDisplacement(host::displace); // the client sees only the sum of all programs' slots
             slot.setLent(state == RunHost.State.IDLE);
         }
         if (state == RunHost.State.IDLE) {
@@ -59,17 +60,14 @@ final class ProgramRun {
 
     private synchronized void pass(RunHost.Wake wake, RunHost.State state, CompletableFuture<RunHost.Wake> to) {
         if (!to.isDone() && (wake.asksToPark() || slot.reclaim(() -> threads.execute(() -> pass(wake, state, to))))) {
-            if (!wake.asksToPark() && needsReplay(state)) {
+            if (!wake.asksToPark()
+                    && state == RunHost.State.IDLE
+                    && host.needsReplay()) { // another job has just come in between
                 giveWay(to);
             } else {
                 to.complete(wake);
             }
         }
-    }
-
-    /** Applies the client's rule for a service with one slot to one program, since the client sees only the sum of their slots. */
-    private boolean needsReplay(RunHost.State state) {
-        return state == RunHost.State.IDLE && slot.hasSharedOnlySlot() && !host.hasFailedStep();
     }
 
     /** Lets the job go on in a replay, at any program that has a free slot. */

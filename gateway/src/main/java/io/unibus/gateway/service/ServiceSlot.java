@@ -14,8 +14,8 @@ public interface ServiceSlot {
     /** Takes a lent slot back if the program has a free one. Otherwise returns false, and runs an action when it may have one. */
     boolean reclaim(Runnable onFree);
 
-    /** Returns whether the program has only one slot, and other work has had it since this work began. */
-    boolean hasSharedOnlySlot();
+    /** Sets the action for when other work gets this slot, if the program has no other. The action must not block. */
+    void onDisplacement(Runnable action);
 
     /** Sets the action for the end of the program's offer, or runs it here if that has come. */
     void onWithdrawal(Runnable action);

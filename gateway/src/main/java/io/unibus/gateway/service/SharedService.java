@@ -104,8 +104,8 @@ final class SharedService<T> {
 
         void enter(SeatSlot slot) {
             running.add(slot);
-            if (last != null && !last.equals(slot)) {
-                last.isDisplaced = true;
+            if (last != null && !last.equals(slot) && offer.terms().concurrency() == 1) {
+                last.displacement.run();
             }
             last = slot;
         }
@@ -117,7 +117,7 @@ final class SharedService<T> {
 
     private final class SeatSlot implements ServiceSlot {
         private final Seat seat;
-        private volatile boolean isDisplaced;
+        private volatile Runnable displacement = () -> {};
 
         SeatSlot(Seat seat) {
             this.seat = seat;
@@ -159,8 +159,8 @@ final class SharedService<T> {
         }
 
         @Override
-        public boolean hasSharedOnlySlot() {
-            return isDisplaced && seat.offer.terms().concurrency() == 1;
+        public void onDisplacement(Runnable action) {
+            displacement = action;
         }
 
         @Override
@@ -401,6 +401,7 @@ final class SharedService<T> {
                 seat.lent.remove(slot);
                 seat.claims.remove(slot);
                 seat.withdrawals.remove(slot);
+                slot.onDisplacement(() -> {}); // or the seat would keep the job in memory
             });
         }
     }

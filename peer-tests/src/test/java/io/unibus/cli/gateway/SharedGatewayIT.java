@@ -162,14 +162,19 @@ final class SharedGatewayIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"end, true", "fail, false"})
+    @CsvSource({"end, true", "fail, false", "unreported, false"})
     void programWithOneSlotReplaysARunWhoseSlotWasUsedUnlessAStepHasFailed(String closing, boolean parks)
             throws Exception {
         first.ask("rooms.upgrade", target);
         Json single = offer(first, "work", 1);
         JobHandle job = submit();
         Json waiting = take(first, single);
-        first.ask("runs.note", "'stream':" + waiting + ",'events':[{'kind':'" + closing + "','use':'1 a','age_ms':0}]");
+        pollSignal(first, waiting);
+        first.begin("runs.watch", "'stream':" + waiting + ",'waits':['signal go'],'state':'busy'");
+        if (!closing.equals("unreported")) { // as the libraries of 0.6.0 leave it
+            String event = "{'kind':'" + closing + "','use':'1 a','age_ms':0}";
+            first.ask("runs.note", "'stream':" + waiting + ",'events':[" + event + "]");
+        }
         first.begin("runs.watch", "'stream':" + waiting + ",'state':'idle'");
         JobHandle other = submit();
         first.ask("finish", "'stream':" + take(first, single));
@@ -177,7 +182,6 @@ final class SharedGatewayIT {
         offer(second, "work", 4);
         awaitSlots(5);
 
-        pollSignal(first, waiting);
         job.signal("go", "");
 
         assertThat(first.result(idle(first, waiting)).bool("park")).contains(parks);

@@ -74,8 +74,11 @@ public interface RunHost {
     /** Lets the run keep its slot while it waits, and park when it has been idle for a time. */
     default void keepSlot(Duration idleTime) {}
 
-    /** Returns whether a step has failed without a kept failure, in this run or an earlier one. A replay would run it again. */
-    default boolean hasFailedStep() {
+    /** Notes that another job has got the only slot of the run's program. Never blocks. */
+    default void displace() {}
+
+    /** Returns whether an idle run may go on only in a replay, since another job has used its only slot. */
+    default boolean needsReplay() {
         return false;
     }
 

@@ -450,6 +450,9 @@ final class RunOrder {
 
     @GuardedBy("this")
     private void watch(RunHost.State state) {
+        if (state == RunHost.State.IDLE) {
+            int unused = events.send(); // the host replays no run in which a step has failed
+        }
         List<String> waits = pendingNames();
         Watch next = new Watch(waits, state, host.watch(waits, state));
         watch = Optional.of(next);

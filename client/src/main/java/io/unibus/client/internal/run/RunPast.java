@@ -43,6 +43,9 @@ final class RunPast {
         /** The milliseconds from its beginning to its closing. It is never 0, which would mean no hold at all. */
         long duration = ENDLESS;
 
+        /** True if it began after a quiet, also one at the start of a later run. */
+        boolean isLate;
+
         /** True once its hold has ended, so that it misses nothing. */
         boolean isReleased;
 
@@ -82,6 +85,7 @@ final class RunPast {
             span.quiet = span.from == 0
                     ? 0
                     : span.beginning.age() - events.get(span.from - 1).age();
+            span.isLate = span.from > 0 && times[span.from] - times[span.from - 1] >= TIMER_MILLIS;
             span.duration = span.to == NONE ? ENDLESS : Math.max(1, times[span.to] - times[span.from]);
             String outer = span.beginning.outer();
             while (!outer.isEmpty() && span.outer.add(outer)) {
@@ -138,11 +142,24 @@ final class RunPast {
 
     /** Returns whether a later try has stored the step that this one has failed to. */
     private boolean isReplaced(String id) {
-        String name = RunEvent.nameIn(id);
         return isClosedBy(id, Kind.FAIL)
                 && keepOf(id).isEmpty()
-                && indexOf(name) != NONE
-                && spans.containsKey((Integer.parseInt(id.substring(0, id.indexOf(' '))) + 1) + " " + name);
+                && indexOf(RunEvent.nameIn(id)) != NONE
+                && spans.containsKey(nextTry(id));
+    }
+
+    private static String nextTry(String id) {
+        return (Integer.parseInt(id.substring(0, id.indexOf(' '))) + 1) + " " + RunEvent.nameIn(id);
+    }
+
+    /** Returns the last try after a failed one, if its run was cut off before it closed. */
+    Optional<String> unclosedRetryOf(String id) {
+        String last = id;
+        while (isClosedBy(last, Kind.FAIL) && spans.containsKey(nextTry(last))) {
+            last = nextTry(last);
+        }
+        return Optional.of(last)
+                .filter(retry -> !retry.equals(id) && closingOf(retry).isEmpty());
     }
 
     private Optional<Span> spanOf(String id) {
@@ -283,8 +300,10 @@ final class RunPast {
         boolean isStep = head.kind == RunOperation.Kind.STEP;
         boolean isInOrder = haveAllBegunBefore(missed.get(0), open);
         long duration = !isStep ? ENDLESS : own.to == NONE && !isStored(head) ? SHORT_HOLD_MILLIS : own.duration;
-        if (missed.stream().anyMatch(event -> event.kind() == Kind.BEGIN && mayFollowTimer(event))) {
-            return isInOrder ? ENDLESS : duration;
+        if (missed.stream()
+                .anyMatch(event ->
+                        event.kind() == Kind.BEGIN && spanOf(event.operation()).orElseThrow().isLate)) {
+            return isInOrder ? ENDLESS : isStep ? duration : Math.max(own.duration, SHORT_HOLD_MILLIS);
         }
         if (own.from < batchEnd && (isStep || !isInOrder)) {
             return 0;

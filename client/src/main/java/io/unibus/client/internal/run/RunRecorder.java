@@ -71,7 +71,9 @@ final class RunRecorder {
                 && !(followsTimer && !rivals.get(0).thread.equals(handler));
         if (followsTimer && !isLoose) {
             timedOut = List.of(rivals.get(0).id);
-            if (past.hasBegun(rivals.get(0).id) && past.hasBegun(operation.id)) {
+            // The thread of an interrupted step may note its cancel only after this beginning.
+            if (past.isClosedBy(rivals.get(0).id, Kind.CANCEL)
+                    || (past.hasBegun(rivals.get(0).id) && past.hasBegun(operation.id))) {
                 host.noteReplayedTimeOut(rivals.get(0).stored);
             }
         }
@@ -121,6 +123,10 @@ final class RunRecorder {
                 new RunEvent(
                         operation.failure.isPresent() ? Kind.FAIL : Kind.END, operation.id, age(), "", false, "", ""),
                 decides);
+        if (operation.failure.isEmpty()) { // later replays know a stored step by its last try
+            past.unclosedRetryOf(operation.id)
+                    .ifPresent(id -> note(new RunEvent(Kind.END, id, age(), "", false, "", ""), false));
+        }
     }
 
     void cancel(RunOperation operation) {

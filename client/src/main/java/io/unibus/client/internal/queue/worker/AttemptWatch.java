@@ -44,12 +44,6 @@ final class AttemptWatch {
     /** The time for which it may be idle in its slot; empty if it lends the slot. */
     Optional<Duration> idleTimeInSlot = Optional.empty();
 
-    /** True once another job has had a slot of its service since it began. */
-    boolean isDisplaced;
-
-    /** True if its events or those of earlier runs have a {@code fail}. It needs no lock. */
-    volatile boolean hasFailedStep;
-
     /** The operation that has begun last, if it did so on another thread and outside all known steps. It needs no lock. */
     volatile String lastLooseOperation = "";
 

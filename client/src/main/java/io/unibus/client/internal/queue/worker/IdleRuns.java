@@ -95,8 +95,8 @@ final class IdleRuns {
     /** Notes that a handler begins, or goes on after a wait. */
     void enterSlot(QueueAttempt attempt) {
         QueueAttempt before = lastInSlot.put(attempt.job.terms().service(), attempt);
-        if (before != null && !before.equals(attempt)) {
-            before.watch.isDisplaced = true;
+        if (before != null && !before.equals(attempt) && attempt.offer().concurrency() == 1) {
+            before.sharing.displace();
         }
     }
 
@@ -176,8 +176,12 @@ final class IdleRuns {
             return parkAt(
                     isIdle ? endOfIdling(watch, job, millis) : endOfWork(attempt), watch, now, /* cutsShort= */ false);
         }
-        if (isIdle && needsReplay(attempt)) {
+        if (isIdle && attempt.offer().rateLimit().isPresent()) { // the ledger counts only takes
             return parkAt(now, watch, now, /* cutsShort= */ true);
+        }
+        if (isIdle && attempt.sharing.needsReplay()) {
+            return parkAt(
+                    attempt.sharing.staysIdle() ? watch.since + IDLE_TIME : now, watch, now, /* cutsShort= */ true);
         }
         String service = attempt.job.terms().service();
         if (!watch.lendsSlot() || (!full.contains(service) && freeSlots.applyAsInt(attempt) > 0)) {
@@ -189,16 +193,6 @@ final class IdleRuns {
         urgent.add(attempt);
         watch.readyAt = Math.min(watch.readyAt, now);
         return parkAt(watch.readyAt + (isIdle ? SLOT_TIME : RESUME_TIME), watch, now, /* cutsShort= */ true);
-    }
-
-    /**
-     * Returns whether an idle run may go on only in a replay. A rate limit counts only takes. With one slot, a handler may share its
-     * set-up with other jobs, such as a scratch file. But a replay would repeat a failed step, which could then meet its fallback.
-     */
-    private static boolean needsReplay(QueueAttempt attempt) {
-        AttemptWatch watch = attempt.watch;
-        return attempt.offer().rateLimit().isPresent()
-                || (attempt.offer().concurrency() == 1 && watch.isDisplaced && !watch.hasFailedStep);
     }
 
     /** Returns when a busy run parks. One that may really be waiting does so before its time limit would fail it. */

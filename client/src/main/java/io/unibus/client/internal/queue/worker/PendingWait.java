@@ -48,7 +48,9 @@ record PendingWait(String awaited, long due, ToIntFunction<LedgerJob> lacking, S
                 .mapToInt(wait -> wait.lacking.applyAsInt(job))
                 .min()
                 .orElse(0);
-        long due = lacking == 0 ? 0 : waits.stream().mapToLong(PendingWait::due).reduce(latest, Math::min);
+        long due = lacking == 0 && PastDue.displacementsIn(latest) == 0
+                ? 0
+                : waits.stream().mapToLong(PendingWait::due).reduce(latest, Math::min);
         List<String> steps = job.stepNames(0);
         String label = waits.stream()
                 .min(Comparator.comparingInt(wait -> wait.rankAmong(steps)))

@@ -46,6 +46,7 @@ final class QueueAttempt {
     final HandlerRun run = new HandlerRun();
     final AttemptSpace space;
     final AttemptWatch watch;
+    final SlotSharing sharing;
 
     /** True if earlier runs have stored steps. */
     final boolean hasPast;
@@ -130,6 +131,7 @@ final class QueueAttempt {
         this.token = job.token();
         this.space = new AttemptSpace(live, job, this::progress);
         this.watch = new AttemptWatch(space, job.due() != PastDue.LACKED_SLOT);
+        this.sharing = new SlotSharing(job.due());
         this.hasPast = job.stepCount() > 0;
         this.offer = () -> ServiceOffer.named(job.terms().service());
         this.number = job.attempts();
@@ -261,6 +263,7 @@ final class QueueAttempt {
 
     /** Notes that the work of a step has ended. */
     void stepped() {
+        sharing.setMayLackEvents(true);
         synchronized (live) {
             watch.since = clock.now();
             if (hasWaitedBesideStep) {

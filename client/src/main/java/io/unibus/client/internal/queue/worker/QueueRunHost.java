@@ -101,6 +101,9 @@ final class QueueRunHost implements RunHost {
     @Override
     public void note(List<RunEvent> events) {
         noteFailures(events);
+        if (!events.isEmpty()) {
+            attempt.sharing.setMayLackEvents(false);
+        }
         for (RunEvent event : events) {
             decisions.note(event);
             if (event.kind() == RunEvent.Kind.BEGIN) {
@@ -115,13 +118,18 @@ final class QueueRunHost implements RunHost {
 
     private void noteFailures(List<RunEvent> events) {
         if (events.stream().anyMatch(event -> event.kind() == RunEvent.Kind.FAIL)) {
-            attempt.watch.hasFailedStep = true;
+            attempt.sharing.forbidReplay();
         }
     }
 
     @Override
-    public boolean hasFailedStep() {
-        return attempt.watch.hasFailedStep;
+    public void displace() {
+        attempt.sharing.displace();
+    }
+
+    @Override
+    public boolean needsReplay() {
+        return attempt.sharing.needsReplay();
     }
 
     @Override
@@ -133,6 +141,11 @@ final class QueueRunHost implements RunHost {
     @Override
     public CompletableFuture<Wake> watch(List<String> names, State state) {
         past = Optional.empty();
+        if (state == State.RESUMING) {
+            attempt.sharing.forbidReplay();
+        } else if (state == State.BUSY && !names.isEmpty()) {
+            attempt.sharing.setMayLackEvents(true);
+        }
         synchronized (log.live()) {
             return stores.idle().watch(attempt, names, state);
         }
@@ -161,7 +174,12 @@ final class QueueRunHost implements RunHost {
             long latest = watch.isCutShort || watch.isDraining || pending.size() < names.size()
                     ? 0
                     : QueueRecord.Wait.ENDLESS;
-            return PendingWait.recordOf(now, pending, watch.state == State.RESUMING ? PastDue.LACKED_SLOT : latest);
+            if (watch.state == State.RESUMING) {
+                latest = PastDue.LACKED_SLOT;
+            } else if (latest == 0 && attempt.sharing.needsReplay()) {
+                latest = attempt.sharing.nextDue();
+            }
+            return PendingWait.recordOf(now, pending, latest);
         });
         attempt.leave("the job waits", record);
     }
@@ -189,6 +207,7 @@ final class QueueRunHost implements RunHost {
         synchronized (log.live()) {
             attempt.watch.wasLastIdle = false;
         }
+        attempt.sharing.setMayLackEvents(false);
         try {
             return Optional.of(poll.get());
         } catch (PendingWait.PendingException e) {

@@ -1,0 +1,53 @@
+package io.unibus.client.internal.queue.worker;
+
+/**
+ * Decides whether a run that has lent the only slot of its service may go on after a wait. Its handler may share its set-up with other
+ * jobs, such as a scratch file, which only a replay makes anew. Thread-safe.
+ */
+final class SlotSharing {
+    /** The number of replays in a row after which a run first stays idle for its whole time, and the period of that. */
+    private static final int REPLAYS_BEFORE_STAY = 4;
+
+    private static final int REPLAYS_BETWEEN_STAYS = 16;
+
+    /** The runs of the job that have ended in this way, one after the other, just before this one. */
+    private final long replays;
+
+    private volatile boolean isDisplaced;
+    private volatile boolean mustGoOn;
+    private volatile boolean mayLackEvents;
+
+    /** @param due the due time with which the job was taken */
+    SlotSharing(long due) {
+        this.replays = PastDue.displacementsIn(due);
+    }
+
+    /** Notes that another job has got the slot. */
+    void displace() {
+        isDisplaced = true;
+    }
+
+    /** Notes what no replay may repeat: a failed step, which could then meet its fallback, or a pause that might never end. */
+    void forbidReplay() {
+        mustGoOn = true;
+    }
+
+    /** Notes whether a step has worked since the last events. A library of 0.6.0 goes idle without reporting that it has failed. */
+    void setMayLackEvents(boolean mayLack) {
+        mayLackEvents = mayLack;
+    }
+
+    boolean needsReplay() {
+        return isDisplaced && !mustGoOn && !mayLackEvents;
+    }
+
+    /** Returns whether the replay comes only after the whole idle time. Beside a loop of short waits, a pause would otherwise never end. */
+    boolean staysIdle() {
+        return replays % REPLAYS_BETWEEN_STAYS == REPLAYS_BEFORE_STAY;
+    }
+
+    /** Returns the due time that tells the next run of this replay. */
+    long nextDue() {
+        return PastDue.displaced(replays + 1);
+    }
+}
