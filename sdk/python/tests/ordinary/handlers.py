@@ -353,6 +353,34 @@ async def mail_after_pause(job: IncomingJob, world: World) -> str:
     return await _finish(job)
 
 
+async def mail_beside_polling(job: IncomingJob, world: World) -> str:
+    async def mail() -> None:
+        await asyncio.sleep(2.5)
+        await job.step("mail", lambda: world.record(job, "mail"))
+
+    await job.wait_for_signal("go")
+    mailing = asyncio.create_task(mail())
+    for _ in range(24):
+        if mailing.done():
+            return "ok"
+        await job.sleep("poll", 1)
+    return "late"
+
+
+async def declined_beside_sleep(job: IncomingJob, world: World) -> str:
+    async def charge() -> None:
+        await asyncio.sleep(0.3)
+        if world.is_first(job, "card"):
+            raise ConnectionError
+        world.record(job, "card")
+
+    await job.wait_for_signal("go")
+    card, _ = await asyncio.gather(job.step("card", charge), job.sleep("settle", 4 if job.text == "0" else 1), return_exceptions=True)
+    if isinstance(card, ConnectionError):
+        await job.step("invoice", lambda: world.record(job, "invoice"))
+    return "ok"
+
+
 async def catch_all_loop(job: IncomingJob, world: World) -> str:
     for _ in range(5000):
         try:

@@ -337,6 +337,29 @@ export function mailAfterPause(job: WorkerJob, world: World): Promise<string> {
   return mailAfter(job, world, pause(2500));
 }
 
+export async function mailBesidePolling(job: WorkerJob, world: World): Promise<string> {
+  await job.waitForSignal('go');
+  let isSent = false;
+  pause(2500)
+    .then(() => act(job, world, 'mail'))
+    .then(() => (isSent = true))
+    .catch(() => {});
+  for (let polls = 0; polls < 24 && !isSent; polls++) await job.sleep('poll', 1000);
+  return isSent ? 'ok' : 'late';
+}
+
+export async function declinedBesideSleep(job: WorkerJob, world: World): Promise<string> {
+  async function charge(): Promise<void> {
+    await pause(300);
+    if (world.isFirst(job, 'card')) throw new BusyError();
+    world.record(job, 'card');
+  }
+  await job.waitForSignal('go');
+  const [card] = await Promise.allSettled([job.step('card', charge), job.sleep('settle', job.text === '0' ? 4000 : 1000)]);
+  if (card.status === 'rejected') await act(job, world, 'invoice');
+  return 'ok';
+}
+
 export function mailAfterQuery(job: WorkerJob, world: World): Promise<string> {
   return mailAfter(job, world, query(job.signal));
 }

@@ -357,7 +357,7 @@ final class BranchPromisesTest {
     private JobHandle rewordAnsweredQuestion(boolean actsOnAnswer) {
         AtomicReference<String> text = new AtomicReference<>("Publish?");
         Function<IncomingJob, Callable<String>> approvals = run -> () -> {
-            run.ask(JobQuestion.of("sales", text.get()));
+            run.ask(JobQuestion.of("sales", String.valueOf(text.get())));
             if (actsOnAnswer) {
                 act(run, "notify");
             }

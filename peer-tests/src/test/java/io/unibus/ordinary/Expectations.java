@@ -140,6 +140,16 @@ final class Expectations {
 
             // Code that lives beside a wait
             handler("mailAfterPause").backlog(3, 1).effects("mail").but(CUT_SHORT),
+            handler("mailBesidePolling")
+                    .onlyIn(PYTHON, TYPESCRIPT)
+                    .backlog(3, 1)
+                    .effects("mail")
+                    .but(sometimes(WAIT_ENDS_RUN, RESULT, EFFECTS).on(ON_0_5)),
+            handler("declinedBesideSleep")
+                    .onlyIn(PYTHON, TYPESCRIPT)
+                    .backlog(2, 1)
+                    .effects("invoice")
+                    .but(sometimes(WAIT_ENDS_RUN, EFFECTS).on(ON_0_5)),
             handler("mailAfterQuery")
                     .onlyIn(TYPESCRIPT)
                     .backlog(3, 1)

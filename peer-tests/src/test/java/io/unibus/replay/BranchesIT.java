@@ -1,6 +1,6 @@
 package io.unibus.replay;
 
-import static io.unibus.replay.InterpreterLauncher.THIS_TREE;
+import static io.unibus.replay.WorkerTrees.THIS_TREE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.fail;
@@ -218,7 +218,7 @@ final class BranchesIT {
         }
 
         private Path treeOf(BranchRelease release) throws IOException, InterruptedException {
-            return launcher(driver).release(release.commit);
+            return WorkerTrees.release(release.commit, directory);
         }
 
         private InterpreterLauncher launcher(Interpreter.World world) {

@@ -1,23 +1,16 @@
 package io.unibus.replay;
 
-import io.unibus.client.NpmDirectory;
+import static io.unibus.replay.WorkerTrees.THIS_TREE;
+
 import io.unibus.testing.TestBus;
-import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Starts interpreters in Python and TypeScript as the user {@code worker}, with the library and the gateway of this tree or of a release. */
 final class InterpreterLauncher {
-    static final Path THIS_TREE = Path.of("..").toAbsolutePath().normalize();
-
-    private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
-
     /** The programs that interpret handlers, with their files in each language. */
     enum Program {
         REPLAYS("replay_interpreter.py", "interpreter.js"),
@@ -44,15 +37,6 @@ final class InterpreterLauncher {
         this.world = world;
     }
 
-    /** Returns the tree of a release, which the first caller builds. */
-    Path release(String commit) throws IOException, InterruptedException {
-        List<String> lines = new NpmDirectory(directory, Optional.empty())
-                .run(BUILD_LIMIT, List.of(THIS_TREE.resolve("dev/build-release").toString(), commit))
-                .lines()
-                .toList();
-        return Path.of(lines.get(lines.size() - 1));
-    }
-
     ProcessInterpreter start(Language language) throws IOException, InterruptedException {
         return start(language, THIS_TREE, THIS_TREE);
     }
@@ -63,14 +47,14 @@ final class InterpreterLauncher {
         List<String> command = new ArrayList<>(commandOf(language, library, home));
         command.add(
                 gateway.equals(THIS_TREE)
-                        ? writeLauncher(home)
+                        ? WorkerTrees.writeLauncher(home)
                         : gateway.resolve("bin/unibus").toString());
         return launch(command, library, home);
     }
 
     ProcessInterpreter startWithSharedGateway(Language language) throws IOException, InterruptedException {
         Path home = Files.createTempDirectory(directory, "interpreter");
-        List<String> command = new ArrayList<>(List.of(writeLauncher(home), "gateway", "--"));
+        List<String> command = new ArrayList<>(List.of(WorkerTrees.writeLauncher(home), "gateway", "--"));
         command.addAll(commandOf(language, THIS_TREE, home));
         command.add("/absent");
         return launch(command, THIS_TREE, home);
@@ -84,48 +68,11 @@ final class InterpreterLauncher {
                     "-B",
                     THIS_TREE.resolve("sdk/python/tests/" + program.python).toString());
         }
-        NpmDirectory tools = new NpmDirectory(THIS_TREE.resolve("sdk/typescript"), Optional.empty());
-        tools.installOnce();
-        compile(tools, library.resolve("sdk/typescript/tsconfig.json"), home.resolve("dist"));
-        compile(tools, tools.directory().resolve("tsconfig.test.json"), home.resolve("build"));
-        Files.copy(library.resolve("sdk/typescript/package.json"), home.resolve("package.json"));
-        return List.of(
-                "node", home.resolve("build/test/replay/" + program.typeScript).toString());
-    }
-
-    private static void compile(NpmDirectory tools, Path project, Path target)
-            throws IOException, InterruptedException {
-        tools.run(
-                HangLimit.DURATION,
-                List.of(
-                        "node_modules/.bin/tsc",
-                        "--noCheck",
-                        "--types",
-                        "",
-                        "-p",
-                        project.toString(),
-                        "--outDir",
-                        target.toString()));
-    }
-
-    /** Writes a command {@code unibus} that runs the classes of this test. */
-    private static String writeLauncher(Path home) throws IOException {
-        Path unibus = Files.writeString(
-                home.resolve("unibus"),
-                "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" $COMPILER_OPTIONS -XX:+UseSerialGC io.unibus.node.cli.Main \"$@\"\n");
-        return Files.setPosixFilePermissions(unibus, PosixFilePermissions.fromString("rwx------"))
-                .toString();
+        return List.of("node", WorkerTrees.compileTypeScript(library, home) + "/replay/" + program.typeScript);
     }
 
     private ProcessInterpreter launch(List<String> command, Path library, Path home) throws IOException {
-        ProcessBuilder process = new ProcessBuilder(command);
-        process.environment().keySet().removeIf(name -> name.startsWith("UNIBUS_"));
-        process.environment().put("UNIBUS_PROFILE", bus.profile("worker").file().toString());
-        process.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        process.environment().put("COMPILER_OPTIONS", System.getProperty("unibus.compiler.options", ""));
-        process.environment().put("CLASSPATH", System.getProperty("java.class.path"));
-        process.environment()
-                .put("PYTHONPATH", library.resolve("sdk/python/src").toString());
+        ProcessBuilder process = WorkerTrees.processOf(command, bus, library);
         return ProcessInterpreter.start(process, home.resolve("interpreter.log"), world);
     }
 }
