@@ -384,10 +384,14 @@ class HoldBoundsTest(Test):
         return tuple(past.hold_of(id, open_ids, is_step=is_step, is_limited=lambda: is_limited) for open_ids in ([id], [id, "1 new"]))
 
     def test_each_cell_of_the_table(self) -> None:
-        self.assertEqual(self.holds(past_of("begin a 0, begin b 1, cancel a 3000")), (math.inf, math.inf))
+        self.assertEqual(self.holds(past_of("begin a 0, begin b 0, cancel a 3000")), (math.inf, math.inf))
         self.assertEqual(self.holds(past_of("begin a 0, begin b 50, end a 3000")), (math.inf, 3))
         self.assertEqual(self.holds(past_of("begin a 0, begin b 49, end b 2000, end a 3000")), (3, 1))
         self.assertEqual(self.holds(past_of("begin a 0, begin b 50, end a 3000"), is_step=False), (math.inf, 3))
+
+    def test_step_under_a_deadline_that_has_passed_at_once_is_held_for_the_age_of_that_run(self) -> None:
+        self.assertEqual(self.holds(past_of("begin a 5000, begin b 5001, end a 5100")), (6.001, 0.1))
+        self.assertEqual(self.holds(past_of("begin a 5000, begin b 5000, end a 5100")), (0.1, 0.1))
 
     def test_step_that_succeeds_closes_the_retry_that_a_crash_has_left_open(self) -> None:
         host = mock.Mock(past=RunPast((), [RunEvent("begin", "1 a", 0), RunEvent("fail", "1 a", 5), RunEvent("begin", "2 a", 6)]))
@@ -402,16 +406,16 @@ class HoldBoundsTest(Test):
         self.assertEqual(self.holds(past_of("begin a 0, begin b 50, cancel a 3000"), is_limited=True), (math.inf, math.inf))
 
     def test_operations_without_a_duration(self) -> None:
-        self.assertEqual(self.holds(past_of("begin a 0, begin b 1, end a 300"), is_step=False), (math.inf, 1))
-        self.assertEqual(self.holds(past_of("begin a 0, begin b 1", stored="a")), (math.inf, 1))
-        self.assertEqual(self.holds(past_of("begin a 0, begin b 1")), (1, 1))
+        self.assertEqual(self.holds(past_of("begin a 0, begin b 0, end a 300"), is_step=False), (math.inf, 1))
+        self.assertEqual(self.holds(past_of("begin a 0, begin b 0", stored="a")), (math.inf, 1))
+        self.assertEqual(self.holds(past_of("begin a 0, begin b 0")), (1, 1))
 
     def test_duration_spans_runs(self) -> None:
-        self.assertEqual(self.holds(past_of("begin a 500, begin b 510, end b 900, end a 200")), (0.6, 0.6))
+        self.assertEqual(self.holds(past_of("begin a 500, begin b 500, end b 900, end a 200")), (0.6, 0.6))
 
     def test_ended_bound_or_new_success_frees_the_batch_but_no_wait_in_order(self) -> None:
         for closing in "end", "fail":
-            past = past_of(f"begin a 0, begin b 1, begin c 2, {closing} a 10, end b 20, end c 30, begin d 31, begin e 32, end d 231")
+            past = past_of(f"begin a 0, begin b 0, begin c 2, {closing} a 10, end b 20, end c 30, begin d 31, begin e 31, end d 231")
             past.begin("1 b")
             past.close("1 a", has_ended=True) if closing == "fail" else past.release("1 a")
             self.assertEqual(list(past.missed_by("1 a")), [])

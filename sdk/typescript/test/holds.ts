@@ -63,6 +63,13 @@ test('holds: a late beginning keeps the hold of a step in order, but not out of 
   assert.equal((await replayOf(past, (job) => Promise.all([inTurn('a', 'b')(job), job.step('c', String)]))).at(-1), 'finish ["done","c"]');
 });
 
+test('holds: a deadline over two steps passes again, although it first did so just after the second had begun', async () => {
+  const lines = await replayOf(pastOf('+a', 600, '-a +b', 10, '+late -late', 20, '-b'), async (job) =>
+    job.step(await Promise.race([inTurn('a', 'b')(job), pause(610, 'late')]), () => 'new'),
+  );
+  assert.equal(lines.at(-1), 'finish late');
+});
+
 test('holds: a step that never ended works after a short hold', async () => {
   const lines = await replayOf(pastOf('+a +b -b'), inTurn('a', 'b'));
   assert.deepEqual(lines, [...HOLD, 'steps.store a', 'finish done']);

@@ -18,7 +18,8 @@ class RunHolds:
     def __init__(self, ages_ms: Iterable[int], begins: Mapping[str, int], closings: Mapping[str, int]) -> None:
         self._begins = begins
         self._closings = closings
-        self._times_ms = _on_one_clock(ages_ms)
+        self._ages_ms = list(ages_ms)
+        self._times_ms = _on_one_clock(self._ages_ms)
         self._released: set[str] = set()
         self._batch_end = -1  # the operations that began before this place have left their noted order
 
@@ -40,6 +41,8 @@ class RunHolds:
             return first_took if is_step else max(self._time_open(id), _SHORT_HOLD_SECONDS)
         if self._begins[id] < self._batch_end and (is_step or not is_in_order):
             return None
+        if is_in_order and self._may_end_deadline(missed[0], id):
+            return max(first_took, self._ages_ms[missed[0]] / 1000 + _SHORT_HOLD_SECONDS)
         return first_took if is_in_order else min(first_took, _SHORT_HOLD_SECONDS)
 
     def release(self, id: str) -> None:
@@ -59,6 +62,11 @@ class RunHolds:
         if id not in self._closings:
             return _UNTIL_TIMEOUT
         return (self._times_ms[self._closings[id]] - self._times_ms[self._begins[id]]) / 1000
+
+    def _may_end_deadline(self, place: int, head: str) -> bool:
+        """Returns whether a beginning has come next after that of the head, but not at once, as after a timer around several steps."""
+        is_next = place == self._begins[head] + 1 and self._ages_ms[place] != self._ages_ms[place - 1]
+        return is_next and place in self._begins.values()
 
     def _has_late_beginning(self, places: Iterable[int]) -> bool:
         times = self._times_ms

@@ -22,7 +22,15 @@ export function holdOf(head: RunOperation, missed: readonly Entry[], open: reado
   if (missesLateBeginning) return head.kind === 'step' ? firstTookMs : Math.max(timeOpen(head.id, past), SHORT_HOLD_MS);
   const isWaitInOrder = head.kind !== 'step' && isInOrder;
   if (past.isInFreedBatch(head.id) && !isWaitInOrder) return undefined;
+  const [first] = missed;
+  if (isInOrder && first && mayEndDeadline(first, head, past)) return Math.max(firstTookMs, first.event.ageMs + SHORT_HOLD_MS);
   return isInOrder ? firstTookMs : Math.min(firstTookMs, SHORT_HOLD_MS);
+}
+
+/** Returns whether a beginning has come next after that of the head, but not at once. A timer around several steps can fire so soon. */
+function mayEndDeadline({ event, place }: Entry, head: RunOperation, past: RunPast): boolean {
+  const own = past.beginningOf(head.id);
+  return event.kind === 'begin' && place - 1 === own?.place && event.ageMs !== own.event.ageMs;
 }
 
 /** Returns how long a step first took. Waits, spawns and stored steps without a closing have no duration. */

@@ -313,6 +313,7 @@ final class BranchPromisesTest {
         JobHandle job = start(run -> {
             long start = world.time.nanos();
             FutureTask<String> pooled = fork(() -> run.step("pooled", effect("pooled", Duration.ofMillis(300))));
+            var unused = fork(() -> run.step("other", () -> ""));
             if (!effects.isEmpty()) { // as when a pool deals its tasks out in another way
                 get(pooled, LONG);
                 durations.add(Duration.ofNanos(world.time.nanos() - start));
@@ -324,6 +325,30 @@ final class BranchPromisesTest {
         job.await(LONG);
         assertThat(durations).singleElement().matches(time -> time.toMillis() >= 300 && time.toMillis() < 500);
         assertThat(effects).containsExactly("own", "pooled");
+    }
+
+    @Test
+    void deadlineOverTwoStepsHasOneOutcomeIfItPassesJustAfterTheSecondHasBegun() {
+        List<Duration> firstSteps = new ArrayList<>();
+        JobHandle job = start(run -> {
+            long start = world.time.nanos();
+            FutureTask<String> both = fork(() -> {
+                run.step("first", effect("first", Duration.ofMillis(600)));
+                firstSteps.add(Duration.ofNanos(world.time.nanos() - start));
+                return run.step("second", effect("second", Duration.ofMillis(100)));
+            });
+            boolean unused = world.bob.process().await(() -> !firstSteps.isEmpty(), LONG);
+            try {
+                get(both, firstSteps.get(0).plusMillis(10).minusNanos(world.time.nanos() - start));
+                act(run, "ship");
+            } catch (TimeoutException e) {
+                act(run, "refund");
+                get(both, LONG);
+            }
+        });
+
+        job.await(LONG);
+        assertThat(effects).containsExactly("first", "refund", "second");
     }
 
     @Test

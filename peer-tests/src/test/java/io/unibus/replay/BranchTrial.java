@@ -65,13 +65,13 @@ final class BranchTrial {
             }
             case "begin" -> {
                 note(where + " begins");
-                judge.begin(id, Long.parseLong(outcome)); // the time of its sender, since it may arrive late
+                judge.begin(run, id, Long.parseLong(outcome)); // the time of its sender, since it may arrive late
             }
             case "end" -> {
                 note(where + " gives " + outcome);
-                judge.end(id, outcome, System.currentTimeMillis());
+                judge.end(run, id, outcome, System.currentTimeMillis());
             }
-            case BranchWorker.STALL -> fail(Breach.STALL, "run " + run + " warns: " + outcome);
+            case BranchWorker.STALL -> judge.stalled(run, outcome);
             case "late" -> {
                 note("run " + run + ": a timer of " + outcome + " ms fires");
                 judge.timerFired(run, Integer.parseInt(outcome), System.currentTimeMillis());

@@ -44,7 +44,11 @@ final class EffectJudge {
     private final Map<Integer, BranchOp.Reported> ops = new HashMap<>();
     private final Map<Integer, Long> beginnings = new HashMap<>();
     private final Map<Integer, Try> tries = new HashMap<>();
-    private final Set<Integer> returned = new HashSet<>();
+
+    /** The last run in which each operation has given a value, and in which a timer of each length has fired. */
+    private final Map<Integer, Integer> returnedIn = new HashMap<>();
+
+    private final Map<Integer, Integer> firedIn = new HashMap<>();
     private final Set<Integer> sent = new HashSet<>();
     private final Set<Integer> lostRuns = new HashSet<>();
     private final Set<Integer> endedRuns = new HashSet<>();
@@ -90,15 +94,33 @@ final class EffectJudge {
         endedRuns.add(run);
     }
 
-    void begin(int id, long now) {
+    /** Takes the warning of a replay. Python loses a run by cancelling its handler, and the library notes that like any other cancel. */
+    void stalled(int run, String warning) {
+        if (lostRuns.isEmpty() || !warning.contains("in vain for the cancel of")) {
+            onBreach.accept(Breach.STALL, "run " + run + " warns: " + warning);
+        }
+    }
+
+    /** Returns whether a timer that cancels nothing has fired in a run, although all its steps have returned. No library can see that. */
+    private boolean isTied(int run, BranchOp.Timeout timer) {
+        return !timer.cancels()
+                && firedIn.getOrDefault(timer.millis(), 0) == run
+                && timer.find(BranchOp.Step.class).allMatch(step -> returnedIn.getOrDefault(step.id(), 0) == run);
+    }
+
+    void begin(int run, int id, long now) {
+        if (op(id) instanceof BranchOp.Act act && act.body() instanceof BranchOp.Timeout timer && isTied(run, timer)) {
+            onBreach.accept(Breach.OVERLOAD, "a timer has fired together with the end of its steps");
+        }
         beginnings.putIfAbsent(id, now);
-        if (timedSteps.contains(id) && !returned.contains(id)) {
+        if (timedSteps.contains(id) && !returnedIn.containsKey(id)) {
             timedSince.put(id, now);
         }
     }
 
     /** Takes the firing of a native timer. One of a few seconds must not fire, unless its step is really slow. */
     void timerFired(int run, int millis, long now) {
+        firedIn.put(millis, run);
         if (millis == BranchGenerator.AMPLE_MILLIS && !endedRuns.contains(run)) {
             judgeAmpleTimer(now);
         }
@@ -133,7 +155,7 @@ final class EffectJudge {
     }
 
     private void judgeRepetition(BranchOp.Work work, Try last, String side) {
-        boolean wasInterrupted = brokenRuns.contains(last.run()) && !returned.contains(work.id());
+        boolean wasInterrupted = brokenRuns.contains(last.run()) && !returnedIn.containsKey(work.id());
         if (!last.side().equals(side)) {
             // No library sees a native timer fire, so a crash just after it can reopen its decision.
             if (!(wasInterrupted && work.parts().get(0) instanceof BranchOp.Timeout)) {
@@ -148,13 +170,13 @@ final class EffectJudge {
     }
 
     /** Takes an outcome. An error is judged only when it fails an attempt. */
-    void end(int id, String outcome, long now) {
+    void end(int run, int id, String outcome, long now) {
         Long since = timedSince.remove(id);
         wasSlow |= since != null && now - since > SLOW_MILLIS;
         if (outcome.startsWith("!")) {
             return;
         }
-        returned.add(id);
+        returnedIn.put(id, run);
         if (!isCaused(op(id), outcome, now + MARGIN_MILLIS)) {
             onBreach.accept(Breach.WRONG_OUTCOME, "#" + id + " gives " + outcome);
         }

@@ -9,6 +9,7 @@ final class QuestionHistory {
     private final Set<String> answeredTexts = new HashSet<>();
     private boolean hasWaited;
     private boolean hasReturned;
+    private boolean hasReturnedAgain;
     private boolean isRetried;
 
     QuestionHistory(Op.Course course) {
@@ -30,6 +31,7 @@ final class QuestionHistory {
     }
 
     void returned() {
+        hasReturnedAgain = answeredTexts.size() > 1;
         hasReturned = true;
     }
 
@@ -40,6 +42,11 @@ final class QuestionHistory {
     /** Takes a person's answer, and returns false if that text has had one before. */
     boolean answer(String text) {
         return answeredTexts.add(text);
+    }
+
+    /** Returns whether the handler has got an answer, and the changed question has none yet. */
+    boolean isAskedAgain() {
+        return course == Op.Course.CHANGED_AFTER_ANSWER && hasReturned && !hasReturnedAgain;
     }
 
     boolean isAnswered() {

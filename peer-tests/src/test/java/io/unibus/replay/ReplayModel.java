@@ -311,7 +311,10 @@ final class ReplayModel {
         historyOf(ask).returned();
     }
 
-    /** Takes the sight of a job that has parked for a question. If it is asked only once, the branches beside it have acted on their answers. */
+    /**
+     * Takes the sight of a job that has parked for a question. If it is asked only once, the branches beside it have acted on their
+     * answers, unless one of them asks again. Its old answer may have won a race, so the others wait for the new one.
+     */
     void asks(Op.Ask ask) {
         if (usesThreads || ask.course() != Op.Course.ANSWERED) {
             return;
@@ -319,6 +322,8 @@ final class ReplayModel {
         Op.find(Op.All.class, handler)
                 .map(all -> List.<Op>of(all))
                 .filter(branches -> Op.find(Op.Ask.class, branches).anyMatch(ask::equals))
+                .filter(branches -> Op.find(Op.Ask.class, branches)
+                        .noneMatch(other -> historyOf(other).isAskedAgain()))
                 .flatMap(branches -> Op.find(Op.If.class, branches))
                 .filter(choice -> historyOf((Op.Ask) call(choice.call())).isAnswered())
                 .flatMap(choice -> Op.find(Op.Step.class, choice.body()))

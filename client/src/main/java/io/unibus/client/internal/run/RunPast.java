@@ -308,7 +308,17 @@ final class RunPast {
         if (own.from < batchEnd && (isStep || !isInOrder)) {
             return 0;
         }
+        if (isInOrder && mayEndDeadline(missed.get(0), own)) {
+            return Math.max(duration, missed.get(0).age() + SHORT_HOLD_MILLIS);
+        }
         return isInOrder ? duration : Math.min(duration, SHORT_HOLD_MILLIS);
+    }
+
+    /** Returns whether a beginning has come next after that of the head, but not at once. A timer around several steps can fire so soon. */
+    private boolean mayEndDeadline(RunEvent event, Span head) {
+        return event.kind() == Kind.BEGIN
+                && spanOf(event.operation()).orElseThrow().from == head.from + 1
+                && event.age() != head.beginning.age();
     }
 
     private boolean haveAllBegunBefore(RunEvent event, OpenOperations open) {
