@@ -16,7 +16,9 @@ public final class RoomForkedException extends ClientException {
         super("The chain of room " + known.content().room() + " has forked at link " + other.number()
                 + ": the link that was verified here is by " + known.content().author()
                 + ", the other one by " + other.content().author()
-                + ". Send nothing to this room, show both links to its owners, and create a new room.");
+                + ". If the node was restored from a backup, run `unibus room accept-rollback "
+                + known.content().room() + "`, which shows the lost links first."
+                + " Otherwise send nothing to this room, show both links to its owners, and create a new room.");
         this.known = known;
         this.other = other;
     }

@@ -342,6 +342,10 @@ final class RoomChainsTest {
         fake.joinBy(owner, ghost.endpoint(), MemberRole.OWNER);
 
         assertRefused(rooms, RoomForkedException.class, "has forked at link 3");
+        assertRefused(
+                rooms,
+                RoomForkedException.class,
+                "If the node was restored from a backup, run `unibus room accept-rollback");
         assertThatExceptionOfType(RoomForkedException.class)
                 .isThrownBy(() -> rooms.verify(room))
                 .satisfies(e -> assertThat(e.known()).isEqualTo(known))

@@ -24,8 +24,8 @@ public final class ClusterCommand extends BaseCommand {
             description = {
                 "Remove a node that is gone for good. For admins.",
                 "",
-                "Its copies of records and histories are replaced as soon as there is a node that has none yet: start a new"
-                        + " node under a new name, before or after. A running node is not removed. A node that returns under its"
+                "Its copies of records and histories are replaced as soon as there is a node that has none yet: remove the"
+                        + " dead node first, and then start a new one under a new name. A running node is not removed. A node that returns under its"
                         + " old name with an empty disk needs no removal.",
                 "",
                 "Waits for up to 5 minutes until the running nodes have these copies, and exits with 69 if they do"

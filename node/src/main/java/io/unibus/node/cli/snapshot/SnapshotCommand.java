@@ -330,11 +330,8 @@ public final class SnapshotCommand extends BaseCommand {
                 }
             });
             print(this, json, written.manifest(), written.messages(), "snapshot written to " + file);
-            spec.commandLine()
-                    .getErr()
-                    .println("unibus: changes that only the other nodes had may be missing, including revocations."
-                            + " To do: start all nodes with empty data directories, import " + file
-                            + ", repeat your latest revocations, and rekey the encrypted rooms");
+            spec.commandLine().getErr().print(RescueAdvice.afterWriting(file));
+            spec.commandLine().getErr().flush();
             return written.messages().conclude(spec.commandLine().getErr(), PARTIAL);
         }
     }
