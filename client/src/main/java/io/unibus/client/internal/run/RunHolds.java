@@ -35,15 +35,16 @@ final class RunHolds {
 
     /** Judges the hold of a head that misses events. If it goes on, the alarm of the run rings when it may end. */
     Verdict judge(RunOperation head, List<RunEvent> missed) {
-        if (hasReachedBound(head, past.holdOf(head, missed, open))) {
+        RunEvent first = missed.get(0);
+        long hold = past.holdOf(head, missed, open);
+        boolean isDealtOut = pace.usesThreads() && !past.mayFollowTimer(first);
+        boolean hasTimedOut = isDealtOut ? pace.isQuietFor(THREAD_TIMEOUT_MILLIS) : hasTimedOut(first);
+        // The short time-out among threads can come before a bound, and is then no sign of changed code.
+        if (hasReachedBound(head, hold) || (hasTimedOut && isDealtOut && hold != RunPast.ENDLESS)) {
             past.release(head.id);
             return Verdict.RELEASED;
         }
-        RunEvent first = missed.get(0);
-        boolean isDealtOut = pace.usesThreads() && !past.mayFollowTimer(first);
-        return (isDealtOut ? pace.isQuietFor(THREAD_TIMEOUT_MILLIS) : hasTimedOut(first))
-                ? Verdict.TIMED_OUT
-                : Verdict.HOLD;
+        return hasTimedOut ? Verdict.TIMED_OUT : Verdict.HOLD;
     }
 
     private boolean hasReachedBound(RunOperation head, long hold) {
