@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class GatewayPackagesTest {
     private static final String LITERAL = "[\"']([a-z_.-]+)[\"']";
     private static final String SENDS =
-            "(?:(?:request|begin|offer|say|sayInOrder|notify\\w*|gateway\\.start|look)(?:<[^()]*>)?\\((?:\\s*request,)?|[_#(]gateway,|\"method\":)\\s*";
+            "(?:(?:request|begin|offer|say|sayInOrder|notify\\w*|gateway\\.start|poll)(?:<[^()]*>)?\\((?:\\s*request,)?|[_#(]gateway,|\"method\":)\\s*";
     private static final String NAMES_CODE =
             "(?:(?:Unibus|Call|Gateway)Error\\(|\\bcode(?::| [!=]+| in \\((?:\"[a-z-]+\",)*))\\s*";
 
