@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What the jobs of one handler have shown in one setup, and whether {@link Expectations} says so. */
+/** The symptoms of one handler in one setup, and their comparison with {@link Expectations}. */
 final class Verdict {
     final Expectation expectation;
     final Setup setup;

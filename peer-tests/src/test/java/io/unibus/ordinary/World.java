@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What the handlers of one service act on. Its files outlive the worker. Its connections and its memory belong to the process. */
+/** The things on which the handlers of one service act. Its files outlive the worker. Its connections and its memory belong to the process. */
 final class World {
     final Semaphore connections = new Semaphore(2);
     final AtomicInteger pictures = new AtomicInteger();

@@ -65,7 +65,7 @@ final class EffectJudge {
     /** The beginnings of those that are open, and have given no value in any run. */
     private final Map<Integer, Long> timedSince = new HashMap<>();
 
-    /** Whether one of them was slow before it first gave a value. */
+    /** True if one of them was slow before it first gave a value. */
     private boolean wasSlow;
 
     private int runs;
