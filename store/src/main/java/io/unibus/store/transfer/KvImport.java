@@ -25,7 +25,8 @@ import java.util.Optional;
 
 /**
  * Imports a snapshot into the buckets. The users and rooms in the buckets must be a subset of those in the source.
- * Writes the users first, then the rooms in chunks, then the tombstones of deleted rooms and the invitations.
+ * Writes the rooms in chunks, the tombstones of deleted rooms, the users, and the invitations. The users follow the rooms, since
+ * running clients return as soon as their user exists, and would take a missing room for deleted.
  *
  * <p>All imports with the same provenance use the same names for what they write, so an interrupted import is completed
  * by the next one. Use an instance once, in one thread.
@@ -84,8 +85,6 @@ public final class KvImport {
                 PeekedCursor keys = new PeekedCursor(source.from(SnapshotSection.SEALED_KEYS));
                 PeekedCursor links = new PeekedCursor(source.from(SnapshotSection.LINKS));
                 PeekedCursor deleted = new PeekedCursor(source.from(SnapshotSection.DELETED_ROOMS))) {
-            writeUsers(users, oldUsers);
-            doneAtChunkStart = done;
             MergeJoin.forEach(rooms, oldRooms, SnapshotRecord.OfRoom.class::isInstance, (room, old) -> {
                 RoomImport next = new RoomImport(context, (SnapshotRecord.OfRoom) room.orElseThrow(), old.isPresent());
                 next.writeKeys(keys);
@@ -98,6 +97,8 @@ public final class KvImport {
             });
             finishChunk();
             writeTombstones(deleted);
+            writer.awaitAll();
+            writeUsers(users, oldUsers);
             writeInvitations(source);
             writer.awaitAll();
             finished = true;

@@ -371,7 +371,8 @@ final class KvSnapshotTest {
         try (InMemoryStores stores = new InMemoryStores(buckets)) {
             Store store = stores.open();
             for (RoomId room : List.of(new RoomId("team"), new RoomId("lobby"))) {
-                if (store.findRoom(room).isPresent()) {
+                // A running client returns as soon as its user exists, and must then find its rooms.
+                if (store.findRoom(room).isPresent() || !store.users().isEmpty()) {
                     assertSameRoom(store, source, room);
                 }
             }
