@@ -13,6 +13,8 @@ import io.unibus.client.internal.http.QueueStorage;
 import io.unibus.client.internal.http.RequestSigner;
 import io.unibus.client.internal.runtime.CheckedClock;
 import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.state.ClientState;
+import io.unibus.client.internal.state.LearnedNodes;
 import io.unibus.client.internal.token.InviterAddress;
 import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.BusNode;
@@ -42,6 +44,8 @@ import io.unibus.protocol.invitation.InvitationTerms;
 import io.unibus.protocol.invitation.RedeemAnswer;
 import io.unibus.protocol.invitation.RegisteredInvitation;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +65,7 @@ import javax.net.ssl.SSLContext;
  * request was not sent and {@link OutcomeUnknownException} when it was. All throw {@link ProblemException} for a
  * refusal, {@link UnexpectedAnswerException} for an answer that is not a node's, and {@link UntrustedNodeException}
  * when the server has not proven to be the node. For the instance of a connected {@link UnibusClient}, such a server counts
- * as unreachable. This class never repeats a request; {@link Rooms} does.
+ * as unreachable, and so for an hour does a node that no longer knows the identity. This class never repeats a request; {@link Rooms} does.
  */
 public final class ControlPlaneClient {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -150,9 +154,30 @@ public final class ControlPlaneClient {
         return address;
     }
 
-    /** Adds nodes of the same cluster, which are tried when the first one does not answer or cannot decide. */
-    void addNodes(List<URI> nodes) {
-        http.addNodes(nodes);
+    /**
+     * Makes this client fall back on the nodes that a {@link UnibusClient} with the same URLs has learned. They are asked, with
+     * the same trust, only when no other node answers or can decide.
+     *
+     * @param stateDirectory returns the state directory of that client when it is needed, as {@code profile::stateDirectory} does
+     * @return this client
+     */
+    public ControlPlaneClient fallBackOnLearnedNodes(Supplier<Path> stateDirectory) {
+        http.remember(LearnedNodes.readerOf(
+                () -> Optional.of(stateDirectory.get())
+                        .filter(Files::isDirectory)
+                        .map(path -> StateDirectory.open(path, Duration.ZERO).state()),
+                address.urls()));
+        return this;
+    }
+
+    /** Keeps the nodes that this client learns in a state, and falls back on those that are there. */
+    void keepNodesIn(ClientState state) {
+        http.remember(new LearnedNodes(state.nodes(), address.urls()));
+    }
+
+    /** Takes the nodes of the cluster, which are tried when the first one does not answer or cannot decide. */
+    void learn(List<URI> nodes) {
+        http.learn(nodes);
     }
 
     /** Adds nodes of the same cluster, and begins with one of all that is ready. */
@@ -160,9 +185,9 @@ public final class ControlPlaneClient {
         http.addAlternatives(nodes);
     }
 
-    /** Lets an untrusted server count as an unreachable node once a trusted one has answered. */
-    void outlastStrangers() {
-        http.outlastStrangers();
+    /** Lets an untrusted server and an empty cluster count as unreachable nodes once a trusted node has served this client. */
+    void persistOnceServed() {
+        http.persistOnceServed();
     }
 
     /** Returns the URL of the node that is tried first: after a request, the one that answered it. */
@@ -440,8 +465,8 @@ public final class ControlPlaneClient {
         }
 
         @Override
-        public void addNodes(List<URI> urls) {
-            ControlPlaneClient.this.addNodes(urls);
+        public void learn(List<URI> urls) {
+            ControlPlaneClient.this.learn(urls);
         }
 
         @Override

@@ -75,6 +75,7 @@ public final class StateDirectory implements AutoCloseable {
                     new FileFolder(path.resolve(FileFolder.AWAITED), locks),
                     new FileFolder(path.resolve("deleted"), ".txt", locks),
                     new FileFolder(path.resolve("replaced"), ".txt", locks),
+                    new FileFolder(path.resolve("nodes"), locks),
                     JoinedNames.in(path, locks),
                     locks::close));
         } catch (IOException e) {

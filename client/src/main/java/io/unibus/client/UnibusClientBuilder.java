@@ -298,7 +298,7 @@ public final class UnibusClientBuilder {
         List<URI> urls = Stream.concat(own.stream(), others.stream()).toList();
         ControlPlaneClient control = ControlPlaneClient.of(
                 new InviterAddress(urls, tls, authorities), known, CONNECT_TIMEOUT, REQUEST_TIMEOUT);
-        control.outlastStrangers();
+        control.persistOnceServed();
         BusLink.Connector bus = NatsLink.connector(
                 new BusLogin(known, UnibusClientBuilder::warnOfForeignNonce),
                 BusSubjects.inbox(known.endpoint()),
@@ -335,6 +335,7 @@ public final class UnibusClientBuilder {
             BusLink.Connector bus,
             ClientState state,
             ClientRuntime runtime) {
+        control.keepNodesIn(state);
         Rooms rooms = new Rooms(control, known, state);
         ClientEngine engine = new ClientEngine(new ClientEngine.Setup(
                 new EncryptedRoomCodec.FrameSigner(known.endpoint(), known::sign, random),

@@ -42,7 +42,7 @@ final class ClusterHttpTest {
         first = FakeNode.start();
         second = FakeNode.start();
         client = ControlPlaneClient.of(first.url(), me, Optional.empty(), HangLimit.DURATION, HangLimit.DURATION);
-        client.addNodes(List.of(first.url(), second.url()));
+        client.learn(List.of(first.url(), second.url()));
         for (FakeNode node : List.of(first, second)) {
             node.answerWith("GET /rooms/", 200, "application/json", OK);
             node.answerWith("GET /rooms/", 200, "application/json", OK);
@@ -73,7 +73,7 @@ final class ClusterHttpTest {
             return new NodeHttp(url, Optional.empty(), Optional.empty(), Duration.ofSeconds(1), Duration.ofSeconds(1));
         });
 
-        http.addNodes(List.of(first.url(), URI.create("HTTPS://127.0.0.1:2")));
+        http.learn(List.of(first.url(), URI.create("HTTPS://127.0.0.1:2")));
 
         assertThat(connected).containsExactly(URI.create("https://127.0.0.1:1"), URI.create("HTTPS://127.0.0.1:2"));
     }
@@ -111,7 +111,7 @@ final class ClusterHttpTest {
                     "GET /rooms/", 503, "application/problem+json", "{\"code\":\"quorum-unconfirmed\",\"status\":503}");
             ControlPlaneClient other = ControlPlaneClient.of(
                     undecided.url(), me, Optional.empty(), HangLimit.DURATION, HangLimit.DURATION);
-            other.addNodes(List.of(second.url()));
+            other.learn(List.of(second.url()));
 
             assertThat(other.members(ROOM)).isEmpty();
         }
@@ -164,7 +164,7 @@ final class ClusterHttpTest {
                     "GET /rooms/", 404, "application/problem+json", "{\"code\":\"room-not-found\",\"status\":404}");
             ControlPlaneClient other =
                     ControlPlaneClient.of(refusing.url(), me, Optional.empty(), HangLimit.DURATION, HangLimit.DURATION);
-            other.addNodes(List.of(second.url()));
+            other.learn(List.of(second.url()));
 
             assertThatExceptionOfType(ProblemException.class)
                     .isThrownBy(() -> other.members(ROOM))
@@ -176,7 +176,7 @@ final class ClusterHttpTest {
     @Test
     void aWriteWithoutAnAnswerIsNotRepeatedElsewhere() {
         ControlPlaneClient hasty = ControlPlaneClient.of(first.url(), me, HangLimit.DURATION, Duration.ofSeconds(2));
-        hasty.addNodes(List.of(second.url()));
+        hasty.learn(List.of(second.url()));
         first.hang("POST /users/");
 
         assertThatExceptionOfType(OutcomeUnknownException.class).isThrownBy(() -> hasty.revokeUser(me.endpoint()));
@@ -206,7 +206,7 @@ final class ClusterHttpTest {
     @Test
     void strangerBesideALostNodeEndsAClientThatNoNodeHasAnswered() {
         ClusterHttp http = strangerBefore(true, lostNode());
-        http.outlastStrangers();
+        http.persistOnceServed();
 
         assertThatExceptionOfType(UntrustedNodeException.class).isThrownBy(() -> http.get("/nodes"));
     }
@@ -222,7 +222,7 @@ final class ClusterHttpTest {
     @ValueSource(booleans = {true, false})
     void connectedClientTakesStrangersForAnOutage(boolean speaksTls) {
         ClusterHttp http = answeredOnce(speaksTls, stranger(speaksTls));
-        http.outlastStrangers();
+        http.persistOnceServed();
 
         assertThatExceptionOfType(UnreachableException.class)
                 .isThrownBy(() -> http.post("/rooms"))
@@ -233,7 +233,7 @@ final class ClusterHttpTest {
     @Test
     void connectedClientIsToldOfBothTheStrangerAndTheLostNode() {
         ClusterHttp http = answeredOnce(true, lostNode());
-        http.outlastStrangers();
+        http.persistOnceServed();
 
         assertThatExceptionOfType(UnreachableException.class)
                 .isThrownBy(() -> http.get("/nodes"))
@@ -263,7 +263,7 @@ final class ClusterHttpTest {
                         Optional.empty(),
                         Duration.ofMinutes(1),
                         url.getPort() == 1 ? stranger(speaksTls) : other));
-        http.addNodes(List.of(URI.create("https://127.0.0.1:2")));
+        http.learn(List.of(URI.create("https://127.0.0.1:2")));
         return http;
     }
 

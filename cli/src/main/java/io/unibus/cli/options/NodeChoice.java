@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The options that choose the node for HTTP requests. If the named node does not run, no other takes its place. */
+/** The options that choose the node for HTTP requests. If the named node does not run, no other on this host takes its place. */
 public final class NodeChoice {
     private static final Path DEFAULT_DIRECTORY = Path.of("unibus-data");
     private static final URI DEFAULT_URL = URI.create("http://127.0.0.1:8420");

@@ -37,8 +37,13 @@ public record Peer(
         this(identity, profile, node, state, UnaryOperator.identity());
     }
 
-    /** Returns a new client of the control plane. */
+    /** Returns a new client of the control plane, which falls back on the nodes that this identity has learned. */
     public ControlPlaneClient control() {
+        return controlOfGivenNodes().fallBackOnLearnedNodes(state);
+    }
+
+    /** Returns a new client for a report on a node, which no other may give in its place. */
+    public ControlPlaneClient controlOfGivenNodes() {
         return ControlPlaneClient.of(node.urls(), identity, node.trust());
     }
 

@@ -109,7 +109,8 @@ public final class BusJoiner {
     }
 
     private static <T> T withStrings(Profile profile, BiFunction<ControlPlaneClient, InvitationStrings, T> action) {
-        ControlPlaneClient control = ControlPlaneClient.of(profile.urls(), profile.identity(), profile.trust());
+        ControlPlaneClient control = ControlPlaneClient.of(profile.urls(), profile.identity(), profile.trust())
+                .fallBackOnLearnedNodes(profile::stateDirectory);
         try (StateDirectory state = StateDirectory.open(profile.stateDirectory(), STATE_TIMEOUT)) {
             return action.apply(control, new Rooms(control, profile.identity(), state).invitationStrings());
         }

@@ -36,6 +36,9 @@ public final class BusSession implements AutoCloseable {
 
     private static final Duration LOGIN_LIMIT = Duration.ofSeconds(15);
 
+    /** The pause after a move that has led to the same address. A proxy can look ready although it has no other node. */
+    private static final Duration AFTER_VAIN_MOVE = Duration.ofSeconds(30);
+
     private static final Duration LATE_QUORUM = Duration.ofSeconds(3);
     private static final Duration LONGEST_GRANT_DELAY = Duration.ofSeconds(5);
 
@@ -57,6 +60,8 @@ public final class BusSession implements AutoCloseable {
     }
 
     private record Subscribed(GrantedSubject subject, RetryBackoff retries) {}
+
+    private record Move(String from, long at) {}
 
     private final BusLink.Connector connector;
     private final NodeFinder nodes;
@@ -80,8 +85,10 @@ public final class BusSession implements AutoCloseable {
     private volatile boolean isSuspended;
     private volatile boolean hasFirstSubject;
 
-    /** The link whose node has no majority while another node is ready. */
+    /** The link whose node sends its peers away while another node is ready. */
     private volatile Optional<BusLink> stranded = Optional.empty();
+
+    private volatile Optional<Move> lastMove = Optional.empty();
 
     // Guarded by this session.
     private State state = State.STARTING;
@@ -206,10 +213,17 @@ public final class BusSession implements AutoCloseable {
 
     private void leaveIfStranded() {
         Optional<BusLink> current = link();
-        if (current.isPresent() && nodes.findReady()) {
+        if (current.isPresent() && !hasJustLeft(current.get().server()) && nodes.findReady()) {
+            lastMove = Optional.of(new Move(current.get().server(), runtime.nanoTime()));
             stranded = current;
             maintenance.request();
         }
+    }
+
+    private boolean hasJustLeft(String server) {
+        return lastMove.filter(move ->
+                        move.from().equals(server) && runtime.nanoTime() - move.at() < AFTER_VAIN_MOVE.toNanos())
+                .isPresent();
     }
 
     /** Sets whether the session does without a link, as if no node could be reached. */
@@ -244,7 +258,7 @@ public final class BusSession implements AutoCloseable {
             link = Optional.empty();
         }
         String reason = stranded.equals(Optional.of(lost))
-                ? "its node has no majority, and another is ready"
+                ? "its node has no majority or lacks a route, and another is ready"
                 : lost.reasonOfEnd();
         stranded = Optional.empty();
         lost.close();

@@ -52,9 +52,8 @@ public final class NodeFinder {
     public boolean fetch() {
         try {
             List<BusNode> listed = control.nodes();
-            if (listed.size() > 1) { // a single one has just answered, and from here its own URL may be another's
-                control.addNodes(listed.stream().map(BusNode::http).toList());
-            }
+            // A single one has just answered, and from here its own URL may be another's.
+            control.learn(listed.size() > 1 ? listed.stream().map(BusNode::http).toList() : List.of());
             return !listed.equals(nodes.getAndSet(listed));
         } catch (ProblemException e) {
             boolean isRefusal =

@@ -1,6 +1,5 @@
 package io.unibus.client.internal.http;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.ClientException;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.ProblemException;
@@ -10,8 +9,6 @@ import io.unibus.client.internal.runtime.CheckedClock;
 import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.client.internal.runtime.ClientLog;
 import java.net.URI;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,18 +22,11 @@ import java.util.function.Function;
 public final class ClusterHttp {
     private static final int UNAVAILABLE = 503;
 
-    private final Function<URI, NodeHttp> connector;
-    private final boolean requiresTls;
     private final CheckedClock clock;
-    /** The nodes in the order in which they are tried. */
-    @GuardedBy("this")
-    private List<NodeHttp> nodes;
+    private final KnownNodes nodes;
+    private final ImportWait importWait = new ImportWait(System::nanoTime);
 
-    /** True while there are several nodes, none of which is known to answer. */
-    @GuardedBy("this")
-    private boolean isUndecided;
-
-    private volatile boolean outlastsStrangers;
+    private volatile boolean isPersistent;
     private volatile boolean wasAnswered;
     private final AtomicBoolean hasWarnedOfStranger = new AtomicBoolean();
 
@@ -46,9 +36,7 @@ public final class ClusterHttp {
 
     public ClusterHttp(URI first, Function<URI, NodeHttp> connector, CheckedClock clock) {
         this.clock = clock;
-        this.connector = connector.andThen(node -> node.using(clock));
-        this.nodes = List.of(this.connector.apply(first));
-        this.requiresTls = isTls(first);
+        this.nodes = new KnownNodes(first, connector.andThen(node -> node.using(clock)));
     }
 
     public CheckedClock clock() {
@@ -56,48 +44,36 @@ public final class ClusterHttp {
     }
 
     /**
-     * Lets an untrusted server count as an unreachable node once a trusted one has answered. The caller then has the right
-     * authority, and the stranger may be a captive portal, which goes away.
+     * Makes two failures transient once a trusted node has served the caller. An untrusted server may be a captive portal, which
+     * goes away. A node that does not know the caller may wait for an import.
      */
-    public void outlastStrangers() {
-        outlastsStrangers = true;
+    public void persistOnceServed() {
+        isPersistent = true;
     }
 
-    private static boolean isTls(URI url) {
-        return "https".equalsIgnoreCase(url.getScheme());
+    /** Adds URLs of the user, and lets the next request begin with one of all that is ready. */
+    public void addAlternatives(List<URI> urls) {
+        nodes.addGiven(urls);
     }
 
-    /**
-     * Adds nodes after those that are known. Leaves out URLs without TLS if the first one has it: requests must not fall
-     * back to clear text, and a node behind a proxy with TLS reports the URL that it has itself, without TLS.
-     */
-    public synchronized void addNodes(List<URI> urls) {
-        List<NodeHttp> known = new ArrayList<>(nodes);
-        for (URI url : urls) {
-            if (requiresTls && !isTls(url)) {
-                continue;
-            }
-            if (known.stream().noneMatch(node -> node.url().equals(url))) {
-                known.add(connector.apply(url));
-            }
-        }
-        nodes = List.copyOf(known);
+    /** Sets where learned nodes are kept. Those from an earlier run are asked when no other node answers. */
+    public void remember(NodeMemory memory) {
+        nodes.use(memory);
     }
 
-    /** Adds nodes like {@link #addNodes}, and lets the next request begin with one of all that is ready. */
-    public synchronized void addAlternatives(List<URI> urls) {
-        addNodes(urls);
-        isUndecided = nodes.size() > 1;
+    /** Takes the nodes that the last answer has listed. Leaves out URLs without TLS if the first URL has it. */
+    public void learn(List<URI> urls) {
+        nodes.learn(urls);
     }
 
     /** Returns the node that is tried first. */
-    public synchronized URI preferred() {
-        return nodes.get(0).url();
+    public URI preferred() {
+        return urls().get(0);
     }
 
     /** Returns the URLs of the nodes in the order in which they are tried. */
-    public synchronized List<URI> urls() {
-        return nodes.stream().map(NodeHttp::url).toList();
+    public List<URI> urls() {
+        return nodes.urls();
     }
 
     /**
@@ -106,72 +82,65 @@ public final class ClusterHttp {
      * @throws UnreachableException when none answers
      */
     public boolean preferReady() {
-        List<NodeHttp> known;
-        synchronized (this) {
-            known = nodes;
-        }
-        Optional<NodeHttp> ready = NodeRace.readyOf(known);
-        ready.ifPresent(this::putFirst);
-        return ready.isPresent();
-    }
-
-    private List<NodeHttp> orderedNodes() {
-        List<NodeHttp> known;
-        synchronized (this) {
-            if (!isUndecided) {
-                return nodes;
-            }
-            known = nodes;
-        }
-        return putFirst(NodeRace.winnerOf(known));
-    }
-
-    private synchronized List<NodeHttp> putFirst(NodeHttp node) {
-        List<NodeHttp> reordered = new ArrayList<>(nodes);
-        Collections.rotate(reordered, -reordered.indexOf(node)); // those before it were slower, or silent
-        nodes = List.copyOf(reordered);
-        isUndecided = false;
-        return nodes;
-    }
-
-    private synchronized void putLast(NodeHttp node) {
-        List<NodeHttp> reordered = new ArrayList<>(nodes);
-        reordered.remove(node);
-        reordered.add(node);
-        nodes = List.copyOf(reordered);
+        return nodes.preferReady();
     }
 
     public byte[] get(String path) {
-        return tryNodes(node -> node.get(path));
+        return send(node -> node.get(path));
     }
 
     public byte[] post(String path, byte[] json) {
-        return tryNodes(node -> node.post(path, json));
+        return send(node -> node.post(path, json));
     }
 
     public byte[] post(String path) {
-        return tryNodes(node -> node.post(path));
+        return send(node -> node.post(path));
     }
 
     /** Sends a write that may be carried out twice, so that the next node is also tried when its outcome is unknown. */
     byte[] sendRepeatable(String method, String path, String mediaType, byte[] body) {
-        return tryNodes(node -> node.repeatable(method, path, body, mediaType).body());
+        return send(node -> node.repeatable(method, path, body, mediaType).body());
     }
 
     public void delete(String path, byte[] json) {
-        tryNodes(node -> {
+        send(node -> {
             node.delete(path, json);
             return json;
         });
     }
 
     public byte[] request(String method, String path, byte[] body) {
-        return tryNodes(node -> node.request(method, path, body));
+        return send(node -> node.request(method, path, body));
     }
 
     /** Reads a resource that is not JSON, with the headers of the answer. */
     public NodeAnswer fetch(String path, String mediaType) {
-        return tryNodes(node -> node.fetch(path, mediaType));
+        return send(node -> node.fetch(path, mediaType));
+    }
+
+    private <T> T send(Function<NodeHttp, T> request) {
+        try {
+            T answer = tryAlsoRemembered(request);
+            importWait.end();
+            return answer;
+        } catch (ProblemException e) {
+            throw e.hasCode("user-unknown") && isPersistent && wasAnswered ? importWait.failureFor(e) : e;
+        }
+    }
+
+    private <T> T tryAlsoRemembered(Function<NodeHttp, T> request) {
+        try {
+            return tryNodes(request);
+        } catch (UnreachableException | UntrustedNodeException | ProblemException e) {
+            if ((e instanceof ProblemException problem && !isUndecided(problem)) || !nodes.recall()) {
+                throw e;
+            }
+            return tryNodes(request);
+        }
+    }
+
+    private static boolean isUndecided(ProblemException problem) {
+        return problem.status() == UNAVAILABLE || NodeHttp.isOfProxy(problem);
     }
 
     private <T> T tryNodes(Function<NodeHttp, T> request) {
@@ -179,41 +148,41 @@ public final class ClusterHttp {
         Optional<ClientException> wrongClock = Optional.empty();
         Optional<UntrustedNodeException> distrust = Optional.empty();
         String answered = ""; // says more than the silence of the others, as when the quorum is lost
-        for (NodeHttp node : orderedNodes()) {
+        for (NodeHttp node : nodes.ordered()) {
             try {
                 T answer = request.apply(node);
                 if (!clock.isSettled()) { // the next node may have the right time
-                    putLast(node);
+                    nodes.putLast(node);
                 }
                 wasAnswered = true;
                 hasWarnedOfStranger.set(false);
                 return answer;
             } catch (UnreachableException e) {
                 failure = Optional.of(answered.isEmpty() ? e : new UnreachableException(answered + e.getMessage(), e));
-                putLast(node);
+                nodes.putLast(node);
             } catch (UntrustedNodeException e) { // another server may have got the address of a lost node
                 ClientLog.debug("passed over a node: {0}", e.finding());
                 distrust = distrust.or(() -> Optional.of(e));
-                putLast(node);
+                nodes.putLast(node);
             } catch (OutcomeUnknownException e) {
-                putLast(node);
+                nodes.putLast(node);
                 throw e;
             } catch (ProblemException e) {
                 if (e.hasCode("signature-outdated")) {
                     wrongClock = Optional.of(e);
-                    putLast(node);
+                    nodes.putLast(node);
                     continue;
                 }
-                if (e.status() != UNAVAILABLE && !NodeHttp.isOfProxy(e)) {
+                if (!isUndecided(e)) {
                     throw e;
                 }
                 answered = node.url() + " answers: " + e.getMessage() + "; and ";
                 // A migration is final only if no other node may answer later.
                 failure = ClientFailures.isMigration(e) && failure.isPresent() ? failure : Optional.of(e);
-                putLast(node);
+                nodes.putLast(node);
             }
         }
-        if (distrust.isPresent() && !(outlastsStrangers && wasAnswered)) { // the caller probably lacks the authority
+        if (distrust.isPresent() && !(isPersistent && wasAnswered)) { // the caller probably lacks the authority
             throw distrust.get();
         }
         if (distrust.isPresent() && answered.isEmpty() && wrongClock.isEmpty()) {

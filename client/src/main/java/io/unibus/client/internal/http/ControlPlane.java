@@ -28,8 +28,8 @@ public interface ControlPlane {
         return clock();
     }
 
-    /** Adds nodes of the same cluster, which are tried when the first one does not answer or cannot decide. */
-    void addNodes(List<URI> urls);
+    /** Takes the URLs that {@link #nodes} has just listed. They are tried when the first node does not answer or cannot decide. */
+    void learn(List<URI> urls);
 
     /** Returns the URLs of the nodes in the order in which they are tried. */
     List<URI> urls();

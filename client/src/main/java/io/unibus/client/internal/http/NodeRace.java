@@ -45,6 +45,10 @@ final class NodeRace {
         return Optional.of(bestOf(nodes, true)).filter(Answer::isReady).map(Answer::node);
     }
 
+    static boolean isReady(NodeHttp node) {
+        return ask(node).isReady();
+    }
+
     private static Answer bestOf(List<NodeHttp> nodes, boolean awaitsAll) {
         ExecutorService threads = Executors.newFixedThreadPool(nodes.size(), ElasticPool.named("unibus-probe"));
         try {

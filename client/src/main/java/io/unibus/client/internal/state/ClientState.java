@@ -7,6 +7,7 @@ package io.unibus.client.internal.state;
  * @param awaited the requirements of the strings that it has used
  * @param deleted the documents of {@link DeletedRooms}
  * @param replaced a document for each room whose subject now means another room
+ * @param nodes the nodes of the bus that it has learned
  * @param names its own name on the bus
  * @param release frees it when the client has ended
  */
@@ -17,6 +18,7 @@ public record ClientState(
         DocumentFolder awaited,
         DocumentFolder deleted,
         DocumentFolder replaced,
+        DocumentFolder nodes,
         JoinedNames names,
         Runnable release) {
     /** Creates a state that keeps invitations and tombstones in memory only. */
@@ -24,6 +26,7 @@ public record ClientState(
         this(
                 pins,
                 memory,
+                new MemoryFolder(),
                 new MemoryFolder(),
                 new MemoryFolder(),
                 new MemoryFolder(),

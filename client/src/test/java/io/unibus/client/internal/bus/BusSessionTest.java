@@ -135,6 +135,20 @@ final class BusSessionTest {
     }
 
     @Test
+    void aMoveThatLeadsBackToTheSameNodeIsNotRepeatedAtEachHint() {
+        openWithRoom();
+        nodes.isOnlyFirstReached = true;
+
+        for (int hint = 0; hint < 8; hint++) {
+            session.leaveNodeWithoutMajority();
+            runtime.pass(Duration.ofSeconds(5));
+        }
+
+        assertThat(nodes.links).hasSize(3);
+        assertUses(nodes.link());
+    }
+
+    @Test
     void aNodeWithoutAMajorityIsKeptIfTheReadyOneCannotDecide() {
         refuseOverHttp(503, "quorum-unconfirmed");
         open();

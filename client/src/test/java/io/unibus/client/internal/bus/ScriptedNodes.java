@@ -41,6 +41,7 @@ public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
     public final AtomicInteger listings = new AtomicInteger();
     public final AtomicInteger historyReads = new AtomicInteger();
     public volatile boolean isAnyReady = true;
+    public volatile boolean isOnlyFirstReached;
     public Runnable onNodes = () -> {};
 
     /** Runs while a list of rooms is on its way to the client. */
@@ -68,7 +69,8 @@ public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
         if (failure != null) {
             throw failure;
         }
-        RecordingLink link = new RecordingLink(servers.addresses().get(0).toString(), events);
+        RecordingLink link = new RecordingLink(
+                isOnlyFirstReached ? FIRST : servers.addresses().get(0).toString(), events);
         link.named.add(List.copyOf(named));
         links.add(link);
         onLogin.accept(link);
@@ -84,7 +86,7 @@ public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
     }
 
     @Override
-    public void addNodes(List<URI> urls) {}
+    public void learn(List<URI> urls) {}
 
     @Override
     public List<URI> urls() {

@@ -92,7 +92,7 @@ public final class CheckCommand extends BaseCommand implements Callable<Integer>
     private byte[] status() {
         Optional<Peer> admin = options.named();
         if (admin.isPresent()) {
-            return admin.get().control().request("GET", "/status", new byte[0]);
+            return admin.get().controlOfGivenNodes().request("GET", "/status", new byte[0]);
         }
         NodeAddress node = options.node().address();
         return new StatusClient(node.url(), Optional.empty(), node.trust()).status();

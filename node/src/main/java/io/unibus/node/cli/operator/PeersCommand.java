@@ -66,7 +66,7 @@ public final class PeersCommand extends BaseCommand implements Callable<Integer>
 
     private byte[] ask(String path) {
         return options.named()
-                .map(admin -> admin.control().request("GET", path, new byte[0]))
+                .map(admin -> admin.controlOfGivenNodes().request("GET", path, new byte[0]))
                 .orElseGet(() -> {
                     NodeAddress node = options.node().addressPreferringUrl();
                     return new StatusClient(node.url(), Optional.empty(), node.trust()).get(path);

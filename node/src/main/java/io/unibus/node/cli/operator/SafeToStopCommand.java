@@ -97,7 +97,7 @@ final class SafeToStopCommand extends BaseCommand implements Callable<Integer> {
                 throw new ParameterException(
                         spec.commandLine(), "several nodes can answer this command: name the one to stop");
             }
-            ControlPlaneClient client = admin.get().control();
+            ControlPlaneClient client = admin.get().controlOfGivenNodes();
             return path -> client.request("GET", path, new byte[0]);
         }
         NodeAddress asked = options.node().addressPreferringUrl();

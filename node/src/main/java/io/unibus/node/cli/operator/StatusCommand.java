@@ -62,7 +62,7 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
         Optional<Peer> admin = options.named();
         if (admin.isPresent()) {
             NodeAddress nodes = admin.get().node();
-            ControlPlaneClient client = admin.get().control();
+            ControlPlaneClient client = admin.get().controlOfGivenNodes();
             byte[] answer = client.request("GET", "/status", new byte[0]);
             return print(nodes.others().isEmpty() ? nodes.publicUrl() : client.preferred(), answer);
         }
