@@ -22,6 +22,7 @@ import java.util.TreeMap;
  * @param mark a write of its node that a quorum acknowledged, at most about half a minute older than the last one
  * @param diverged whether the others were seen to serve on without some of the data in it, so that it never joins them
  * @param buckets the creation time of each bucket, by the bucket's name; empty before the node has served
+ * @param recordLevel the level of records that all nodes of the cluster were last known to read; 0 if it was never noted
  */
 public record DiskRecord(
         String disk,
@@ -31,7 +32,8 @@ public record DiskRecord(
         Set<String> names,
         Optional<Mark> mark,
         boolean diverged,
-        Map<String, Instant> buckets) {
+        Map<String, Instant> buckets,
+        int recordLevel) {
 
     /** The id for clusters of unibus 0.0, which had none. */
     static final String UNNAMED = "unnamed";
@@ -72,18 +74,18 @@ public record DiskRecord(
     }
 
     static DiskRecord blank(String disk) {
-        return new DiskRecord(disk, Optional.empty(), false, 0, Set.of(), Optional.empty(), false, Map.of());
+        return new DiskRecord(disk, Optional.empty(), false, 0, Set.of(), Optional.empty(), false, Map.of(), 0);
     }
 
     static DiskRecord ofUnnamedCluster(String disk) {
-        return new DiskRecord(disk, Optional.of(UNNAMED), true, 0, Set.of(), Optional.empty(), false, Map.of());
+        return new DiskRecord(disk, Optional.of(UNNAMED), true, 0, Set.of(), Optional.empty(), false, Map.of(), 0);
     }
 
     /** Returns the record for a server that joins the given cluster. */
     public DiskRecord joined(String id) {
         return cluster.equals(Optional.of(id))
                 ? this
-                : new DiskRecord(disk, Optional.of(id), false, 0, Set.of(), Optional.empty(), false, Map.of());
+                : new DiskRecord(disk, Optional.of(id), false, 0, Set.of(), Optional.empty(), false, Map.of(), 0);
     }
 
     /** Returns the record for a node that has become ready. */
@@ -97,21 +99,26 @@ public record DiskRecord(
                 names.contains(name) ? names : Set.of(name),
                 mark,
                 diverged,
-                opened.created());
+                opened.created(),
+                recordLevel);
     }
 
     /** Returns the record with the last known number of servers, and the names of those with the same buckets. */
     public DiskRecord withNodes(int count, Set<String> sameBuckets) {
-        return new DiskRecord(disk, cluster, served, count, sameBuckets, mark, diverged, buckets);
+        return new DiskRecord(disk, cluster, served, count, sameBuckets, mark, diverged, buckets, recordLevel);
     }
 
     /** Returns the record after a quorum has acknowledged a write of this node. */
     public DiskRecord withMark(Mark latest) {
-        return new DiskRecord(disk, cluster, served, nodes, names, Optional.of(latest), diverged, buckets);
+        return new DiskRecord(disk, cluster, served, nodes, names, Optional.of(latest), diverged, buckets, recordLevel);
     }
 
     public DiskRecord asDiverged() {
-        return new DiskRecord(disk, cluster, served, nodes, names, mark, true, buckets);
+        return new DiskRecord(disk, cluster, served, nodes, names, mark, true, buckets, recordLevel);
+    }
+
+    public DiskRecord withRecordLevel(int level) {
+        return new DiskRecord(disk, cluster, served, nodes, names, mark, diverged, buckets, level);
     }
 
     /**
@@ -133,6 +140,7 @@ public record DiskRecord(
             mark.ifPresent(last -> json.object("mark", last::write));
             json.field("diverged", diverged);
             json.object("buckets", times -> new TreeMap<>(buckets).forEach(times::field));
+            json.field("record_level", recordLevel);
         });
     }
 
@@ -148,6 +156,7 @@ public record DiskRecord(
                 Set.copyOf(object.strings("names")),
                 object.object("mark").map(Mark::parse),
                 object.bool("diverged").orElse(false),
-                buckets);
+                buckets,
+                object.number("record_level").map(Math::toIntExact).orElse(0));
     }
 }

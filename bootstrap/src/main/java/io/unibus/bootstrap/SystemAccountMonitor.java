@@ -34,6 +34,8 @@ public final class SystemAccountMonitor implements ServerMonitor {
     private static final Logger log = LoggerFactory.getLogger(SystemAccountMonitor.class);
 
     private static final Duration LIMIT = Duration.ofMillis(500);
+
+    private static final int HANDSHAKE_ROUND_TRIPS = 4;
     /** A route that takes longer is closed for its missing pongs. */
     public static final Duration CONGESTED_LIMIT = Duration.ofSeconds(3);
 
@@ -83,10 +85,16 @@ public final class SystemAccountMonitor implements ServerMonitor {
 
     /** Returns the routes that have stood for 2 s. One that the servers close as a duplicate can stand for a round trip. */
     public RouteMap lastingRoutesOf(Collection<String> servers, Duration limit) {
-        return routesOf(
-                servers,
-                limit,
-                route -> !JsonValueUtils.readString(route, "uptime", "").matches("[01]s"));
+        return routesOf(servers, limit, SystemAccountMonitor::isLasting);
+    }
+
+    /** Allows for the handshakes of TLS and of the route, which a server counts into the uptime. */
+    static boolean isLasting(JsonValue route) {
+        String uptime = JsonValueUtils.readString(route, "uptime", "");
+        Duration handshakes = RouteLatencies.parse(JsonValueUtils.readString(route, "rtt", ""))
+                .multipliedBy(HANDSHAKE_ROUND_TRIPS);
+        return !uptime.matches("\\d+s")
+                || RouteLatencies.parse(uptime).minus(handshakes).toSeconds() >= 2;
     }
 
     private RouteMap routesOf(Collection<String> servers, Duration limit, Predicate<JsonValue> counts) {

@@ -71,7 +71,8 @@ class ClusterMonitoringIT {
                         "",
                         "off",
                         now,
-                        1),
+                        1,
+                        0),
                 InstantSource.system());
         closers.add(heartbeats);
         heartbeats.start();

@@ -38,12 +38,15 @@ class DiskRecordFileTest {
         Bootstrap.Opened opened = new Bootstrap.Opened(3, "x", Map.of("UNIBUS_rooms", created), Duration.ZERO);
 
         file.update(record -> record.serving("n1", opened, new ClusterAdmission("x", false, Set.of("a", "b", "c"))));
+        file.update(record -> record.withRecordLevel(4));
 
         DiskRecord read = DiskRecordFile.open(directory, true).record();
         assertThat(read).isEqualTo(file.record());
         assertThat(read.served()).isTrue();
         assertThat(read.nodes()).isEqualTo(3);
         assertThat(read.buckets()).containsExactly(Map.entry("UNIBUS_rooms", created));
+        assertThat(read.recordLevel()).isEqualTo(4);
+        assertThat(read.joined("y").recordLevel()).isZero();
         assertThat(read.joined("x")).isEqualTo(read);
         assertThat(read.joined("y").served()).isFalse();
     }

@@ -26,7 +26,7 @@ class JoinPolicyTest {
     private static DiskRecord served(String name, String cluster, Instant markedAt) {
         DiskRecord.Mark mark = new DiskRecord.Mark("_fence." + name, markedAt.getEpochSecond(), markedAt);
         return new DiskRecord(
-                "disk-of-" + name, Optional.of(cluster), true, 3, Set.of(), Optional.of(mark), false, Map.of());
+                "disk-of-" + name, Optional.of(cluster), true, 3, Set.of(), Optional.of(mark), false, Map.of(), 0);
     }
 
     private static DiskRecord hourOld(String name) {

@@ -7,6 +7,8 @@ import io.nats.client.support.JsonParser;
 import io.nats.client.support.JsonValue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SystemAccountMonitorTest {
     private static JsonValue answer(String name, String leader) throws JsonParseException {
@@ -46,5 +48,13 @@ class SystemAccountMonitorTest {
     void serverAloneIsComplete() throws JsonParseException {
         JsonValue alone = JsonParser.parse("{\"server\":{\"name\":\"n1\"},\"data\":{}}");
         assertThat(SystemAccountMonitor.isComplete(List.of(alone))).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1s, 200µs, false", "2s, 200µs, true", "4s, 600ms, false", "5s, 600ms, true", "1m2s, 20s, true"})
+    void routeLastsFromTheEndOfItsHandshakes(String uptime, String roundTrip, boolean isLasting) {
+        JsonValue route = JsonParser.parseUnchecked("{\"uptime\":\"" + uptime + "\",\"rtt\":\"" + roundTrip + "\"}");
+
+        assertThat(SystemAccountMonitor.isLasting(route)).isEqualTo(isLasting);
     }
 }

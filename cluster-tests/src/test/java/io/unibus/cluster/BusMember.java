@@ -10,6 +10,7 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
+import io.unibus.client.BusRoom;
 import io.unibus.client.Identity;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.GrantRequest;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -49,6 +51,11 @@ final class BusMember implements AutoCloseable {
     /** Begins to log in to one of several servers, with the defaults of jnats for when and how often it tries. */
     static BusMember withDefaults(List<String> urls, Identity identity) {
         return begin(optionsOf(String.join(",", urls), identity));
+    }
+
+    /** Begins to log in to the first of several servers. */
+    static BusMember inOrder(List<String> urls, Identity identity) {
+        return begin(persistent(optionsOf(String.join(",", urls), identity).noRandomize()));
     }
 
     /** Begins to log in to one server over TLS. */
@@ -231,6 +238,17 @@ final class BusMember implements AutoCloseable {
 
     private Connection connected() {
         return Optional.ofNullable(connection).orElseThrow(() -> new IllegalStateException("not connected yet"));
+    }
+
+    /** Waits until it hears what a client of the library publishes in an unencrypted room. */
+    void awaitHearing(BusRoom speaker, String subject) {
+        AtomicBoolean isHeard = new AtomicBoolean();
+        listen(subject, bytes -> isHeard.set(true));
+        Await.until("a message of the library's client", HangLimit.DURATION, () -> {
+            var unused = speaker.publish("hello");
+            Await.pause(Duration.ofMillis(200));
+            return isHeard.get();
+        });
     }
 
     @Override

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -72,7 +71,7 @@ final class PartitionIT {
         Timeline.print("the peers of the minority were disconnected after " + disconnected.toMillis() + " ms");
         FullTier.requireWithin("the disconnection", disconnected, DISCONNECT_BOUND);
         Retries.value("the revocation", () -> majority.get(0).client(admin).revokeUser(revoked.endpoint()));
-        awaitHeard(moving, spared.get(0));
+        spared.get(0).awaitHearing(moving, SUBJECT);
         Await.pause(AFTERMATH); // the minority raises its terms
         for (ClusterNode node : minority) {
             assertThatThrownBy(() -> node.patientClient(revoked).roomsOf(revoked.endpoint()))
@@ -148,16 +147,6 @@ final class PartitionIT {
         members.forEach(scenario::closeAfterwards);
         Await.until("the logins", HangLimit.DURATION, () -> members.stream().allMatch(BusMember::isConnected));
         return members;
-    }
-
-    private static void awaitHeard(BusRoom speaker, BusMember listener) {
-        AtomicBoolean isHeard = new AtomicBoolean();
-        listener.listen(SUBJECT, bytes -> isHeard.set(true));
-        Await.until("a message of the library's client", HangLimit.DURATION, () -> {
-            var unused = speaker.publish("hello");
-            Await.pause(Duration.ofMillis(200));
-            return isHeard.get();
-        });
     }
 
     private void healUnderWrites(Cluster cluster, ClusterNode writer) {

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param serverId the id of its nats-server; empty while unknown
  * @param busAuth how it verifies callers: {@code off}, {@code soft} or {@code enforce}
  * @param recordLevel the level of records that it reads; see {@link RecordGate}
+ * @param clusterLevel the level that it last knew all nodes to read; 0 for a version that does not report it
  */
 public record Heartbeat(
         String name,
@@ -33,7 +34,8 @@ public record Heartbeat(
         String serverId,
         String busAuth,
         Instant startedAt,
-        int recordLevel) {
+        int recordLevel,
+        int clusterLevel) {
 
     byte[] toJson() {
         return JsonWriter.object(json -> {
@@ -49,6 +51,7 @@ public record Heartbeat(
             json.field("bus_auth", busAuth);
             json.field("started_at", startedAt);
             json.field("record_level", recordLevel);
+            json.field("cluster_level", clusterLevel);
         });
     }
 
@@ -68,7 +71,8 @@ public record Heartbeat(
                     object.requiredString("server_id"),
                     object.string("bus_auth").orElse("off"),
                     object.requiredInstant("started_at"),
-                    object.number("record_level").map(Math::toIntExact).orElse(RecordKind.FIRST_LEVEL)));
+                    object.number("record_level").map(Math::toIntExact).orElse(RecordKind.FIRST_LEVEL),
+                    object.number("cluster_level").map(Math::toIntExact).orElse(0)));
         } catch (MalformedException | ArithmeticException e) {
             return Optional.empty();
         }

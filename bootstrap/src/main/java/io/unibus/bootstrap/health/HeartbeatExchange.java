@@ -82,7 +82,9 @@ public final class HeartbeatExchange implements AutoCloseable {
 
     /** Returns which of the given kinds of records all nodes of a cluster in the given state can read. */
     public RecordGate recordGate(List<RecordKind> kinds, ClusterState state) {
-        return RecordGate.inCluster(self().name(), kinds, state, table.alive(), table.lastRecordLevels());
+        Heartbeat self = self();
+        return RecordGate.inCluster(
+                self.name(), self.clusterLevel(), kinds, state, table.alive(), table.lastRecordLevels());
     }
 
     /** Returns the versions of the other nodes that were heard in the last minute. */

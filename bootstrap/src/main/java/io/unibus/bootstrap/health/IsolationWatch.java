@@ -155,8 +155,11 @@ public final class IsolationWatch implements AutoCloseable {
 
     private PeerService peerService() {
         boolean yields = split.check();
-        if (isolation.isPresent() || dismissal.filter(end -> !end.hasPassed()).isPresent()) {
+        if (isolation.isPresent()) {
             return PeerService.NONE;
+        }
+        if (dismissal.filter(end -> !end.hasPassed()).isPresent()) {
+            return PeerService.DISMISSED;
         }
         if (yields) {
             return PeerService.YIELDED;

@@ -9,8 +9,13 @@ public enum PeerService {
      * stopped or a firewall rejects its connections.
      */
     LAST_RESORT,
-    /** It keeps them out, since they would not hear the peers of another node. */
+    /**
+     * It disconnects them once, and advises those that return to move, since they do not hear the peers of another node. It
+     * admits them, since they may reach no other node.
+     */
     YIELDED,
-    /** It keeps them out, since it is isolated or congested. */
+    /** It keeps them out for a moment, since its link is congested. */
+    DISMISSED,
+    /** It keeps them out, since it is isolated. */
     NONE
 }

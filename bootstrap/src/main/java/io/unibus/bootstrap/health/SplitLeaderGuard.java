@@ -3,6 +3,7 @@ package io.unibus.bootstrap.health;
 import io.unibus.bootstrap.RouteMap;
 import io.unibus.store.thread.PeriodicService;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,13 +21,14 @@ public final class SplitLeaderGuard implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
     /** The servers close their routes to a lost node at different moments, which looks like a missing route. */
-    private static final int CHECKS_BEFORE_HANDOVER = 3;
+    private static final int SURVEYS_BEFORE_HANDOVER = 3;
 
     private final String ownName;
-    private final Supplier<RouteMap> routes;
+    private final Supplier<ClusterState> state;
     private final Handover handover;
     private final PeriodicService service = new PeriodicService("split-leader-guard", log);
-    private int checksWithGap;
+    private Instant lastSurvey = Instant.MIN;
+    private int surveysWithGap;
 
     /** Hands over leaderships, as {@link Leaderships#giveUpTo} does. */
     @FunctionalInterface
@@ -36,9 +38,9 @@ public final class SplitLeaderGuard implements AutoCloseable {
     }
 
     /** Creates the guard. Call {@link #start} to begin. */
-    public SplitLeaderGuard(String ownName, Supplier<RouteMap> routes, Handover handover) {
+    public SplitLeaderGuard(String ownName, Supplier<ClusterState> state, Handover handover) {
         this.ownName = ownName;
-        this.routes = routes;
+        this.state = state;
         this.handover = handover;
     }
 
@@ -47,13 +49,18 @@ public final class SplitLeaderGuard implements AutoCloseable {
     }
 
     void check() throws InterruptedException {
-        RouteMap now = routes.get();
+        ClusterState survey = state.get();
+        if (survey.at().equals(lastSurvey)) {
+            return;
+        }
+        lastSurvey = survey.at();
+        RouteMap now = survey.routes();
         Set<String> ends = new HashSet<>();
         now.gaps().forEach(gap -> ends.addAll(List.of(gap.one(), gap.other())));
-        checksWithGap = ends.contains(ownName) ? Math.min(checksWithGap + 1, CHECKS_BEFORE_HANDOVER) : 0;
+        surveysWithGap = ends.contains(ownName) ? Math.min(surveysWithGap + 1, SURVEYS_BEFORE_HANDOVER) : 0;
         Set<String> successors = new HashSet<>(now.neighborsOf(ownName));
         successors.removeAll(ends);
-        int groups = checksWithGap == CHECKS_BEFORE_HANDOVER && !successors.isEmpty() ? handover.to(successors) : 0;
+        int groups = surveysWithGap == SURVEYS_BEFORE_HANDOVER && !successors.isEmpty() ? handover.to(successors) : 0;
         if (groups > 0) {
             log.info("gave up the leadership of {} Raft groups, since this node lacks a route", groups);
         }

@@ -3,6 +3,9 @@ package io.unibus.bootstrap.health;
 import io.unibus.bootstrap.Quorum;
 import io.unibus.bootstrap.RouteMap;
 import io.unibus.bootstrap.TimeSource;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -17,8 +20,11 @@ import org.slf4j.LoggerFactory;
 public final class SplitWatch {
     private static final Logger log = LoggerFactory.getLogger(SplitWatch.class);
 
-    /** Outlasts the time in which the routes of a distant node come up one after the other. */
-    private static final long PATIENCE_MILLIS = 15_000;
+    /** Outlasts the moments in which the servers close their routes to a lost node one after the other. */
+    private static final long GAP_MILLIS = 5_000;
+
+    /** Outlasts the time in which the routes of a distant node that has just started come up one after the other. */
+    private static final long ARRIVAL_MILLIS = 15_000;
 
     /** Outlasts one late report, and a route that is closed as soon as it stands. */
     private static final long RECOVERY_MILLIS = 2_500;
@@ -26,6 +32,12 @@ public final class SplitWatch {
     private final String ownName;
     private final Supplier<ClusterState> state;
     private final TimeSource timing;
+    private final Set<String> running = new HashSet<>();
+
+    /** For each server in {@link #running} that is missing in the reports, the first check that missed it. */
+    private final Map<String, Long> missedSince = new HashMap<>();
+
+    private long lastArrival;
     private OptionalLong splitSince = OptionalLong.empty();
     private long lastSplit;
     private boolean yields;
@@ -39,10 +51,13 @@ public final class SplitWatch {
     /** Returns whether the node yields its peers now. Call it about once a second. */
     boolean check() {
         ClusterState now = state.get();
+        noteArrivals(now.routes().running());
         if (mustYield(ownName, now.routes(), now.clusterSize())) {
             lastSplit = timing.nanoTime().getAsLong();
             splitSince = OptionalLong.of(splitSince.orElse(lastSplit));
-            if (!yields && timing.millisSince(splitSince.getAsLong()) >= PATIENCE_MILLIS) {
+            if (!yields
+                    && timing.millisSince(splitSince.getAsLong()) >= GAP_MILLIS
+                    && timing.millisSince(lastArrival) >= ARRIVAL_MILLIS) {
                 yields = true;
                 log.warn(
                         "this node sends its peers to the others, since it lacks a route: check the network {}",
@@ -56,6 +71,16 @@ public final class SplitWatch {
             splitSince = OptionalLong.empty();
         }
         return yields;
+    }
+
+    private void noteArrivals(Set<String> reported) {
+        long now = timing.nanoTime().getAsLong();
+        missedSince.keySet().removeAll(reported);
+        running.stream().filter(name -> !reported.contains(name)).forEach(name -> missedSince.putIfAbsent(name, now));
+        running.removeIf(name -> timing.millisSince(missedSince.getOrDefault(name, now)) >= RECOVERY_MILLIS);
+        if (running.addAll(reported)) {
+            lastArrival = now;
+        }
     }
 
     /**

@@ -28,7 +28,8 @@ class HeartbeatTableTest {
                         "S",
                         "soft",
                         now,
-                        1),
+                        1,
+                        0),
                 now);
     }
 
@@ -117,7 +118,7 @@ class HeartbeatTableTest {
     void anotherModeOfAuthenticationIsAProblem() {
         Instant now = time.instant();
         table.heard(
-                new Heartbeat("n2", "a", "1.0", 3, now, "http://h", "nats://h", List.of(), "S", "off", now, 1), now);
+                new Heartbeat("n2", "a", "1.0", 3, now, "http://h", "nats://h", List.of(), "S", "off", now, 1, 0), now);
         assertThat(table.problems().values())
                 .containsExactly(
                         "node n2 has bus-auth off, this one soft: the cluster is as open as its most open node");
@@ -127,7 +128,7 @@ class HeartbeatTableTest {
     void heartbeatSurvivesEncodingAndDecoding() {
         Instant now = Instant.parse("2026-01-02T03:04:05.678Z");
         Heartbeat heartbeat = new Heartbeat(
-                "n", "i", "v", 5, now, "http://h:1", "nats://h:2", List.of("nats://g:3"), "", "soft", now, 2);
+                "n", "i", "v", 5, now, "http://h:1", "nats://h:2", List.of("nats://g:3"), "", "soft", now, 3, 2);
         assertThat(Heartbeat.parse(heartbeat.toJson())).contains(heartbeat);
         String earlier = new String(heartbeat.toJson(), java.nio.charset.StandardCharsets.UTF_8)
                 .replace("\"nats\":\"nats://h:2\",", "");

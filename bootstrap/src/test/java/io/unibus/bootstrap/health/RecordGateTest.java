@@ -10,6 +10,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Node n1 reads level 3, and hears the heartbeats of others as they are sent. */
 class RecordGateTest {
@@ -23,6 +25,7 @@ class RecordGateTest {
     private final FakeTime time = new FakeTime();
     private final HeartbeatTable table = new HeartbeatTable(
             "n1", "i1", "v", "off", () -> time.timing().nanoTime().getAsLong());
+    private int remembered;
 
     @Test
     void kindWaitsForTheLastNodeThatCannotReadIt() {
@@ -66,6 +69,33 @@ class RecordGateTest {
     }
 
     @Test
+    void nodeThatWasNeverHeardCountsWithTheRememberedLevel() {
+        remembered = 3;
+        hear("n2", 3);
+
+        assertThat(gate(N3_ABSENT)).isEqualTo(new RecordGate(3, 3, List.of(), List.of()));
+        assertThat(gate(ClusterState.unknown(Instant.EPOCH, 3)).cluster()).isEqualTo(3);
+    }
+
+    @Test
+    void nodeThatGoesBackLowersTheRememberedLevel() {
+        remembered = 3;
+        hear("n3", 2);
+
+        assertThat(gate(ALL_ANSWER)).isEqualTo(new RecordGate(3, 2, List.of("n3"), List.of("quotas")));
+        assertThat(gate(ClusterState.unknown(Instant.EPOCH, 3)).cluster()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 3, 3", "1, 3, 3", "3, 1, 3", "3, 2, 2", "2, 3, 2", "4, 4, 3"})
+    void lowestLevelThatARunningNodeRemembersCounts(int own, int other, int expected) {
+        remembered = own;
+        hear(heartbeat("n2", 4).replace("\"cluster_level\":0", "\"cluster_level\":" + other));
+
+        assertThat(gate(N3_ABSENT).cluster()).isEqualTo(expected);
+    }
+
+    @Test
     void removedNodeDoesNotCount() {
         hear("n3", 1);
         time.pass(Duration.ofSeconds(3));
@@ -102,7 +132,7 @@ class RecordGateTest {
     }
 
     private RecordGate gate(ClusterState state) {
-        return RecordGate.inCluster("n1", KINDS, state, table.alive(), table.lastRecordLevels());
+        return RecordGate.inCluster("n1", remembered, KINDS, state, table.alive(), table.lastRecordLevels());
     }
 
     private void hear(String name, int level) {
@@ -116,7 +146,7 @@ class RecordGateTest {
     private String heartbeat(String name, int level) {
         Instant now = time.instant();
         return new String(
-                new Heartbeat(name, name, "v", 3, now, "", "", List.of(), "", "off", now, level).toJson(), UTF_8);
+                new Heartbeat(name, name, "v", 3, now, "", "", List.of(), "", "off", now, level, 0).toJson(), UTF_8);
     }
 
     private static ClusterState state(Optional<String> leader, List<String> servers, List<String> absent, int size) {

@@ -28,7 +28,7 @@ class ReplicaKeeperTest {
     private ReplicaKeeper keeper(String name, int replicas, int... others) {
         List<Heartbeat> heartbeats = Arrays.stream(others)
                 .mapToObj(wanted -> new Heartbeat(
-                        "n", "i", "v", wanted, Instant.EPOCH, "", "", List.of(), "", "off", Instant.EPOCH, 1))
+                        "n", "i", "v", wanted, Instant.EPOCH, "", "", List.of(), "", "off", Instant.EPOCH, 1, 0))
                 .toList();
         return new ReplicaKeeper(name, replicas, servers, buckets, () -> heartbeats, time);
     }

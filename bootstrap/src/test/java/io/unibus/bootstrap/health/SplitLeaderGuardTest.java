@@ -4,15 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.bootstrap.Meshes;
 import io.unibus.bootstrap.RouteMap;
+import io.unibus.bootstrap.ServerReport;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class SplitLeaderGuardTest {
+    private static final List<ServerReport> REPORTS =
+            List.of(new ServerReport("n1", "ID", "2.15.1", "n2", 3, List.of(), Map.of()));
+
     private final List<Set<String>> handovers = new ArrayList<>();
-    private RouteMap routes = RouteMap.UNKNOWN;
-    private final SplitLeaderGuard guard = new SplitLeaderGuard("n1", () -> routes, servers -> {
+    private ClusterState state = ClusterState.unknown(Instant.EPOCH, 3);
+    private final SplitLeaderGuard guard = new SplitLeaderGuard("n1", () -> state, servers -> {
         handovers.add(servers);
         return 1;
     });
@@ -33,9 +39,18 @@ final class SplitLeaderGuardTest {
         assertThat(handovers).isEmpty();
     }
 
+    @Test
+    void oneSurveyCountsOnceHoweverLongTheNextTakes() throws InterruptedException {
+        check(1, Meshes.without(3, "n1 n3"));
+        guard.check();
+        guard.check();
+
+        assertThat(handovers).isEmpty();
+    }
+
     private void check(int times, RouteMap all) throws InterruptedException {
-        routes = Meshes.seenBy("n1", all);
         for (int time = 0; time < times; time++) {
+            state = ClusterState.of(state.at().plusSeconds(1), REPORTS, Meshes.seenBy("n1", all), 3);
             guard.check();
         }
     }

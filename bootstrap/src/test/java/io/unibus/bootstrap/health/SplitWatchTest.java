@@ -69,15 +69,28 @@ final class SplitWatchTest {
     void nodeYieldsOnlyForALastingGapAndOutlastsALateReport() {
         RouteMap split = Meshes.seenBy("n3", Meshes.without(3, "n1 n3"));
 
-        assertThat(yieldsAfter(14, split)).isFalse();
+        assertThat(yieldsAfter(20, Meshes.without(3))).isFalse();
+        assertThat(yieldsAfter(5, split)).isFalse();
         assertThat(yieldsAfter(3, Meshes.without(3))).isFalse();
-        assertThat(yieldsAfter(7, split)).isFalse();
+        assertThat(yieldsAfter(2, split)).isFalse();
         assertThat(yieldsAfter(1, Meshes.without(3))).isFalse(); // a route that does not last
-        assertThat(yieldsAfter(7, split)).isFalse();
+        assertThat(yieldsAfter(1, RouteMap.UNKNOWN)).isFalse();
+        assertThat(yieldsAfter(1, split)).isFalse();
         assertThat(yieldsAfter(1, split)).isTrue();
         assertThat(yieldsAfter(2, RouteMap.UNKNOWN)).isTrue();
         assertThat(yieldsAfter(1, split)).isTrue();
         assertThat(yieldsAfter(4, Meshes.without(3))).isFalse();
+    }
+
+    @Test
+    void nodeThatHasJustStartedGetsLongerForItsRoutes() {
+        RouteMap split = Meshes.seenBy("n3", Meshes.without(3, "n1 n3"));
+        assertThat(yieldsAfter(20, Meshes.without(3))).isFalse();
+        assertThat(yieldsAfter(4, Meshes.seenBy("n3", Meshes.without(3, "n1 n2", "n1 n3"))))
+                .isFalse();
+
+        assertThat(yieldsAfter(15, split)).isFalse();
+        assertThat(yieldsAfter(1, split)).isTrue();
     }
 
     private static List<String> serving(int size, RouteMap all) {

@@ -5,7 +5,7 @@ import io.unibus.store.kv.Deadline;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** Advises the peers of this node to move to one that has a majority, at most every 5 s. Not thread-safe. */
+/** Advises the peers of this node to move to one that is ready, at most every 5 s. Not thread-safe. */
 final class MoveAdvice {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 

@@ -54,6 +54,9 @@ public final class NodeBus implements AutoCloseable {
     /** The {@link #problem} of a node that has yielded its peers. */
     public static final String YIELDED = "this node lacks a route, and sends its peers to other nodes";
 
+    /** The {@link #problem} of a node that keeps its peers out for a moment. */
+    public static final String DISMISSED = "the link of this node is congested, so it sends its peers to other nodes";
+
     private final BusChild child;
     private final InstantSource clock;
     /** Present with bus-auth {@code soft} only. */
@@ -74,6 +77,9 @@ public final class NodeBus implements AutoCloseable {
     private final Optional<MigrationFence> fence;
 
     private volatile PeerService service = PeerService.FULL;
+
+    /** True once all peers have been disconnected since the node last served them. Used by {@link #servePeers} alone. */
+    private boolean isSwept;
 
     /**
      * @param tls provides the certificate for clients; opened by {@link #start}
@@ -172,19 +178,29 @@ public final class NodeBus implements AutoCloseable {
      * other nodes. Call it repeatedly and from one thread, since a busy server can leave some connected.
      */
     public void servePeers(PeerService next) {
-        boolean keepsOut = next == PeerService.NONE || next == PeerService.YIELDED;
+        boolean keepsOut = next == PeerService.NONE || next == PeerService.DISMISSED;
+        boolean yields = next == PeerService.YIELDED;
         service = next;
-        gate.set(keepsOut ? LoginGate.State.PAUSED : LoginGate.State.OPEN);
-        if (keepsOut) {
-            var unused = sweep.run();
-        } else if (next == PeerService.LAST_RESORT) {
+        if (keepsOut || (yields && !isSwept)) {
+            gate.set(LoginGate.State.PAUSED); // or the sweep would meet the peers that return
+            isSwept = sweep.run().isEmpty();
+        }
+        if (!keepsOut) {
+            gate.set(LoginGate.State.OPEN);
+            isSwept &= yields;
+        }
+        if (yields || next == PeerService.LAST_RESORT) {
             moveAdvice.repeat();
         }
     }
 
-    /** Returns what prevents peers from connecting, as a clause; empty when they can, or only a quorum is missing. */
+    /** Returns why peers should not connect to this node, as a clause; empty when they can, or only a quorum is missing. */
     public Optional<String> problem() {
-        return child.problem().or(() -> Optional.of(YIELDED).filter(text -> service == PeerService.YIELDED));
+        return child.problem().or(() -> switch (service) {
+            case YIELDED -> Optional.of(YIELDED);
+            case DISMISSED -> Optional.of(DISMISSED);
+            case FULL, LAST_RESORT, NONE -> Optional.empty();
+        });
     }
 
     /** Begins to pass on the receipts of servers that do not forward them, whenever the cluster has such a server. */

@@ -44,11 +44,13 @@ import io.unibus.store.Store;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.errors.StoreUnusableException;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.thread.PeriodicService;
 import io.unibus.streams.damage.StreamDamage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -70,6 +72,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterKeeper implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterKeeper.class);
+    private static final Duration LEVEL_PERIOD = Duration.ofSeconds(1);
 
     private final NodeConfig config;
     private final NodeBus bus;
@@ -123,7 +126,8 @@ public final class ClusterKeeper implements AutoCloseable {
                         bus.child().serverId().orElse(""),
                         config.busAuth().toString(),
                         info.startedAt(),
-                        RecordKind.levelOf(RecordKind.KNOWN)),
+                        RecordKind.levelOf(RecordKind.KNOWN),
+                        rememberedLevel()),
                 clock);
         BucketAdmin buckets =
                 new JetStreamBucketAdmin(bus.child()::controlConnection, config.name(), servers::roundTrip);
@@ -144,7 +148,7 @@ public final class ClusterKeeper implements AutoCloseable {
                 new Leaderships.Account(NodeBus.HISTORY, bus.child()::historyConnection));
         Leaderships leaderships = new Leaderships(bus.child()::systemConnection, accounts, damage::damagedNodes);
         this.slowLeader = new SlowLeaderGuard(config.name(), servers, replicas, quorum, leaderships);
-        this.splitLeader = new SplitLeaderGuard(config.name(), () -> state().routes(), leaderships::giveUpTo);
+        this.splitLeader = new SplitLeaderGuard(config.name(), this::state, leaderships::giveUpTo);
         this.responder = new JoinResponder(
                 config.name(),
                 listen,
@@ -348,6 +352,21 @@ public final class ClusterKeeper implements AutoCloseable {
         quorum.opened();
         startPart(slowLeader, slowLeader::start);
         startPart(splitLeader, splitLeader::start);
+        if (config.cluster().isPresent()) {
+            PeriodicService levels = new PeriodicService("record-level", log);
+            startPart(levels, () -> levels.repeat("the record level", LEVEL_PERIOD, this::rememberLevel));
+        }
+    }
+
+    private void rememberLevel() {
+        int level = recordGate().cluster();
+        disk().update(record -> record.withRecordLevel(level));
+    }
+
+    private int rememberedLevel() {
+        return Optional.ofNullable(disk)
+                .map(file -> file.record().recordLevel())
+                .orElse(0);
     }
 
     /** Records an acknowledged write of the store; see {@link IsolationWatch#recordWrite}. */

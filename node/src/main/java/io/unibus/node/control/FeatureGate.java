@@ -22,7 +22,8 @@ final class FeatureGate {
     }
 
     /**
-     * Refuses the first queue while a node is behind. Later ones do no further harm, so an absent node does not stop them.
+     * Refuses the first queue while a node is behind. Later ones do no further harm, so they also pass if a node has been
+     * absent since before the others remembered any level.
      *
      * @throws StoreUnavailableException while it is unknown which nodes the cluster has
      */

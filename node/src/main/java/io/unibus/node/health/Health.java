@@ -69,17 +69,26 @@ public record Health(Verdict verdict, String summary, List<Finding> problems) {
     }
 
     private static Finding failedCheck(String name, String result) {
-        return name.equals("store")
-                ? Finding.critical(
-                        Kind.STORE,
-                        Sentences.of("the store cannot be written: " + result),
-                        "Check the disk and the log of this node, and in a cluster whether the other nodes run.")
-                : Finding.critical(
+        if (name.equals("store")) {
+            return Finding.critical(
+                    Kind.STORE,
+                    Sentences.of("the store cannot be written: " + result),
+                    "Check the disk and the log of this node, and in a cluster whether the other nodes run.");
+        }
+        return switch (result) {
+            case NodeBus.YIELDED ->
+                Finding.critical(
+                        Kind.BUS,
+                        Sentences.of(result),
+                        "Peers that reach no other node stay, but do not hear all others until the route is back.");
+            case NodeBus.DISMISSED ->
+                Finding.critical(Kind.BUS, Sentences.of(result), "Stop this node if the congestion lasts.");
+            default ->
+                Finding.critical(
                         Kind.BUS,
                         Sentences.of("peers cannot connect: " + result),
-                        result.equals(NodeBus.YIELDED)
-                                ? "The node takes peers again by itself when the route is back."
-                                : "The node restarts its nats-server by itself. If that lasts, read the log of this node.");
+                        "The node restarts its nats-server by itself. If that lasts, read the log of this node.");
+        };
     }
 
     private static String tolerance(ClusterFacts facts, boolean isDamaged) {

@@ -1,0 +1,105 @@
+package io.unibus.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.unibus.client.Identity;
+import io.unibus.client.ProblemException;
+import io.unibus.client.Rooms;
+import io.unibus.protocol.Room;
+import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.chain.MemberRights;
+import io.unibus.testsupport.HangLimit;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests that a cluster remembers which records all its nodes read. A room with limited members needs the level of 0.4.0. */
+final class RecordLevelIT {
+    private static final int LEVEL_OF_LIMITS = 4;
+
+    @RegisterExtension
+    final Scenario scenario = new Scenario();
+
+    private final Identity admin = Identity.generate(Randoms.secure(Settings.random()));
+
+    @Test
+    void hostThatStaysDeadAfterAPowerCutIsNotOutdated() {
+        Cluster cluster = start();
+
+        cutPowerAndStartTwo(cluster);
+
+        assertThat(createLimitedRoom(cluster).policy().encrypted()).isTrue();
+    }
+
+    @Test
+    void nodeThatGoesBackLowersTheLevelAndNeverServesWhatItCannotRead() {
+        Path older = ReleasedTree.of(scenario.unibus(), "0.3.0").resolve("node/target/unibus.jar");
+        Cluster cluster = start();
+        ClusterNode third = cluster.node(3);
+
+        third.stop();
+        third.install(older).restart();
+        awaitRemembered(cluster.others(third), LEVEL_OF_LIMITS - 1);
+        cutPowerAndStartTwo(cluster);
+        assertThatExceptionOfType(ProblemException.class)
+                .isThrownBy(() -> createLimitedRoom(cluster))
+                .matches(refusal -> refusal.hasCode("nodes-outdated"));
+
+        third.install(Unibus.jar()).restart();
+        awaitRemembered(cluster.nodes(), LEVEL_OF_LIMITS);
+        cutPowerAndStartTwo(cluster);
+        createLimitedRoom(cluster);
+        third.install(older).start();
+
+        assertThat(third.process().awaitExit(ClusterNode.START_LIMIT)).isEqualTo(78);
+        assertThat(third.log()).contains("newer unibus");
+    }
+
+    private Cluster start() {
+        Cluster cluster = scenario.aCluster()
+                .withNodes(3)
+                .with("--bus-auth", "enforce")
+                .start()
+                .awaitReady();
+        cluster.awaitReplicas(3);
+        cluster.addAdmin(admin.endpoint());
+        cluster.awaitKnown(admin);
+        awaitRemembered(cluster.nodes(), LEVEL_OF_LIMITS);
+        return cluster;
+    }
+
+    private static void awaitRemembered(List<ClusterNode> nodes, int level) {
+        Await.until(
+                "the nodes to store the level " + level,
+                HangLimit.DURATION,
+                () -> nodes.stream().allMatch(node -> diskRecordOf(node).contains("\"record_level\":" + level)));
+    }
+
+    private static String diskRecordOf(ClusterNode node) {
+        try {
+            return Files.readString(node.dataDirectory().resolve("cluster.json"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void cutPowerAndStartTwo(Cluster cluster) {
+        List<ClusterNode> returning = cluster.others(cluster.node(3));
+        cluster.nodes().forEach(ClusterNode::killHost);
+        returning.forEach(ClusterNode::start);
+        returning.forEach(ClusterNode::awaitReady);
+    }
+
+    private Room createLimitedRoom(Cluster cluster) {
+        Rooms rooms = new Rooms(cluster.node(1).patientClient(admin), admin);
+        return Retries.value(
+                "a room with limits",
+                () -> rooms.create(Optional.empty(), RoomPolicy.DEFAULT, Optional.empty(), MemberRights.READ));
+    }
+}
