@@ -19,7 +19,7 @@ public final class DiskRecordFile {
     private static final int ID_BYTES = 16;
 
     private final Path file;
-    private DiskRecord record;
+    private volatile DiskRecord record;
 
     private DiskRecordFile(Path file, DiskRecord record) {
         this.file = file;
@@ -58,8 +58,8 @@ public final class DiskRecordFile {
         }
     }
 
-    /** Returns the current record. */
-    public synchronized DiskRecord record() {
+    /** Returns the current record, without waiting for an update on a slow disk. */
+    public DiskRecord record() {
         return record;
     }
 

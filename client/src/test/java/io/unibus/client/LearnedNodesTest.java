@@ -104,6 +104,19 @@ final class LearnedNodesTest {
     }
 
     @Test
+    void learnedNodeThatListsNoOtherIsKept() {
+        ClusterHttp client = start(1);
+        client.learn(urls(1, 2, 3));
+        hosts.put(1, Host.DEAD);
+
+        client.get("/nodes");
+        client.learn(List.of());
+
+        assertThat(client.urls()).isEqualTo(urls(2, 1));
+        assertThat(new LearnedNodes(folder, urls(1)).read()).isEqualTo(urls(2));
+    }
+
+    @Test
     void learnedNodeWithoutTlsIsNeverAsked() {
         new LearnedNodes(folder, urls(1)).save(List.of(URI.create("http://127.0.0.1:2")));
         hosts.put(1, Host.DEAD);

@@ -25,7 +25,7 @@ import java.util.Optional;
 
 /**
  * Imports a snapshot into the buckets. The users and rooms in the buckets must be a subset of those in the source.
- * Writes the rooms in chunks, the tombstones of deleted rooms, the users, and the invitations. The users follow the rooms, since
+ * Writes the rooms in chunks, the tombstones of deleted rooms, the invitations, and the users. The users come last, since
  * running clients return as soon as their user exists, and would take a missing room for deleted.
  *
  * <p>All imports with the same provenance use the same names for what they write, so an interrupted import is completed
@@ -97,9 +97,9 @@ public final class KvImport {
             });
             finishChunk();
             writeTombstones(deleted);
+            writeInvitations(source);
             writer.awaitAll();
             writeUsers(users, oldUsers);
-            writeInvitations(source);
             writer.awaitAll();
             finished = true;
         } finally {

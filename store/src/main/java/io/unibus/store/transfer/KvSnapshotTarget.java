@@ -182,7 +182,7 @@ public final class KvSnapshotTarget implements SnapshotTarget, AutoCloseable {
             first.run();
             if (!comparison.isEqual()) {
                 new KvImport(writer, reader, before, ProvenanceIds.ANY, chunk, progress).run(source);
-                requireEqual(source, progress);
+                requireAll(source, progress);
             }
             return comparison;
         }
@@ -190,13 +190,13 @@ public final class KvSnapshotTarget implements SnapshotTarget, AutoCloseable {
 
     /**
      * Compares both sides again. This is necessary because a node may have removed entries of an earlier, interrupted
-     * import after they were found here.
+     * import after they were found here. Other changes are no fault, since waiting clients return as soon as their users exist.
      */
-    private void requireEqual(SnapshotSource source, ProgressListener progress) {
+    private void requireAll(SnapshotSource source, ProgressListener progress) {
         progress.at(ProgressListener.Step.READ_TARGET, 0, 0);
         try (SnapshotSource now = source()) {
             Comparison after = Comparison.between(source, now, progress);
-            if (!after.isEqual()) {
+            if (after.missing() > 0) {
                 throw new StoreUnavailableException(
                         "The buckets were changed during the import: " + after.missing() + " records are missing, "
                                 + after.differing() + " differ and " + after.extra()

@@ -267,6 +267,26 @@ final class KvSnapshotTest {
     }
 
     @Test
+    void importSucceedsAlthoughTheClusterIsUsedAsSoonAsItHasUsers() throws IOException {
+        Path snapshot = exported(representative());
+        InMemoryBuckets buckets = InMemoryBuckets.toldAtOnce();
+        ProgressListener usingBeforeTheComparison = (step, done, total) -> {
+            if (step == ProgressListener.Step.READ_TARGET
+                    && !buckets.records(Bucket.USERS).isEmpty()) {
+                try (InMemoryStores stores = new InMemoryStores(buckets)) {
+                    done(stores.open().createRoom(encryptedRoom(new RoomId("other"), endpoint(2))));
+                }
+            }
+        };
+        try (SnapshotFile source = open(snapshot);
+                KvSnapshotTarget target = InMemoryFollowing.target(buckets, new FaultyWrites(buckets.client()))) {
+            assertThat(target.importFrom(source, usingBeforeTheComparison).isConflict())
+                    .isFalse();
+        }
+        assertThat(imported(buckets, snapshot).extra()).isPositive();
+    }
+
+    @Test
     void importThatContinuesWhileItsKeysAreRemovedAsAbandonedKeepsThem() throws IOException {
         Path sqlite = representative();
         Path snapshot = exported(sqlite);

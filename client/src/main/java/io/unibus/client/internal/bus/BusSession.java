@@ -272,6 +272,10 @@ public final class BusSession implements AutoCloseable {
 
     /** Returns a new link; empty if the session was closed meanwhile. */
     private Optional<BusLink> connect() {
+        if (nodes.awaitsImport()) {
+            inquiry.request();
+            throw new UnreachableException("the nodes do not know this identity, and wait for an import");
+        }
         List<RoomId> rooms = subscribed.values().stream()
                 .flatMap(each -> each.subject().room().stream())
                 .toList();

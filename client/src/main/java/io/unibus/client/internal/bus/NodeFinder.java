@@ -33,6 +33,7 @@ public final class NodeFinder {
     private final List<URI> given;
 
     private final AtomicReference<List<BusNode>> nodes = new AtomicReference<>(List.of());
+    private volatile boolean awaitsImport;
 
     public NodeFinder(Endpoint self, ControlPlane control) {
         this.self = self;
@@ -52,14 +53,25 @@ public final class NodeFinder {
     public boolean fetch() {
         try {
             List<BusNode> listed = control.nodes();
+            awaitsImport = false;
             // A single one has just answered, and from here its own URL may be another's.
             control.learn(listed.size() > 1 ? listed.stream().map(BusNode::http).toList() : List.of());
             return !listed.equals(nodes.getAndSet(listed));
+        } catch (UnreachableException e) {
+            if (e.getCause() instanceof ProblemException refusal && refusal.hasCode("user-unknown")) {
+                awaitsImport = true;
+            }
+            throw e;
         } catch (ProblemException e) {
             boolean isRefusal =
                     e.status() == FORBIDDEN || (e.status() == UNAUTHORIZED && !ClientFailures.isTransient(e));
             throw isRefusal ? new RevokedException(self, e) : e;
         }
+    }
+
+    /** Returns whether the nodes have a new, empty store. A bus that admits this identity meanwhile is that of the old cluster. */
+    boolean awaitsImport() {
+        return awaitsImport;
     }
 
     /**

@@ -71,12 +71,15 @@ final class KnownNodes {
     }
 
     /**
-     * Takes the list of the node that has answered last. Earlier nodes are forgotten only if that node is ready, since one
+     * Takes the list of the node that has answered last, which stays in any case. Others are forgotten only if it is ready, since one
      * without a quorum or a route lists only its own side.
      */
-    void learn(List<URI> listed) {
+    void learn(List<URI> others) {
+        NodeHttp answering = all().get(0);
+        List<URI> listed =
+                Stream.concat(others.stream(), Stream.of(answering.url())).toList();
         List<URI> remembered = memory.read();
-        boolean replaces = listed.containsAll(learnedAmong(urls(), remembered)) || NodeRace.isReady(all().get(0));
+        boolean replaces = listed.containsAll(learnedAmong(urls(), remembered)) || NodeRace.isReady(answering);
         synchronized (this) {
             add(listed);
             nodes = nodes.stream()

@@ -161,6 +161,26 @@ final class BusSessionTest {
     }
 
     @Test
+    void noBusIsTriedWhileTheNodesWaitForAnImport() {
+        open();
+        nodes.onNodes = () -> {
+            throw new UnreachableException("waits", new ProblemException(403, "user-unknown", "Who is this?"));
+        };
+        nodes.loginFailures.add(refused);
+        nodes.link().close();
+        runtime.pass(Duration.ofMinutes(1));
+        assertThat(nodes.links)
+                .as("although an old host would admit the client")
+                .hasSize(1);
+
+        nodes.onNodes = () -> {};
+        runtime.pass(Duration.ofSeconds(5));
+
+        assertUses(nodes.links.get(1));
+        assertThat(ends).isEmpty();
+    }
+
+    @Test
     void aLoginThatIsRefusedOnceIsNoRevocation() {
         nodes.loginFailures.add(refused);
         open();
