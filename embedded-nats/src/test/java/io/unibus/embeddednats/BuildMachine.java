@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -122,6 +123,13 @@ final class BuildMachine implements AutoCloseable {
                 directory.resolve("nats-server.lock"),
                 "# kept\namd64 %s %s\narm64 %s %s\n"
                         .formatted(version, digest("amd64", content), version, digest("arm64", content)));
+    }
+
+    /** Adds the archive of a release to the lock, and returns its line. */
+    String lockRelease(Path archive) throws Exception {
+        String line = archive.getFileName() + " " + sha256(Files.readAllBytes(archive)) + "\n";
+        Files.writeString(directory.resolve("nats-server.lock"), line, StandardOpenOption.APPEND);
+        return line;
     }
 
     /** Publishes the archive of a release and its sum, under the names that its makers use. Returns the archive. */

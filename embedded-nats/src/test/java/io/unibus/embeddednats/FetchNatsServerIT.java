@@ -137,6 +137,50 @@ final class FetchNatsServerIT {
     }
 
     @Test
+    void takesTheReleaseWhenDebiansProgramDoesNotRunHere() throws Exception {
+        machine.publishPackage("2.15.1-1", "first"); // which only begins as a program does
+        String own = NatsBinary.platform("linux", System.getProperty("os.arch", ""));
+        byte[] server = Files.readAllBytes(
+                NatsBinary.bundled().installInto(directory.resolve("real")).executable());
+        machine.publishRelease("2.15.1", own, server);
+        assertThat(machine.fetch(0))
+                .contains("source \"debian\": the program from Debian forky does not answer", "from the makers'");
+        assertThat(bundled(own)).contains(BuildMachine.sha256(server));
+    }
+
+    @Test
+    void namedProgramThatDoesNotRunEndsTheBuild() throws Exception {
+        becomeMac("arm64");
+        machine.publishRelease("2.15.1", "darwin-arm64", script(answering("2.15.1")));
+        Path broken = machine.install("own", "echo a library is missing >&2; exit 1");
+        assertThat(machine.fetch(1, "binary=" + broken)).contains("does not answer", "a library is missing");
+    }
+
+    @Test
+    void takesOnlyTheLockedArchiveWhateverSumIsPublished() throws Exception {
+        machine.lockRelease(machine.publishRelease("2.15.1", PLATFORM, program(ARCHITECTURE, "release")));
+        Path archive = machine.publishRelease("2.15.1", PLATFORM, program(ARCHITECTURE, "replaced"));
+        assertThat(refusal()).contains(archive.getFileName() + " is not the archive that");
+
+        machine.lock("2.15.1-1", "first");
+        machine.lockRelease(archive);
+        build();
+        assertThat(bundled()).contains(digest("replaced"));
+    }
+
+    @Test
+    void updateKeepsOnlyTheArchivesOfTheLockedVersion() throws Exception {
+        String line = machine.lockRelease(machine.publishRelease("2.15.1", PLATFORM, program(ARCHITECTURE, "release")));
+        machine.publishPackage("2.15.1-2", "rebuilt");
+        assertThat(machine.fetch(0, "--update")).doesNotContain("add the archives");
+        assertThat(directory.resolve("nats-server.lock")).content().endsWith(line);
+
+        machine.publishPackage("2.15.2-1", "second");
+        assertThat(machine.fetch(0, "--update")).contains("add the archives of v2.15.2");
+        assertThat(directory.resolve("nats-server.lock")).content().doesNotContain(line);
+    }
+
+    @Test
     void refusesADamagedDownloadAndTakesNothingInstead() throws Exception {
         becomeMac("arm64");
         machine.install("nats-server", answering("2.15.3"));
