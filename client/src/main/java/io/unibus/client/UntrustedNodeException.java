@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.http.CertificateLapse;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
@@ -44,6 +45,11 @@ public final class UntrustedNodeException extends ClientException {
                     url + " does not use TLS",
                     "use http: if you trust the network, or start the node with --tls",
                     failure));
+        }
+        Optional<CertificateLapse> lapse = CertificateLapse.in(failure);
+        if (lapse.isPresent()) {
+            return lapse.map(it ->
+                    new UntrustedNodeException(url + " is not trusted (" + it.reason() + ")", it.advice(), failure));
         }
         if (failure instanceof SSLHandshakeException && !isCutOff(failure)) {
             return Optional.of(new UntrustedNodeException(

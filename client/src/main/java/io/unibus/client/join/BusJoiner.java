@@ -12,6 +12,7 @@ import io.unibus.client.StateDirectoryException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
 import io.unibus.client.internal.http.AuthorityFile;
+import io.unibus.client.internal.http.CertificateLapse;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.state.DurableFiles;
 import io.unibus.client.internal.token.BusAddress;
@@ -48,6 +49,10 @@ public final class BusJoiner {
 
     /** Ends the name of the file that keeps a new identity from before the string is used until the profile is written. */
     private static final String PENDING = ".joining";
+
+    /** The advice for a profile that does not trust its nodes. No string can replace the authority of a profile. */
+    private static final String ADD_AUTHORITY =
+            "append the output of `unibus ca` on a node's host to the profile's file, and join again";
 
     private BusJoiner() {}
 
@@ -90,14 +95,18 @@ public final class BusJoiner {
                     "The node is older than 0.2.0 and knows no invitation strings: ask its operator to upgrade it, then"
                             + " join again with the same string.");
         }
-        if (failure instanceof UntrustedNodeException untrusted && failure.getCause() instanceof SSLException) {
+        if (failure instanceof UntrustedNodeException untrusted
+                && failure.getCause() instanceof SSLException
+                && CertificateLapse.in(failure).isEmpty()) {
             return new UntrustedNodeException(
                     untrusted.finding(),
                     isNew
                             ? "the invitation's URL and authority do not fit this server. Ask for a new one, made with"
                                     + " a --public-url that its certificate names, and behind a proxy with --public-ca"
-                            : "the profile's URL and authority do not fit this server. Tell its operator, or join with"
-                                    + " a new profile, as with --profile NAME",
+                            : "the profile's URL and authority do not fit this server. If the bus has a new cluster key, "
+                                    + ADD_AUTHORITY
+                                    + ". Otherwise tell its operator, or join with a new profile, as with"
+                                    + " --profile NAME",
                     failure.getCause());
         }
         return failure;
@@ -251,15 +260,19 @@ public final class BusJoiner {
     /**
      * Uses a string with another address than the profile's, which may be another way to the same bus. Only the profile's nodes
      * are asked, so that a string cannot lead the identity elsewhere, and only if their answer can be checked: by the room that
-     * follows, or by their authority.
+     * follows, by their authority, or by their certificate for one of the string's URLs. The last is the case of a string from
+     * before a new cluster key.
      */
     private static Optional<Handle> redeemIfKnown(InvitationStrings strings, InvitationString string, Profile profile) {
+        BusAddress address = InvitationToken.parse(string.reveal()).address();
         String doubt = "";
         try {
             if (string.room().isPresent()
-                    || sharesAuthority(InvitationToken.parse(string.reveal()).address(), profile)) {
+                    || sharesAuthority(address, profile)
+                    || address.leadsToAny(profile.urls(), profile.trust())) {
                 return strings.redeem(string);
             }
+            doubt = " If it is the same bus and you are its user already, leave out the join.";
         } catch (ProblemException e) {
             if (!e.hasCode("invitation-unknown")) {
                 throw e;
@@ -267,7 +280,10 @@ public final class BusJoiner {
         } catch (UnreachableException e) {
             doubt = " If it is the same bus, try again: " + e.getMessage() + ".";
         } catch (UntrustedNodeException e) {
-            doubt = " If it is the same bus, tell its operator: " + e.finding() + ".";
+            if (CertificateLapse.in(e).isPresent()) {
+                throw e;
+            }
+            doubt = " If it is the same bus with a new cluster key, " + ADD_AUTHORITY + ": " + e.finding() + ".";
         }
         throw new ProblemException(
                 409,

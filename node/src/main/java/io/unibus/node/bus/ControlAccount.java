@@ -9,6 +9,7 @@ import io.nats.client.Options;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.trust.TrustedCa;
+import io.unibus.client.internal.http.CertificateLapse;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.bus.keys.KeyLogin;
@@ -129,6 +130,14 @@ public final class ControlAccount implements AutoCloseable {
         Throwable root = rootOf(e);
         String reason =
                 Objects.requireNonNullElse(root.getMessage(), root.getClass().getSimpleName());
+        Optional<CertificateLapse> lapse = CertificateLapse.in(e);
+        if (lapse.isPresent()) {
+            return new FatalException(
+                    ExitCode.CONFIGURATION,
+                    "the bus at " + url + " is not trusted (" + lapse.get().reason() + "): "
+                            + lapse.get().advice(),
+                    e);
+        }
         if (e instanceof SSLException) {
             return new FatalException(
                     ExitCode.CONFIGURATION,

@@ -9,6 +9,7 @@ import io.unibus.cli.program.FatalException;
 import io.unibus.embeddednats.NatsBinary;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.keys.ClusterKey;
+import io.unibus.node.tls.TestAuthority;
 import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -80,6 +82,20 @@ class ControlAccountIT {
     void refusesServerWithAnotherHostName() throws Exception {
         serve(certificate("server", "dns:bus.example"));
         assertRefused("is not trusted", Optional.of(directory.resolve("server.pem")));
+    }
+
+    @Test
+    void saysThatTheCertificateHasExpired() throws Exception {
+        TestAuthority authority = new TestAuthority();
+        Path certificate = directory.resolve("expired.pem");
+        Path key = directory.resolve("expired.key");
+        authority
+                .issue(authority.issue().keys(), TestAuthority.validFor(Duration.ofHours(-1)), "127.0.0.1")
+                .writeTo(certificate, key);
+        serve("tls { cert_file: \"" + certificate + "\", key_file: \"" + key + "\" }\n");
+        assertRefused(
+                "its operator must renew",
+                Optional.of(Files.writeString(directory.resolve("ca.pem"), authority.certificatePem())));
     }
 
     @Test

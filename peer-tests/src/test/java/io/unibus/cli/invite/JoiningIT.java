@@ -33,6 +33,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -330,6 +331,46 @@ final class JoiningIT {
                             .err())
                     .contains("invitation-of-other-bus");
             done("join", "ida", string("invite --name ida", "hal"));
+        }
+    }
+
+    @Test
+    void aUserJoinsAgainAfterANewClusterKeyOnceTheProfileTrustsIt() throws IOException {
+        Path data = directory.resolve("rekeyed");
+        String old;
+        URI url;
+        // No other test uses this address, so the port stays free between the two starts.
+        try (TestNode before = start("rekeyed", Map.of(NodeOption.TLS, "auto", NodeOption.HTTP, "127.82.0.1:0"))) {
+            url = before.http();
+            old = asHost("rekeyed", "--name kim");
+            done("join", "kim", old);
+        }
+        Files.delete(data.resolve("cluster.key"));
+        ClusterKey.loadOrCreate(data.resolve("cluster.key"), RANDOM);
+        try (TestNode after = start("rekeyed", Map.of(NodeOption.TLS, "auto", NodeOption.HTTP, url.getAuthority()))) {
+            String fresh = asHost("rekeyed", "--name kai");
+            for (String string : List.of(old, fresh)) {
+                assertThat(run("join", "kim", string).err())
+                        .contains("new cluster key, append the output of `unibus ca`");
+            }
+            Path file = Path.of(profile("kim"));
+            Files.writeString(file, CommandRun.of("ca --data-dir " + data).out(), StandardOpenOption.APPEND);
+            done("join", "kim", fresh);
+            Profile profile = Profile.load(file);
+            profile.update(profile.urls(), profile.authorities().subList(1, 2));
+
+            assertThat(done("join", "kim", old).out()).contains(" as kim, ");
+
+            BusAddress address = InvitationToken.parse(old).address();
+            String forgotten = InvitationToken.generate(
+                            address, Optional.empty(), Instant.now().minus(Duration.ofDays(8)))
+                    .text();
+            assertThat(done("join", "kim", forgotten).out()).contains(" as kim, ");
+            assertThat(run("join", "kim", stringOf(address)).err()).contains("invitation-of-other-bus");
+            BusAddress elsewhere = new BusAddress(
+                    List.of(URI.create("https://localhost:" + after.http().getPort())), address.pin());
+            assertThat(run("join", "kim", stringOf(elsewhere)).err())
+                    .contains("invitation-of-other-bus", "leave out the join");
         }
     }
 

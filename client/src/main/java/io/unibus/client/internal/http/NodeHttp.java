@@ -259,10 +259,11 @@ public final class NodeHttp {
     }
 
     private ClientException failed(String method, String path, IOException cause) {
-        if (clock.wasConfirmed() && HttpFailures.isOutOfDate(cause)) { // a running client outlasts a wrong clock
+        Optional<CertificateLapse> lapse = CertificateLapse.in(cause);
+        if (clock.wasConfirmed() && lapse.isPresent()) { // a running client outlasts a wrong clock
             return new UnreachableException(
                     "the certificate of " + url + " is not valid at the time of this host ("
-                            + HttpFailures.reason(cause) + "): set the clock, or renew the certificate",
+                            + lapse.get().reason() + "): set the clock, or renew the certificate",
                     cause);
         }
         if (cause instanceof SSLException failure && url.getScheme().equalsIgnoreCase("https")) {

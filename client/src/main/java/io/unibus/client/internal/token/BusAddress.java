@@ -5,6 +5,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
 
 /**
  * The way of a joiner to a bus.
@@ -33,6 +34,22 @@ public record BusAddress(List<URI> urls, Optional<AuthorityPin> pin) {
             throw new MalformedException("url", "a node's URL is like https://bus.example:8420");
         }
         return URI.create(url.toString().replaceFirst("/$", ""));
+    }
+
+    /**
+     * Returns whether this address has one of some nodes' URLs, and the server there proves by TLS to be that node. The pin
+     * plays no part.
+     *
+     * @param trust the authorities of those nodes; empty for those of the platform
+     * @throws io.unibus.client.UntrustedNodeException when servers answer at such URLs, but none gives that proof
+     * @throws io.unibus.client.UnreachableException when none answers
+     */
+    public boolean leadsToAny(List<URI> nodes, Optional<SSLContext> trust) {
+        List<URI> shared = urls.stream().filter(nodes::contains).toList();
+        return isTls()
+                && !shared.isEmpty()
+                && !ServerCertificates.first(shared, url -> ServerCertificates.verifiedOf(url, trust))
+                        .isEmpty();
     }
 
     boolean isTls() {

@@ -62,9 +62,13 @@ final class ServerCertificates {
 
     /** Returns the chain of a server that a context trusts. */
     static List<X509Certificate> verifiedOf(URI url, SSLContext trust) {
+        return verifiedOf(url, Optional.of(trust));
+    }
+
+    /** Returns the chain of a server that a context trusts, or else the platform. */
+    static List<X509Certificate> verifiedOf(URI url, Optional<SSLContext> trust) {
         try {
-            SSLSession session = new NodeHttp(
-                            url, Optional.empty(), Optional.of(trust), CONNECT_TIMEOUT, REQUEST_TIMEOUT)
+            SSLSession session = new NodeHttp(url, Optional.empty(), trust, CONNECT_TIMEOUT, REQUEST_TIMEOUT)
                     .fetch("/livez", "*/*")
                     .sslSession()
                     .orElseThrow();
