@@ -43,7 +43,10 @@ public final class RescuedBuckets {
                             StandaloneBus.streamsIn(copy, NodeBus.CONTROL).resolve(bucket.stream()));
                 }
                 try (NodeBus bus = StandaloneBus.start(copy, scratch.resolve("cluster.key"))) {
-                    return SnapshotStores.readCluster(bus.child().controlConnection(), DamagedReplicas.NONE, work);
+                    return SnapshotStores.readCluster(
+                            bus.child().controlConnection(),
+                            DamagedReplicas.NONE,
+                            records -> work.apply(new NamedSource(records, ClusterName.lastIn(dataDir))));
                 }
             }
         } catch (IOException e) {

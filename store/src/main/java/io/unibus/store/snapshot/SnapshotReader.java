@@ -24,6 +24,8 @@ final class SnapshotReader implements SnapshotCursor {
     /** The version of the snapshot; zero until it was read. */
     private long version;
 
+    private Optional<String> clusterName = Optional.empty();
+
     /**
      * Creates a reader that begins with the given section.
      *
@@ -40,7 +42,7 @@ final class SnapshotReader implements SnapshotCursor {
     public Optional<SnapshotRecord> next() {
         return locating(() -> {
             if (version == 0) {
-                version = readVersion();
+                version = readHeader();
             }
             return manifest == null ? nextRecord() : Optional.empty();
         });
@@ -72,6 +74,11 @@ final class SnapshotReader implements SnapshotCursor {
         return read;
     }
 
+    /** Returns the name of the cluster in the first line. Call it only after a record or the end was reached. */
+    Optional<String> clusterName() {
+        return clusterName;
+    }
+
     /** Returns whether histories follow the records. Call it only after their end was reached. */
     boolean hasHistories() {
         return version > SnapshotWriter.VERSION_WITHOUT_HISTORIES;
@@ -91,11 +98,14 @@ final class SnapshotReader implements SnapshotCursor {
         }
     }
 
-    private long readVersion() throws IOException {
+    /** Reads the first line, and returns the version. */
+    private long readHeader() throws IOException {
         byte[] line = lines.next().orElseThrow(() -> new SnapshotException("the file is empty"));
         long found;
         try {
-            found = JsonObject.parse(line).requiredLong(SnapshotWriter.VERSION_FIELD);
+            JsonObject header = JsonObject.parse(line);
+            found = header.requiredLong(SnapshotWriter.VERSION_FIELD);
+            clusterName = header.string(SnapshotWriter.CLUSTER_FIELD);
         } catch (MalformedException e) {
             throw new SnapshotException("the file is not a snapshot of unibus: a snapshot begins with {\""
                     + SnapshotWriter.VERSION_FIELD + "\":" + SnapshotWriter.VERSION + "}");

@@ -35,6 +35,9 @@ final class SnapshotWriter {
 
     static final String VERSION_FIELD = "unibus_snapshot";
 
+    /** An optional field beside the version. It needs no version of its own, since all readers ignore other fields there. */
+    static final String CLUSTER_FIELD = "cluster_name";
+
     private final OutputStream out;
     private final ManifestBuilder manifestBuilder = new ManifestBuilder();
 
@@ -46,7 +49,10 @@ final class SnapshotWriter {
             throws IOException {
         int version = earliestVersionFor(source, histories);
         boolean hasHistories = version > VERSION_WITHOUT_HISTORIES;
-        writeLine(JsonWriter.object(json -> json.field(VERSION_FIELD, version)));
+        writeLine(JsonWriter.object(json -> {
+            json.field(VERSION_FIELD, version);
+            source.clusterName().ifPresent(name -> json.field(CLUSTER_FIELD, name));
+        }));
         SnapshotManifest records = writeRecords(source, progress);
         SnapshotSummary summary = hasHistories
                 ? new HistoryLineWriter(out).write(records, source.damage(), histories, progress)

@@ -14,6 +14,7 @@ import io.unibus.node.config.OptionValues;
 import io.unibus.node.config.StoreKind;
 import io.unibus.node.damage.DamagedReplica;
 import io.unibus.node.host.DataDirectory;
+import io.unibus.node.snapshot.ClusterName;
 import io.unibus.node.snapshot.ExportChecks;
 import io.unibus.node.snapshot.HistoryAccount;
 import io.unibus.node.snapshot.RecordSupport;
@@ -176,12 +177,22 @@ public final class StoreChoice {
                     database(), source, progress, () -> histories.ifPresent(this::withDirectory));
         }
         try (ControlAccount account = bus.get()) {
-            return SnapshotStores.importInto(
+            Comparison comparison = SnapshotStores.importInto(
                     account.connection(),
                     source,
                     progress,
                     () -> histories.ifPresent(work -> withCluster(account, work)));
+            if (!comparison.isConflict()) {
+                warnOfSameName(source, account);
+            }
+            return comparison;
         }
+    }
+
+    private void warnOfSameName(SnapshotSource source, ControlAccount target) {
+        ClusterName.of(target.connection())
+                .filter(name -> source.clusterName().equals(Optional.of(name)))
+                .ifPresent(name -> warn(command, RescueAdvice.afterImportUnder(name)));
     }
 
     /** Requires that all running nodes support a kind of record, if the store is a cluster's. */
