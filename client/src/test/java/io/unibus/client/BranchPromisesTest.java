@@ -20,6 +20,7 @@ import io.unibus.client.job.JobQuestion;
 import io.unibus.client.job.JobSignal;
 import io.unibus.client.job.OpenQuestion;
 import io.unibus.client.job.StepOption;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -122,6 +123,36 @@ final class BranchPromisesTest {
         job.answer("yes");
         assertThat(job.await(LONG).text()).isEqualTo("yes");
         assertThat(effects).hasSize(1);
+    }
+
+    @Test
+    void failedRaceWithdrawsNoQuestionAlthoughAnotherThreadBeginsAStepMeanwhile() {
+        JobHandle job = start(run -> {
+            Callable<String> failingOnce = () -> {
+                try {
+                    run.step("check", () -> {
+                        pause(MOMENT.plusSeconds(1));
+                        if (run.attempt() == 1) {
+                            throw new IOException("not now");
+                        }
+                        return "checked";
+                    });
+                } catch (IOException e) {
+                    var unused = fork(() -> run.step("audit", effect("audit", Duration.ofMillis(20))));
+                    throw e;
+                }
+                return sleeping(run, "deadline", Duration.ofDays(1)).call();
+            };
+            run.reply(run.first("either", List.of(failingOnce, asking(run, question("refund")))));
+        });
+        OpenQuestion asked = job.question().orElseThrow();
+        world.time.pass(LONG);
+
+        assertThat(world.bob.faults.remove("a handler has failed: java.io.IOException: not now"))
+                .isTrue();
+        assertThat(job.questions()).extracting(OpenQuestion::id).containsExactly(asked.id());
+        job.answer("yes");
+        assertThat(job.await(LONG).text()).isEqualTo("yes");
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Judges the effects of one handler with branches. It accepts any winner of a race, and knows nothing of what a worker stores. Not thread-safe. */
 final class EffectJudge {
@@ -36,6 +37,9 @@ final class EffectJudge {
 
     /** A replay may hold a step, and those before it, for as long as each first took. So a timer is ample only for far shorter steps. */
     private static final long SLOW_MILLIS = BranchGenerator.AMPLE_MILLIS / 3;
+
+    /** The quiet after which the rules take a beginning for the effect of a timer. */
+    private static final long LATE_MILLIS = 50;
 
     /** The latest try of some work. */
     private record Try(int run, String side, Fate fate) {}
@@ -68,10 +72,19 @@ final class EffectJudge {
     /** True if one of them was slow before it first gave a value. */
     private boolean wasSlow;
 
+    /** Without native timers and pauses, only a busy machine makes a beginning late. */
+    private final boolean isPrompt;
+
+    /** The time of the last event of each run, and the runs in which an operation has begun long after that. */
+    private final Map<Integer, Long> lastEvents = new HashMap<>();
+
+    private final Set<Integer> lateRuns = new HashSet<>();
     private int runs;
 
     EffectJudge(BranchOp handler, BiConsumer<Breach, String> onBreach) {
         this.onBreach = onBreach;
+        this.isPrompt = Stream.of(BranchOp.Timeout.class, BranchOp.Pause.class, BranchOp.Retry.class)
+                .allMatch(kind -> handler.find(kind).findAny().isEmpty());
         this.hurriedSteps = handler.find(BranchOp.Timeout.class)
                 .filter(timer -> timer.cancels() && timer.millis() < 1_000)
                 .flatMap(timer -> timer.find(BranchOp.Step.class))
@@ -96,7 +109,10 @@ final class EffectJudge {
 
     /** Takes the warning of a replay. Python loses a run by cancelling its handler, and the library notes that like any other cancel. */
     void stalled(int run, String warning) {
-        if (lostRuns.isEmpty() || !warning.contains("in vain for the cancel of")) {
+        if (isPrompt && lateRuns.stream().anyMatch(late -> late < run && brokenRuns.contains(late))) {
+            // Rule 4a takes that for a timer, and holds a stored step without a closing until its time-out.
+            onBreach.accept(Breach.OVERLOAD, "an operation has begun late in a run that was cut off");
+        } else if (lostRuns.isEmpty() || !warning.contains("in vain for the cancel of")) {
             onBreach.accept(Breach.STALL, "run " + run + " warns: " + warning);
         }
     }
@@ -112,6 +128,10 @@ final class EffectJudge {
         if (op(id) instanceof BranchOp.Act act && act.body() instanceof BranchOp.Timeout timer && isTied(run, timer)) {
             onBreach.accept(Breach.OVERLOAD, "a timer has fired together with the end of its steps");
         }
+        if (now - lastEvents.getOrDefault(run, now) >= LATE_MILLIS) {
+            lateRuns.add(run);
+        }
+        lastEvents.merge(run, now, Math::max);
         beginnings.putIfAbsent(id, now);
         if (timedSteps.contains(id) && !returnedIn.containsKey(id)) {
             timedSince.put(id, now);
@@ -171,6 +191,7 @@ final class EffectJudge {
 
     /** Takes an outcome. An error is judged only when it fails an attempt. */
     void end(int run, int id, String outcome, long now) {
+        lastEvents.merge(run, now, Math::max);
         Long since = timedSince.remove(id);
         wasSlow |= since != null && now - since > SLOW_MILLIS;
         if (outcome.startsWith("!")) {

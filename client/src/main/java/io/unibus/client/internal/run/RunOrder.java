@@ -31,6 +31,14 @@ final class RunOrder {
 
     private record Watch(List<String> waits, RunHost.State state, CompletableFuture<RunHost.Wake> wake) {}
 
+    /** The causes of a cancel. One that is a part of a failure binds no later run. */
+    private enum Cause {
+        CHOICE,
+        FAILURE,
+        /** It counts as a failure if it directly follows one. */
+        UNKNOWN
+    }
+
     private final IncomingJob job;
     private final RunHost host;
     private final StepFailures failures;
@@ -221,32 +229,38 @@ final class RunOrder {
 
     /** Closes an operation, and those inside it, with an error for its thread. Returns false if it is closed already. */
     synchronized boolean cancel(RunOperation operation, RuntimeException error) {
-        boolean wasOpen = drop(operation, error, error instanceof JobFailureException);
+        boolean wasOpen = drop(operation, error, error instanceof JobFailureException ? Cause.CHOICE : Cause.UNKNOWN);
         changed();
         return wasOpen;
     }
 
-    /** Cancels the operations inside a step, and refuses further ones. After its success, that is never a part of a failure. */
-    synchronized void seal(RunOperation step, boolean hasSucceeded) {
-        dropInner(step, hasSucceeded);
+    /**
+     * Cancels the operations inside a step, and refuses further ones. After its success, that is never a part of a failure. After the
+     * error of an operation, it is, even if another thread has begun an operation in between.
+     */
+    synchronized void seal(RunOperation step, boolean hasSucceeded, Optional<Throwable> error) {
+        Cause ofError = error.filter(events::isFailingWith).isPresent() ? Cause.FAILURE : Cause.UNKNOWN;
+        dropInner(step, hasSucceeded ? Cause.CHOICE : ofError);
         changed();
     }
 
     @GuardedBy("this")
-    private void dropInner(RunOperation step, boolean isExplicit) {
+    private void dropInner(RunOperation step, Cause cause) {
         step.isSealed = true;
         for (RunOperation inner : open.inside(step)) {
-            boolean unused = drop(inner, lost(), isExplicit);
+            boolean unused = drop(inner, lost(), cause);
         }
     }
 
     @GuardedBy("this")
-    private boolean drop(RunOperation operation, RuntimeException error, boolean isExplicit) {
+    private boolean drop(RunOperation operation, RuntimeException error, Cause cause) {
         if (operation.state == State.CLOSED) {
             return false;
         }
-        dropInner(operation, isExplicit);
-        boolean isChosen = !job.isCancelled() && !isEnded && (isExplicit || !events.follows(RunEvent.Kind.FAIL));
+        dropInner(operation, cause);
+        boolean isChosen = !job.isCancelled()
+                && !isEnded
+                && (cause == Cause.CHOICE || (cause == Cause.UNKNOWN && !events.follows(RunEvent.Kind.FAIL)));
         if (isChosen) {
             if (operation.thread.equals(handler) && past.isClosedBy(operation.id, RunEvent.Kind.END)) {
                 fatal = Optional.of(

@@ -38,6 +38,7 @@ final class RunRecorder {
     private int decisions;
     private int savedDecisions;
     private boolean isStopped;
+    private boolean isAfterFailure;
 
     RunRecorder(RunHost host, RunPast past, OpenOperations open) {
         this.host = host;
@@ -152,6 +153,7 @@ final class RunRecorder {
 
     private void note(RunEvent event, boolean decides) {
         last = Optional.of(event);
+        isAfterFailure = event.kind() == Kind.FAIL || (isAfterFailure && event.kind() == Kind.BEGIN);
         if (past.happen(event) && !isStopped) {
             unsent.add(event);
             decisions += decides ? 1 : 0;
@@ -186,6 +188,11 @@ final class RunRecorder {
         if (follows(Kind.BEGIN)) {
             timedOut = List.of(); // a time-out concerns the operation that has just begun
         }
+    }
+
+    /** Returns whether an error stems from an operation, and only beginnings have followed the last failure. */
+    boolean isFailingWith(Throwable thrown) {
+        return isAfterFailure && StepFailures.causesOf(thrown).stream().anyMatch(thrownByOperations::contains);
     }
 
     /** Skips the steps whose error or time-out ends the attempt after all, so that the next one runs them. Returns whether there are any. */

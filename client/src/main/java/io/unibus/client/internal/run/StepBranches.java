@@ -55,7 +55,7 @@ final class StepBranches {
         tasks.forEach(task -> threads.start(() -> {
             order.changePace(RunPace::enterBranch);
             runAndReport(task, winner);
-            order.seal(step, hasSucceeded(winner.join())); // before another branch gets an outcome
+            seal(step, winner); // before another branch gets an outcome
             order.changePace(RunPace::leaveBranch);
         }));
         return outcomeOf(await(step, tasks, winner, BoundedWaits.FOR_EVER).orElseThrow());
@@ -82,7 +82,7 @@ final class StepBranches {
         try {
             return threads.await(first, limit) ? Optional.of(first.join()) : Optional.empty();
         } finally {
-            order.seal(step, first.isDone() && hasSucceeded(first.join()));
+            seal(step, first);
             tasks.forEach(task -> task.cancel(true));
         }
     }
@@ -98,13 +98,18 @@ final class StepBranches {
         }
     }
 
-    private static boolean hasSucceeded(FutureTask<?> ended) {
+    private <T> void seal(RunOperation step, CompletableFuture<FutureTask<T>> first) {
+        Optional<Throwable> error = first.isDone() ? errorOf(first.join()) : Optional.empty();
+        order.seal(step, first.isDone() && error.isEmpty(), error);
+    }
+
+    private static Optional<Throwable> errorOf(FutureTask<?> ended) {
         try {
             var unused = ended.get();
-            return true;
+            return Optional.empty();
         } catch (ExecutionException | InterruptedException | RuntimeException | StackOverflowError e) {
             // A task that has ended does not notice an interrupt. It prints its error, which can throw too.
-            return false;
+            return Optional.of(e);
         }
     }
 }
