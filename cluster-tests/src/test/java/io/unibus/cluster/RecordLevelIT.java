@@ -58,7 +58,7 @@ final class RecordLevelIT {
         third.install(older).start();
 
         assertThat(third.process().awaitExit(ClusterNode.START_LIMIT)).isEqualTo(78);
-        assertThat(third.log()).contains("newer unibus");
+        assertThat(third.log()).contains("unknown field rights", "run the version of unibus that wrote it");
     }
 
     private Cluster start() {
