@@ -42,17 +42,17 @@ final class MissingRouteIT {
         Cluster cluster = start(admin);
         ClusterNode yielding = cluster.node(3);
         BusRoom caller =
-                connect(cluster.node(1), admin).createRoom(Optional.of(new Subject(ROOM)), new RoomPolicy(false));
+                connect(cluster.node(1), admin).createRoom(Optional.of(new Subject(ROOM)), RoomPolicy.DEFAULT);
         serveWithLastRelease(yielding, seed, "early");
         awaitAnswer(caller, "early");
         BusMember confined = BusMember.of(yielding.nats(), admin);
         scenario.closeAfterwards(confined);
-        confined.awaitEcho(ROOM, HangLimit.DURATION);
+        awaitServed(confined, admin);
 
         cut(cluster);
         Await.until("the disconnection", HangLimit.DURATION, () -> confined.losses() > 0);
 
-        confined.awaitEcho(ROOM, HangLimit.DURATION);
+        awaitServed(confined, admin);
         awaitAnswer(caller, "early");
         serveWithLastRelease(yielding, seed, "late");
         awaitAnswer(caller, "late");
@@ -71,7 +71,7 @@ final class MissingRouteIT {
         BusMember plain =
                 BusMember.inOrder(List.of(yielding.nats(), cluster.node(2).nats()), admin);
         scenario.closeAfterwards(plain);
-        plain.awaitEcho(ROOM, HangLimit.DURATION);
+        awaitServed(plain, admin);
 
         for (int flap = 0; flap < MAX_FLAPS && plain.losses() == 0; flap++) {
             cut(cluster);
@@ -98,6 +98,10 @@ final class MissingRouteIT {
         cluster.addAdmin(admin.endpoint());
         cluster.awaitKnown(admin);
         return cluster;
+    }
+
+    private static void awaitServed(BusMember member, Identity user) {
+        Await.until("a login", HangLimit.DURATION, () -> member.isConnected() && member.hearsOwnInbox(user));
     }
 
     private static void cut(Cluster cluster) {
