@@ -40,7 +40,7 @@ def meet(fate: list[str], lose: Callable[[], object]) -> Any:
         case "INVALID", _:
             return object()
         case "LARGE", _:
-            return "x" * (1 << 20)
+            return "x" * (17 << 20)
     return fate[1]
 
 

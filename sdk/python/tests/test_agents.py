@@ -233,10 +233,21 @@ class ToolTest(FakeTest):
         self.assertEqual(result.text, "['Begun.', 'Paid.'] | Slept. | [1, 2] | Error: Closed.")
 
     @asynchronous
+    async def test_large_result_reaches_the_model_but_not_the_conversation(self) -> None:
+        async def reply(turn: Turn) -> list[str]:
+            image: str = await turn.tool("screenshot", "{}", lambda: "x" * 4_000_000)
+            await turn.model(lambda say: say(str(len(image))))
+            return [image]
+
+        conversation = FakeConversation()
+        self.assertEqual((await FakeJob("look", conversation=conversation).run(agent(reply))).text, "4000000")
+        self.assertLess(len((await FakeJob("again", conversation=conversation).run(agent(echo, recall=8 << 20))).text), 1000)
+
+    @asynchronous
     async def test_result_that_cannot_be_stored_does_not_look_like_a_failure(self) -> None:
         self.job.answer("pay", "Approve")
         with self.assertLogs("unibus"):
-            result = await self.job.run(using(object, lambda: "x" * (1 << 20), pay))
+            result = await self.job.run(using(object, lambda: "x" * (17 << 20), pay))
         self.assertEqual(result.text.count("The tool was completed, but its result is lost"), 2)
 
     @asynchronous

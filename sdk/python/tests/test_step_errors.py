@@ -50,7 +50,7 @@ class FakeStepErrorsTest(Test):
                 job.step("large", work)
             job.sleep("nap", 1)
 
-        work = Mock(return_value=bytes(1 << 20))
+        work = Mock(return_value=bytes(17 << 20))
         with self.assertLogs("unibus"):
             FakeJob("").run_sync(handler)
         work.assert_called_once()

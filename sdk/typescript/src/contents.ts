@@ -69,7 +69,7 @@ export function withChunks<T extends Content>(content: T, chunks: LargeContent['
   return Object.defineProperty(content, 'chunks', { value: chunks }) as T & LargeContent;
 }
 
-function partsOf(body: Body | undefined): { content: string | Uint8Array; type?: string } | undefined {
+export function partsOf(body: Body | undefined): { content: string | Uint8Array; type?: string } | undefined {
   if (typeof body === 'string') return { content: body, type: 'text/plain' };
   if (body instanceof Uint8Array) return { content: body };
   return typeof body?.type === 'string' ? { content: 'data' in body ? body.data : body.text, type: body.type } : undefined;

@@ -7,7 +7,7 @@ import type { Poll } from './run/host.js';
 import type { StepPages } from './run/pages.js';
 import type { StepStore } from './steps.js';
 import type { ChildJob, Content } from './types.js';
-import { encodeBody, type Fields } from './wire.js';
+import type { Fields } from './wire.js';
 
 type Request = <T>(method: string, params: Fields) => Promise<T>;
 
@@ -18,7 +18,7 @@ async function poll<T>(request: Request, method: string, params: Fields, field =
   return answer.asleep ? 'asleep' : { value: answer[field] as T, endedMs: answer.endedMs };
 }
 
-export function stepStoreOf(request: Request, pages: StepPages): StepStore {
+export function stepStoreOf(request: Request, pages: StepPages, store: StepStore['store']): StepStore {
   let alsoAbsent: string | undefined;
   return {
     progress: (text) => request('progress', { text }),
@@ -30,7 +30,7 @@ export function stepStoreOf(request: Request, pages: StepPages): StepStore {
       alsoAbsent = found.alsoAbsent;
       return found.value;
     },
-    store: (name, value) => request('steps.store', { name, ordered: true, ...encodeBody(value) }),
+    store,
     async sleep(name, durationMs) {
       const { endedMs, answer } = (await pages.take(name)) ?? {};
       return endedMs !== undefined && !answer ? { value: undefined, endedMs } : await poll(request, 'sleep', { name, durationMs });

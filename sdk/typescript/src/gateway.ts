@@ -46,6 +46,11 @@ export interface Receiver {
  */
 export type Lane = 'request' | 'part' | 'stream' | 'endless' | 'answer' | 'waiting' | 'result';
 
+interface Translator {
+  translate(method: string, params: Abortable & Fields, lane: Lane): Promise<unknown> | undefined;
+  staged<T>(path: string, signal: AbortSignal, use: (source: Fields) => Promise<T>): Promise<T>;
+}
+
 export interface Hello extends Greeting {
   protocol: number;
   version: string;
@@ -58,6 +63,7 @@ export interface Hello extends Greeting {
   files?: boolean;
   flushes?: boolean;
   reruns?: boolean;
+  largeSteps?: boolean;
   limits: {
     lineBytes: number;
     requests: number;
@@ -96,7 +102,7 @@ export class Gateway {
   readonly inviters = new Set<string>();
   readonly writeOrder = new WriteOrder();
   /** If it is set, it may carry out a request by means of others. */
-  translator: { translate(method: string, params: Abortable & Fields, lane: Lane): Promise<unknown> | undefined } | undefined;
+  translator: Translator | undefined;
   readonly #newTransport: () => Transport;
   #transport: Transport;
   readonly #lines = new LineBatch((lines) => this.#transport.write(lines));
@@ -115,6 +121,7 @@ export class Gateway {
   #hasFlows = false;
   #hasReruns = false;
   hasFiles = false;
+  hasLargeSteps = false;
   /** Whether a gateway is connected that knows `flush`. */
   flushes = false;
   #lastId = 0;
@@ -185,6 +192,7 @@ export class Gateway {
     this.#hasRights = hello.rights ?? false;
     this.#hasFlows = hello.flows ?? false;
     this.hasFiles = hello.files ?? false;
+    this.hasLargeSteps = hello.largeSteps ?? false;
     if (waitingResults) this.#results = new ResultWaits(waitingResults, (params) => this.request('jobs.wait', params, 'result'));
   }
 

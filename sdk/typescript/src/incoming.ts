@@ -22,6 +22,7 @@ import { SerialHost } from './run/serialhost.js';
 import { RunWarnings } from './run/warnings.js';
 import type { RunningJob } from './slots.js';
 import { snapshotBody } from './snapshots.js';
+import { stepWriter } from './stepfiles.js';
 import { type JobSteps, type StepStore, stepsOf, type TimedSteps } from './steps.js';
 import type { Body, Content, Instance, JobBody, LargeContent } from './types.js';
 import { ignore } from './waiting.js';
@@ -205,7 +206,8 @@ export class IncomingStream implements RunningJob {
     const pages = new StepPages((offset) => this.#request('runs.read', { offset }));
     const host = this.#hostIn(room, pages);
     const past = await host.past();
-    const queue = stepStoreOf((method, params) => this.#request(method, params), pages);
+    const store = stepWriter(this.#gateway, this.#abort.signal, (params) => this.#request('steps.store', params));
+    const queue = stepStoreOf((method, params) => this.#request(method, params), pages, store);
     const warnings = new RunWarnings({ service: String(this.#fields.service), id: String(this.#fields.id) }, this.#gateway.log);
     const steps = new StepRun(this.#abort, host, past, queue, warnings);
     this.#stepRun = steps;

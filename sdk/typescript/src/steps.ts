@@ -1,7 +1,7 @@
 // The steps, sleeps and progress of one run of a job's handler.
 
 import { Buffer } from 'node:buffer';
-import { RECORD_BYTES } from './contents.js';
+import { LOADED_BYTES } from './contents.js';
 import { CallError, PermanentError, RetryAfterError } from './errors.js';
 import { failureText, isRefusal, keptError, wrongArgument } from './failures.js';
 import { JSON_TYPE } from './json.js';
@@ -188,8 +188,8 @@ export function encodeStep(name: string, value: unknown, isTyped = false): Body 
   // Only JSON can hold half of a surrogate pair.
   const isPlain = value instanceof Uint8Array || (typeof value === 'string' && !/\p{Surrogate}/u.test(value));
   const text = isPlain ? '' : storable(`The step '${name}'`, value, isTyped);
-  if (Buffer.byteLength(isPlain ? value : text) > RECORD_BYTES) {
-    throw new CallError('too-large', `The step '${name}' has more than ${RECORD_BYTES} bytes: store it as a file, and use its id`);
+  if (Buffer.byteLength(isPlain ? value : text) > LOADED_BYTES) {
+    throw new CallError('too-large', `The step '${name}' has more than ${LOADED_BYTES} bytes: store it as a file, and use its id`);
   }
   return isPlain ? value : { type: JSON_TYPE, text };
 }

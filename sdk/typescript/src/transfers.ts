@@ -37,6 +37,18 @@ export class Transfers {
     return inTurn(this.#uploads, params.signal, () => this.#upload(method, params, lane));
   }
 
+  /** Gives a function the params that stand for a local file, so that it gets its answer in the order of the gateway's answers. */
+  async staged<T>(path: string, signal: AbortSignal, use: (source: Fields) => Promise<T>): Promise<T> {
+    const stage = new RequestedStream<never>(this.#gateway, 'stage', { signal }, 'result');
+    try {
+      await fill(stage, path, signal);
+      stage.check();
+      return await use({ staged: stage.id });
+    } finally {
+      stage.close();
+    }
+  }
+
   async #upload(method: string, params: Params, lane: Lane): Promise<unknown> {
     const { signal } = params;
     const stages: RequestedStream<never>[] = [];
@@ -45,8 +57,7 @@ export class Transfers {
       for (const holder of holders.filter(({ path }) => path)) {
         const stage = new RequestedStream<never>(this.#gateway, 'stage', { signal }, 'result');
         stages.push(stage);
-        await stage.opened();
-        for await (const part of readParts(String(holder.path))) await stage.send(part, { signal });
+        await fill(stage, String(holder.path), signal);
         Object.assign(holder, { path: undefined, staged: stage.id });
       }
       for (const stage of stages) stage.check(); // a gateway that follows a lost one does not have its copies
@@ -89,6 +100,11 @@ export class Transfers {
       await sleep(RETRY_MS);
     }
   }
+}
+
+async function fill(stage: RequestedStream<never>, path: string, signal: AbortSignal | undefined): Promise<void> {
+  await stage.opened();
+  for await (const part of readParts(path)) await stage.send(part, { signal });
 }
 
 /** Returns the objects of a request in which the protocol allows a path. */

@@ -129,12 +129,24 @@ test('equal calls of a tool have their own approvals and keys, which last throug
   for (const call of warn.mock.calls) assert.doesNotMatch(call.arguments[0], /has not repeated/);
 });
 
+test('a large result of a tool reaches the model, but not the conversation', async () => {
+  const conversation = new FakeConversation();
+  const look = agent(async (turn: Turn<string>) => {
+    const image = String(await turn.tool('screenshot', '{}', () => 'x'.repeat(4_000_000)));
+    await turn.model((say) => say(String(image.length)));
+    return [image];
+  });
+
+  assert.equal((await new FakeJob('look', { conversation }).run(look)).text, '4000000');
+  assert.ok((await new FakeJob('again', { conversation }).run(agent(recite, { recallBytes: 8 << 20 }))).text.length < 1000);
+});
+
 test('the model learns the outcome of a tool, whatever that returns or throws', async () => {
   const results = await resultsOf(
     new FakeJob(''),
     () => ({ at: new Date(0), id: 7n }),
     () => [Buffer.of(255), Uint8Array.of(0, 255).subarray(1), Uint8Array.of(255).buffer],
-    () => 'x'.repeat(1 << 20),
+    () => 'x'.repeat(17 << 20),
     () => Promise.reject(new RetryAfterError('closed', 'Closed today', 86_400_000)),
     () => approve('Pay?', { timeoutMs: 1000 }),
   );

@@ -31,7 +31,7 @@ test('a step keeps a failure that has no text', async (t) => {
 
 test('a handler can do without a large or invalid value in each run', async (t) => {
   t.mock.method(console, 'warn', () => {});
-  const [large, invalid] = [t.mock.fn(() => new Uint8Array(1 << 20)), t.mock.fn(() => new Date())];
+  const [large, invalid] = [t.mock.fn(() => new Uint8Array(17 << 20)), t.mock.fn(() => new Date())];
   const ship = t.mock.fn(() => 'shipped');
   await new FakeJob('').run(async ({ step, sleep }) => {
     await assert.rejects(step('large', large), { code: 'too-large' });

@@ -412,7 +412,7 @@ def until_asleep(job: _JobFields) -> Iterator[None]:
 async def open_host(gateway: Gateway, exchange: Exchange, downloads: Downloads, item: Json) -> RunHost:
     if "stored_steps" not in item:
         return OneWaitHost(gateway, exchange, lambda: downloads.request("jobs.get", {"id": item["id"]}))
-    host = GatewayHost(gateway, exchange)
+    host = GatewayHost(gateway, exchange, downloads.link)
     if item["stored_steps"]:
         await host.load_past()
     return host

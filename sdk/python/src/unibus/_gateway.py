@@ -165,7 +165,9 @@ class Gateway:
             return await translated
         if turn := params.pop("turn", None):
             turn.end()
+        on_result = params.pop("on_result", None)
         exchange = self.begin(method, params)
+        exchange.on_result = on_result
         try:
             await exchange.until()
         except asyncio.CancelledError:

@@ -2,18 +2,24 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Callable
 
 from . import _wire
 from ._clock import LOOP_CLOCK
+from ._connection import Link
+from ._contents import RECORD_BYTES
 from ._data import Content
+from ._errors import CallError, UnibusError
 from ._exchange import Exchange
+from ._files import Copies
 from ._flows import own_errors
 from ._gateway import Gateway
 from ._operations import Ended, RunOperation, is_valid_name
 from ._run_host import Poll, WatchAnswer, WatchState
 from ._run_past import RunEvent, RunPast
 from ._step_pages import StepPages
+from ._step_values import limited_step
 from ._wire import Json
 
 _EVENTS_IN_A_LINE = 200
@@ -21,12 +27,13 @@ _FIELDS = ("kind", "use", "age_ms", "outer", "loose", "counts", "error")
 
 
 class GatewayHost:
-    def __init__(self, gateway: Gateway, job: Exchange) -> None:
+    def __init__(self, gateway: Gateway, job: Exchange, link: Link) -> None:
         self.past = RunPast()
         self.clock = LOOP_CLOCK
         self.pages = StepPages([], self._read_page)
         self._gateway = gateway
         self._job = job
+        self._link = link
 
     async def load_past(self) -> None:
         past = await self._request("runs.past", {})
@@ -49,8 +56,30 @@ class GatewayHost:
         return _wire.content(found["value"]) if "value" in found else None
 
     async def store_step(self, name: str, value: Content) -> Content:
-        params = {"name": name, "ordered": True, **_wire.payload(value)}
-        return _wire.content(await self._request("steps.store", params, lambda answer: self.past.gain(answer.get("steps", ()))))
+        if len(value.data) > RECORD_BYTES and self._link.hello.get("large_steps"):
+            upload = asyncio.create_task(self._store_file(name, value), name="unibus step file")
+            upload.add_done_callback(lambda _: upload.cancelled() or upload.exception())
+            return await asyncio.shield(upload)  # like any other request, it goes on if its caller is cancelled
+        params = {"name": name, "ordered": True, **_wire.payload(limited_step(name, value, RECORD_BYTES))}
+        return _wire.content(await self._request("steps.store", params, self._gain_steps))
+
+    async def _store_file(self, name: str, value: Content) -> Content:
+        """Passes a value through a temporary file, so that the gateway need not hold it in memory."""
+        params = {"stream": self._job.id, "name": name, "ordered": True, "type": value.type, "on_result": self._gain_steps}
+        try:
+            with own_errors(), Copies(self._link) as copies:
+                self._job.check()
+                answer = await self._gateway.request("steps.store", params | {"path": await copies.of(value.data)})
+        except (OSError, UnibusError) as error:
+            if isinstance(error, UnibusError) and error.code != "local-file":
+                raise
+            raise CallError(
+                "too-large", f"the step {name!r} has more than {RECORD_BYTES} bytes, and needs a temporary file: {error}"
+            ) from None
+        return _wire.content(answer) if "text" in answer or "data" in answer else value
+
+    def _gain_steps(self, answer: Json) -> None:
+        self.past.gain(answer.get("steps", ()))
 
     async def poll(self, name: str, poll: Poll) -> Ended[object] | None:
         self._job.check()

@@ -9,6 +9,7 @@ from collections.abc import Awaitable, Callable
 
 from . import _wire
 from ._clock import LOOP_CLOCK
+from ._contents import RECORD_BYTES
 from ._data import Content
 from ._errors import PermanentError, UnibusError
 from ._exchange import Exchange
@@ -18,6 +19,7 @@ from ._operations import Ended, RunOperation
 from ._run_host import Poll, WatchAnswer, WatchState
 from ._run_past import RunEvent, RunPast
 from ._side_tasks import BranchPause, has_branches
+from ._step_values import limited_step
 from ._wire import Json
 
 _QUESTION_STEP = re.compile(r"(?s)(.*) ↻[0-9a-f]{32}")
@@ -52,6 +54,7 @@ class OneWaitHost:
         return _wire.content(found["value"]) if "value" in found else None
 
     async def store_step(self, name: str, value: Content) -> Content:
+        limited_step(name, value, RECORD_BYTES)
         self._also_absent = None
         return _wire.content(await attempt_request(self._gateway, self._job.id, "steps.store", {"name": name, **_wire.payload(value)}))
 

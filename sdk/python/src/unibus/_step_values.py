@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import Protocol, TypeVar
 
 from . import _typed
-from ._contents import RECORD_BYTES
+from ._contents import LOADED_BYTES, RECORD_BYTES
 from ._cut_pairs import CutPairs
 from ._data import Content, json_content
 from ._errors import CallError, PermanentError, RetryAfterError
@@ -178,10 +178,21 @@ class StepWork:
 
 
 def encode_step(name: str, value: object) -> Content:
-    content = _step_content(name, value)
-    if (size := len(content.data)) > RECORD_BYTES:
-        raise CallError("too-large", f"the step {name!r} has {size} bytes, more than {RECORD_BYTES}: store it as a file, and use its id")
+    return limited_step(name, _step_content(name, value), LOADED_BYTES)
+
+
+def limited_step(name: str, content: Content, limit: int) -> Content:
+    if (size := len(content.data)) > limit:
+        raise CallError("too-large", f"the step {name!r} has {size} bytes, more than {limit}: store it as a file, and use its id")
     return content
+
+
+def fits_record(value: object) -> bool:
+    """Returns whether a step can hold a value without a file."""
+    try:
+        return len(_step_content("", value).data) <= RECORD_BYTES
+    except CallError:
+        return False
 
 
 def _step_content(name: str, value: object) -> Content:

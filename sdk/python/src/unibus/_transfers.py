@@ -40,8 +40,8 @@ class Transfers:
 
     async def _upload(self, method: str, params: Json) -> Json:
         stages: list[Exchange] = []
-        # A result may wait for space for long, and the slots of its service bound those.
-        async with contextlib.nullcontext() if method == "reply" else self._uploads:
+        # A result or a step may wait for space for long, and the slots of its service bound those.
+        async with contextlib.nullcontext() if method in ("reply", "steps.store") else self._uploads:
             try:
                 if name := _LISTS.get(method):
                     params = params | {name: [await self._staged(each, stages) for each in params[name]]}

@@ -1,4 +1,5 @@
 import { Buffer } from 'node:buffer';
+import { RECORD_BYTES } from '../contents.js';
 import type { ToolCallInfo, TurnNotes } from '../conversations.js';
 import { storable } from '../returned.js';
 import { advances, MAX_MESSAGES_BYTES, type TurnHost, type TurnNote } from './host.js';
@@ -11,6 +12,7 @@ export class TurnJournal {
   readonly #signal: AbortSignal;
   readonly #said: ReadonlySet<number>;
   readonly #states: Map<string, ToolCallInfo['state']>;
+  readonly #results: unknown[] = [];
   #fatal: unknown;
 
   constructor(host: TurnHost, signal: AbortSignal, { said, calls }: TurnNotes) {
@@ -50,14 +52,20 @@ export class TurnJournal {
     this.#states.set(call.key, call.state);
   }
 
+  addResult(result: unknown): void {
+    this.#results.push(result);
+  }
+
   async lowerRecall(recallBytes: number): Promise<void> {
     await this.#note({ recallBytes });
   }
 
-  /** Stores the messages. A turn with too many is remembered by its notes. */
+  /** Stores the messages. A turn with too many is remembered by its notes, and so is one whose large results of tools would fill the conversations. */
   async finish(messages: readonly unknown[]): Promise<void> {
     const text = storable('The reply of an agent', messages, true);
-    await this.#host.finish(Buffer.byteLength(text) > MAX_MESSAGES_BYTES ? undefined : text);
+    const size = Buffer.byteLength(text);
+    const fits = size <= RECORD_BYTES || (size <= MAX_MESSAGES_BYTES && this.#results.every(fitsRecord));
+    await this.#host.finish(fits ? text : undefined);
   }
 
   async #note(note: TurnNote): Promise<void> {
@@ -66,6 +74,14 @@ export class TurnJournal {
     } catch (error) {
       throw this.fail(error);
     }
+  }
+}
+
+function fitsRecord(result: unknown): boolean {
+  try {
+    return Buffer.byteLength(typeof result === 'string' ? result : (JSON.stringify(result) ?? '')) <= RECORD_BYTES;
+  } catch {
+    return true; // the handler has changed the result since its step stored it
   }
 }
 

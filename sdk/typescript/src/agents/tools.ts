@@ -3,7 +3,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { isArrayBuffer, isGeneratorObject, isUint8Array } from 'node:util/types';
-import { RECORD_BYTES } from '../contents.js';
+import { LOADED_BYTES } from '../contents.js';
 import type { ToolCallInfo } from '../conversations.js';
 import { CallError, JobSleep, PermanentError, RetryAfterError } from '../errors.js';
 import type { JobAnswer } from '../types.js';
@@ -65,6 +65,7 @@ export class ToolRun {
     try {
       const result = await patientStep(this.#context, this.#call.key, () => this.#try(work), POLICY).finally(() => this.#returned);
       if (journal.stateOf(this.#call.key) !== 'failed') await this.#note('done'); // a crash may have lost the first note
+      journal.addResult(result);
       return result;
     } catch (error) {
       if (journal.hasEnded || !(error instanceof PermanentError)) throw journal.fail(error);
@@ -149,7 +150,7 @@ export function lostResult(reason: unknown): string {
 function asJson(result: unknown): unknown {
   try {
     const text = JSON.stringify(result, withoutLoss) ?? 'null';
-    return Buffer.byteLength(text) <= RECORD_BYTES ? JSON.parse(text) : lostResult('it is too large');
+    return Buffer.byteLength(text) <= LOADED_BYTES ? JSON.parse(text) : lostResult('it is too large');
   } catch (error) {
     return lostResult(error);
   }

@@ -26,8 +26,11 @@ export type PartSource = { step?: string | undefined; stepTry?: number | undefin
 /** The values of steps in the queue, or in a fake of it. */
 export interface ValueStore {
   find(name: string): Promise<Content | undefined>;
-  /** Gives the value that counts, and may give the names that the job has gained, in their order. */
-  store(name: string, value: Body): Promise<Content & { steps?: string[] }>;
+  /**
+   * Gives the value that counts, and may give the names that the job has gained, in their order.
+   * If it still has work to do after the queue's answer, it passes those names to `gain` first, so that they keep that order.
+   */
+  store(name: string, value: Body, gain: (steps: string[]) => void): Promise<Content & { steps?: string[] }>;
 }
 
 const enclosing = new AsyncLocalStorage<{ run: StepRun; steps: readonly RunOperation[] }>();
@@ -179,7 +182,7 @@ export class StepRun {
   async store(name: string, value: Body): Promise<Content> {
     this.abort.signal.throwIfAborted();
     this.#notes.send();
-    const stored = await this.#values.store(name, value);
+    const stored = await this.#values.store(name, value, (steps) => this.#past.addSteps(steps));
     this.#past.addSteps([...(stored.steps ?? []), name]);
     return stored;
   }

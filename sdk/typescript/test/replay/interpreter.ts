@@ -27,7 +27,7 @@ const fakes = new Map<number, FakeJob>();
 function meet(job: AskingJob, [fate, text = '']: string[]): unknown {
   if (fate === 'OK') return text;
   if (fate === 'INVALID') return new Date();
-  if (fate === 'LARGE') return 'x'.repeat(1 << 20);
+  if (fate === 'LARGE') return 'x'.repeat(17 << 20);
   if (fate === 'LOSE') job.giveUp();
   throw new (fate === 'FAIL' ? PermanentError : CallError)(text, 'as planned');
 }

@@ -7,8 +7,10 @@ import logging
 from collections.abc import Sequence
 from typing import get_args
 
+from .._contents import RECORD_BYTES
 from .._conversations import CallState, TurnInfo
 from .._data import json_content
+from .._step_values import fits_record
 from .._typed import InvalidValueError
 from .._wire import Json
 from ._run import TurnRun
@@ -28,6 +30,7 @@ class TurnNotes:
         self._lower_recall = lower_recall
         self._said = dict(stored.said)
         self._states = {call.key: call.state for call in stored.calls}
+        self._results: list[object] = []
         self._writes: set[asyncio.Task[None]] = set()
         self._error: Exception | None = None
 
@@ -59,6 +62,9 @@ class TurnNotes:
             self._states[key] = state
             self._write({"call": {"key": key, "tool": tool, "arguments": arguments, "state": state}})
 
+    def add_result(self, result: object) -> None:
+        self._results.append(result)
+
     def shrink_memory(self) -> bool:
         """Lets later runs remember less, and returns false if they cannot."""
         if self._lower_recall is None:
@@ -77,6 +83,8 @@ class TurnNotes:
         data = _encode(messages)
         if not (fits := len(data) <= MAX_BYTES):
             _log.warning("a turn of %r has more than 8 MiB of messages, so it is remembered only by its notes", self._run.job.service)
+        elif len(data) > RECORD_BYTES:  # a few turns with large results of tools would take the space of all conversations
+            fits = all(fits_record(result) for result in self._results)
         await self.flush()
         await self._run.request("turns.finish", {"messages": data.decode()} if fits else {})
 

@@ -99,6 +99,7 @@ class ToolCall:
             return ERROR_PREFIX + error.message
         if self._notes.state_of(self._key) in ("begun", "approved"):  # a crash came between the step and its note
             self._note("done")
+        self._notes.add_result(value)
         await self._notes.flush()
         return value
 

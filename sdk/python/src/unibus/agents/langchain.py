@@ -16,8 +16,9 @@ from langchain_core.messages import AIMessage, BaseMessage, HumanMessage, ToolMe
 from langgraph.errors import GraphBubbleUp
 from langgraph.graph.state import CompiledStateGraph
 
+from .._contents import RECORD_BYTES
 from .._errors import CallError, RetryAfterError
-from .._step_values import encode_step
+from .._step_values import encode_step, fits_record
 from ._handler import FrameworkReply
 from ._model_calls import Say
 from ._run import unsupported
@@ -155,11 +156,13 @@ def _refuse(what: str, advice: str) -> NoReturn:
 
 
 def _storable(tool: str, result: ToolMessage) -> dict[str, object]:
-    """Leaves out an artifact that no step can hold, so that the model still gets the content."""
+    """Leaves out an artifact that would put the step at risk, so that the model still gets the content."""
     value = {"content": result.content, "artifact": result.artifact}
     if result.artifact is not None:
         try:
-            encode_step(tool, value)
+            encoded = encode_step(tool, value)
+            if len(encoded.data) > RECORD_BYTES and fits_record({"content": result.content}):
+                raise CallError("too-large", f"with it, the result of {tool!r} has more than {RECORD_BYTES} bytes")
         except CallError as error:
             _log.warning("the artifact of a tool is left out: %s", error.message)
             del value["artifact"]

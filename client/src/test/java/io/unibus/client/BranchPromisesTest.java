@@ -535,7 +535,7 @@ final class BranchPromisesTest {
         JobHandle job = start(run -> {
             FutureTask<String> nap = fork(sleeping(run, "nap", MINUTE));
             try {
-                run.step("render", () -> effect("render", MOMENT).call().repeat(200_000));
+                run.step("render", () -> effect("render", MOMENT).call().repeat(3_000_000));
             } catch (CallException e) {
                 run.reply(e.code() + " " + get(nap, LONG));
             }

@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandle;
-import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.LiveOutput;
 import io.unibus.client.job.OutputPart;
 import io.unibus.client.job.StepOption;
@@ -31,7 +30,7 @@ final class StepErrorsTest {
     }
 
     private String tooLargeAtFirst() {
-        return "x".repeat(runs.incrementAndGet() == 1 ? JobRequest.MAX_BYTES + 1 : 1);
+        return "x".repeat(runs.incrementAndGet() == 1 ? (16 << 20) + 1 : 1);
     }
 
     @SuppressWarnings("NullAway") // the mistake that a handler makes

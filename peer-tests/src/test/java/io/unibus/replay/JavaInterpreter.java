@@ -95,7 +95,7 @@ final class JavaInterpreter implements Interpreter {
         return switch (Op.Fate.valueOf(words[0])) {
             case OK -> words[1];
             case INVALID -> null;
-            case LARGE -> "x".repeat(1 << 20);
+            case LARGE -> "x".repeat(17 << 20);
             case THROW -> throw new CallException(words[1], "as planned");
             case FAIL -> throw JobFailureException.permanent(words[1], "as planned");
             case LOSE -> {

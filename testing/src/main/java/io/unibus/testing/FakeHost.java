@@ -286,10 +286,10 @@ final class FakeHost implements RunHost {
     }
 
     private static CallPart limited(MessageType type, byte[] bytes) {
-        if (bytes.length > JobRequest.MAX_BYTES) {
+        if (bytes.length > QueueLimits.MAX_STEP_BYTES) {
             throw new CallException(
                     CallException.TOO_LARGE,
-                    "the value has " + bytes.length + " bytes, more than " + JobRequest.MAX_BYTES);
+                    "the value has " + bytes.length + " bytes, more than " + QueueLimits.MAX_STEP_BYTES);
         }
         return new CallPart(type, bytes.clone());
     }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobContent;
-import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.frame.MessageType;
 import java.io.InputStream;
 import java.time.Duration;
@@ -91,7 +90,9 @@ final class FakesTest {
     void jobFailsWhenGivenUpOrTooLarge() {
         assertThatThrownBy(() -> new FakeJob("").run(IncomingJob::giveUp))
                 .hasFieldOrPropertyWithValue("code", "abandoned");
-        assertThatThrownBy(() -> new FakeJob("").storedStep("large", "x".repeat(JobRequest.MAX_BYTES + 1)))
+        assertThat(new FakeJob("").storedStep("large", "x".repeat(16 << 20)).findStep("large"))
+                .isPresent();
+        assertThatThrownBy(() -> new FakeJob("").storedStep("large", "x".repeat((16 << 20) + 1)))
                 .hasFieldOrPropertyWithValue("code", "too-large");
     }
 }

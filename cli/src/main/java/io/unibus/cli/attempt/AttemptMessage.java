@@ -1,6 +1,5 @@
 package io.unibus.cli.attempt;
 
-import io.unibus.client.job.JobRequest;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -22,6 +21,9 @@ import java.util.stream.Stream;
 @SuppressWarnings("ArrayRecordComponent") // handed on, never compared
 public record AttemptMessage(Kind kind, String name, Duration time, byte[] value) {
     public static final AttemptMessage OK = new AttemptMessage(Kind.OK, "", "");
+
+    /** The size of the largest value, which is that of a step. */
+    public static final int MAX_BYTES = 16 << 20;
 
     private static final int PIECE_BYTES = 64 << 10;
 
@@ -106,8 +108,8 @@ public record AttemptMessage(Kind kind, String name, Duration time, byte[] value
         String name = in.readUTF();
         Duration time = Duration.ofMillis(in.readLong());
         int length = in.readInt();
-        if (length < 0 || length > JobRequest.MAX_BYTES) {
-            throw new IOException("a value has at most " + JobRequest.MAX_BYTES + " bytes");
+        if (length < 0 || length > MAX_BYTES) {
+            throw new IOException("a value has at most " + MAX_BYTES + " bytes");
         }
         byte[] value = new byte[length];
         in.readFully(value);

@@ -11,7 +11,6 @@ import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.cli.terminal.UserLocale;
 import io.unibus.client.CallException;
-import io.unibus.client.job.JobRequest;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.channels.Channels;
@@ -30,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "Inside a job: run a command once, and store and print its output.",
             "",
             "A later attempt prints the stored output instead of running COMMAND. If COMMAND fails, nothing is stored or"
-                    + " printed, and its exit code is passed on. The output has at most 896 KiB."
+                    + " printed, and its exit code is passed on. The output has at most 16 MiB."
         },
         footer = {"", "Examples:", "  unibus job step draft -- ./ask-model.sh > draft.txt"})
 final class JobStepCommand extends AttemptCommand implements IExitCodeGenerator {
@@ -78,13 +77,13 @@ final class JobStepCommand extends AttemptCommand implements IExitCodeGenerator 
             builder.environment().put(AttemptSocket.STEP_VARIABLE, URLEncoder.encode(name, StandardCharsets.UTF_8));
             Process process = builder.start();
             pipe.detach();
-            byte[] output = Channels.newInputStream(pipe.source()).readNBytes(JobRequest.MAX_BYTES + 1);
-            if (output.length > JobRequest.MAX_BYTES) {
+            byte[] output = Channels.newInputStream(pipe.source()).readNBytes(AttemptMessage.MAX_BYTES + 1);
+            if (output.length > AttemptMessage.MAX_BYTES) {
                 process.destroyForcibly();
                 return new AttemptMessage(
                         Kind.FAIL,
                         CallException.TOO_LARGE,
-                        "the value of a step has at most " + JobRequest.MAX_BYTES
+                        "the value of a step has at most " + AttemptMessage.MAX_BYTES
                                 + " bytes: print a place to fetch it from");
             }
             exitCode = process.waitFor();

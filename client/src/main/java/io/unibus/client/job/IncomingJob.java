@@ -167,9 +167,9 @@ public interface IncomingJob {
 
     /**
      * Stores the value of a step unless it has one, and returns the one that counts. Waits until the queue has it, also through an
-     * outage, or until this attempt is cancelled.
+     * outage, or until this attempt is cancelled. A value of more than 896 KiB becomes a file.
      *
-     * @throws CallException {@code too-large}; {@code queue-full} if no wait for space can help; {@code too-many-steps} after 1,000; or the {@link #cancellation}
+     * @throws CallException {@code too-large} above 16 MiB, or if that file is refused; {@code queue-full} if no wait for space can help; {@code too-many-steps} after 1,000; or the {@link #cancellation}
      */
     default CallPart storeStep(String name, MessageType type, byte[] bytes) {
         throw QueueLimits.needsQueue("steps");

@@ -13,7 +13,6 @@ import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.view.Content;
-import io.unibus.gateway.view.FileViews;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.JobViews;
 import io.unibus.gateway.view.JsonViews;
@@ -109,13 +108,6 @@ final class JobOperations {
                         .orElseThrow(() -> new CallException(
                                 CallException.EXPIRED, "the job has ended, and the queue no longer has its content")),
                 JobParams.takesFiles(params));
-    }
-
-    static JsonMap step(OpenRequest request, JsonMap params) {
-        return find(request, params)
-                .stepValue(params.requiredText("name"))
-                .map(value -> Json.object().with("value", FileViews.content(value, false)))
-                .orElse(Json.object());
     }
 
     /** Returns the code of a method that changes one job. */

@@ -196,7 +196,7 @@ final class JobStream implements PartSink {
     }
 
     /** Runs a request of the program's handler. If the attempt is cancelled, the program learns that before the request fails. */
-    JsonMap use(Function<IncomingJob, JsonMap> action) {
+    <T> T use(Function<IncomingJob, T> action) {
         try {
             return action.apply(job);
         } catch (CallException e) {

@@ -72,8 +72,8 @@ public final class Operations {
             entry("flush", Kind.SHORT, Place.UNCOUNTED, WorkOperations::flush),
             entry("started", Kind.SHORT, Place.AT_ONCE, WorkOperations::started),
             entry("progress", Kind.SHORT, Place.AT_ONCE, WorkOperations.onJob(WorkOperations::progress)),
-            step("steps.find", WorkOperations.onJob(WorkOperations::findStep)),
-            step("steps.store", WorkOperations::storeStep),
+            step("steps.find", StepOperations::find),
+            step("steps.store", StepOperations::store),
             step("sleep", FlowOperations::sleep),
             step("runs.past", RunOperations::past),
             entry("runs.note", Kind.SHORT, Place.UNCOUNTED, RunOperations::note),
@@ -86,7 +86,7 @@ public final class Operations {
             entry("signals.wait", Kind.WAITING, Place.OWN_THREAD, FlowOperations::awaitSignal),
             entry("emit", Kind.SHORT, Place.AT_ONCE, WorkOperations.onJob(FlowOperations::emit)),
             plain("jobs.signal", FlowOperations::signal),
-            plain("jobs.step", JobOperations::step),
+            entry("jobs.step", Kind.SHORT, Place.WORKER, StepOperations::show),
             entry("questions.ask", Kind.WAITING, Place.OWN_THREAD, QuestionOperations::ask),
             plain("questions.list", QuestionOperations::list),
             plain("questions.answer", QuestionOperations::answer),
@@ -166,6 +166,7 @@ public final class Operations {
                 .with("files", true)
                 .with("flushes", true)
                 .with("reruns", true)
+                .with("large_steps", true)
                 .with("limits", GatewayLimits.toJson());
     }
 

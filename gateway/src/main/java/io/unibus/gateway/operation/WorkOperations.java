@@ -12,7 +12,6 @@ import io.unibus.gateway.session.GatewayContext;
 import io.unibus.gateway.session.GatewaySession;
 import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.session.RunningWork;
-import io.unibus.gateway.view.Content;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.Item;
 import io.unibus.gateway.view.JobViews;
@@ -22,13 +21,12 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
-/** The methods of a worker: it takes jobs, and stores their progress, steps and sleeps. */
+/** The methods of a worker: it takes jobs, and stores their progress and results. */
 final class WorkOperations {
     /** The time that a cancelled handler gets to stop, if its program does not promise to report that. */
     private static final Duration UNCONFIRMED_STOP = Duration.ofSeconds(5);
 
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(30);
-    private static final int MAX_STEP_NAME = 256;
 
     private WorkOperations() {}
 
@@ -106,34 +104,5 @@ final class WorkOperations {
     static JsonMap progress(IncomingJob job, JsonMap params) {
         job.progress(params.requiredText("text"));
         return Json.object();
-    }
-
-    static JsonMap findStep(IncomingJob job, JsonMap params) {
-        String name = params.requiredText("name");
-        return job.findStep(name)
-                .map(value -> Json.object().with("value", JsonViews.part(value).value()))
-                .orElseGet(() -> missingStep(job, name));
-    }
-
-    /** Spares the libraries a second request for each new step, with which they would look for its kept failure. */
-    private static JsonMap missingStep(IncomingJob job, String name) {
-        String failure = name + " ↻failed";
-        boolean isAbsent =
-                failure.length() <= MAX_STEP_NAME && job.findStep(failure).isEmpty();
-        return isAbsent ? Json.object().with("also_absent", failure) : Json.object();
-    }
-
-    static void storeStep(OpenRequest request, JsonMap params) {
-        JobStream stream = streamOf(request, params);
-        Content value = Content.required(params);
-        boolean isOrdered = params.bool("ordered").orElse(false);
-        JsonMap stored = stream.use(
-                job -> JsonViews.part(job.storeStep(params.requiredText("name"), value.type(), value.bytes()))
-                        .value());
-        if (isOrdered) {
-            stream.answerWithSteps(request, stored, /* fromStart= */ false);
-        } else {
-            request.succeed(stored);
-        }
     }
 }

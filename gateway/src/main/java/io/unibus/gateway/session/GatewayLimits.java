@@ -34,6 +34,9 @@ public final class GatewayLimits {
     /** Bounds the memory of the streams of files, which last as long as their programs like. */
     private static final int READS = 64;
 
+    /** The size of the large steps that all programs together are being answered. Each takes five times its size in the heap. */
+    private static final int LARGE_ANSWER_BYTES = 16 << 20;
+
     private final AtomicLong backlogBytes = new AtomicLong();
     private final Semaphore resultWaits = new Semaphore(WAITING_RESULTS);
     private final Semaphore follows = new Semaphore(FOLLOWS);
@@ -42,6 +45,7 @@ public final class GatewayLimits {
     private final Semaphore reads = new Semaphore(READS);
     private final PartBudget parts;
     private final HeapShare heap;
+    private final Semaphore largeAnswers;
 
     @GuardedBy("this")
     private int requests;
@@ -59,17 +63,21 @@ public final class GatewayLimits {
     private long waitingBytes;
 
     GatewayLimits() {
-        this(new PartBudget(), new HeapShare(Runtime.getRuntime().maxMemory() / 5));
+        this(
+                new PartBudget(),
+                new HeapShare(Runtime.getRuntime().maxMemory() / 5),
+                new Semaphore(LARGE_ANSWER_BYTES, true));
     }
 
-    private GatewayLimits(PartBudget parts, HeapShare heap) {
+    private GatewayLimits(PartBudget parts, HeapShare heap, Semaphore largeAnswers) {
         this.parts = parts;
         this.heap = heap;
+        this.largeAnswers = largeAnswers;
     }
 
     /** Returns the limits of a further program in the same heap. */
     GatewayLimits forProgram() {
-        return new GatewayLimits(parts.forProgram(), heap.another());
+        return new GatewayLimits(parts.forProgram(), heap.another(), largeAnswers);
     }
 
     public static JsonMap toJson() {
@@ -162,6 +170,13 @@ public final class GatewayLimits {
     public Runnable awaitTransfer() throws InterruptedException {
         transfers.acquire();
         return transfers::release;
+    }
+
+    /** Waits for the turn of an answer with a large step, and returns the action that ends it. */
+    public Runnable awaitLargeAnswer(long bytes) throws InterruptedException {
+        int share = (int) Math.min(bytes, LARGE_ANSWER_BYTES);
+        largeAnswers.acquire(share);
+        return () -> largeAnswers.release(share);
     }
 
     private static Runnable take(Semaphore places, String refusal) {

@@ -2550,6 +2550,8 @@ components:
           type: boolean
         reruns:
           type: boolean
+        large_steps:
+          type: boolean
     History:
       type: object
       properties:

@@ -115,10 +115,21 @@ final class QueueBackendsIT {
 
     @Test
     void stepThatIsTooLargeFailsPermanently() {
-        JobHandle job = jobs.submit(script("huge", "unibus job step a -- head -c 1000000 /dev/zero"));
+        JobHandle job = jobs.submit(script("huge", "unibus job step a -- head -c 16777217 /dev/zero"));
 
         assertFails(job, "too-large");
         assertThat(job.details().errors()).hasSize(1);
+    }
+
+    @Test
+    void largeStepIsStoredForTheNextAttempt() {
+        JobHandle job = jobs.submit(script("large", """
+            unibus job step a -- sh -c 'echo ran >>large-log; head -c 16777216 /dev/zero' | wc -c
+            [ $JOB_ATTEMPT != 1 ]
+            """));
+
+        assertThat(job.await(HangLimit.DURATION).text().strip()).isEqualTo("16777216");
+        assertThat(directory.resolve("large-log")).hasContent("ran");
     }
 
     @Test

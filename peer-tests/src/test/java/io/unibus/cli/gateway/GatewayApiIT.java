@@ -276,6 +276,8 @@ final class GatewayApiIT {
                                                 + ",'takes_files':true,'drop_old_results':true,'inline_limit':65536,'park_at_once':true"))
                         .get("stream")
                         .orElseThrow();
+        assertThat(alice.ask("steps.store", stream + ",'name':'file'" + path).fields())
+                .containsOnlyKeys("type");
         alice.ask("reply", stream + ",'text':'replaced'");
         alice.ask("reply", stream + path);
         alice.ask("finish", stream);

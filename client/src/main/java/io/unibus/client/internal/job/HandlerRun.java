@@ -106,12 +106,12 @@ public final class HandlerRun {
         }
     }
 
-    /** Returns a copy of a result or of the value of a step, or throws {@code too-large}. */
+    /** Returns a copy of a result, or throws {@code too-large}. */
     public static byte[] copyOfValue(byte[] bytes) {
         if (bytes.length > JobRecord.MAX_CONTENT_BYTES) {
             throw new CallException(
                     CallException.TOO_LARGE,
-                    "the result or the step has " + bytes.length + " bytes, more than " + JobRecord.MAX_CONTENT_BYTES
+                    "the result has " + bytes.length + " bytes, more than " + JobRecord.MAX_CONTENT_BYTES
                             + ": store it as a file, and use its id");
         }
         return bytes.clone();

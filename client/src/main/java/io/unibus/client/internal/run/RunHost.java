@@ -43,7 +43,7 @@ public interface RunHost {
     /** Returns the names of the job's steps from an index on, in the order in which they were stored. */
     List<String> steps(int from);
 
-    /** Returns the outcome in a step; empty if there is none that holds without a poll. */
+    /** Returns the outcome in a step; empty if there is none that holds without a poll, or if it is a file. */
     default Optional<PastStep> outcomeIn(String step) {
         return Optional.empty();
     }

@@ -18,7 +18,7 @@ public interface HeldFiles {
     /** Stores the content of a new job, and returns the id of its file. Gives up when no node has answered for the timeout. */
     String hold(JobContent content, Duration timeout);
 
-    /** Stores a result, also through an outage, and returns the id of its file. */
+    /** Stores a result or the value of a step, also through an outage, and returns the id of its file. */
     String holdResult(String name, JobContent content, SpaceWait wait);
 
     /** Describes a file; empty if it is gone or damaged. */

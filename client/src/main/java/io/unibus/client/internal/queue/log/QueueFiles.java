@@ -127,6 +127,9 @@ public final class QueueFiles implements LedgerObserver {
         if (record instanceof QueueRecord.Spawn spawn) {
             return fileOf(spawn.child());
         }
+        if (record instanceof QueueRecord.Step step) {
+            return step.value().file();
+        }
         return record instanceof QueueRecord.Done done ? done.result().file() : Optional.empty();
     }
 

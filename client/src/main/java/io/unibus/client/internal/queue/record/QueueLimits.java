@@ -19,6 +19,9 @@ public final class QueueLimits {
     /** The most bytes of a signal, a value or a part of live output. */
     public static final int MAX_SMALL_BYTES = 64 << 10;
 
+    /** The most bytes of the value of a step. One that no record can hold becomes a file. */
+    public static final int MAX_STEP_BYTES = 16 << 20;
+
     public static final int MAX_PROGRESS_BYTES = 256;
     public static final int MAX_PRIORITY = 1_000_000;
     public static final int MAX_RATE = 1_000_000;

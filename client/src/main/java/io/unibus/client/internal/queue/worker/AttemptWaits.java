@@ -58,6 +58,11 @@ final class AttemptWaits implements RunThreads {
         }
     }
 
+    /** Returns whether the job has a step whose value is a file. */
+    boolean isFile(String step) {
+        return query(job -> job.step(step).flatMap(RecordRef::file).isPresent());
+    }
+
     /** Starts reading a record that the job pins. */
     CompletableFuture<Optional<FrameCache.SignedRecord>> read(RecordRef record) {
         return catchUpIfMissing(log, log.records().readReplayed(attempt.job, record));

@@ -145,10 +145,16 @@ final class QuestionWaits {
         return stepNames()
                         .takeWhile(name -> !nextQuestion.equals(Optional.of(name)))
                         .dropWhile(name -> !name.equals(decision))
-                        .flatMap(name -> incoming.findStep(name).stream())
-                        .map(CallPart::type)
-                        .anyMatch(type -> !type.equals(StoredQuestion.TYPE) && !type.equals(QuestionDecision.TYPE))
+                        .anyMatch(this::isAction)
                 || timeOuts.hasChildBetween(decision, nextQuestion);
+    }
+
+    private boolean isAction(String step) {
+        return waits.isFile(step)
+                || incoming.findStep(step)
+                        .map(CallPart::type)
+                        .filter(type -> !type.equals(StoredQuestion.TYPE) && !type.equals(QuestionDecision.TYPE))
+                        .isPresent();
     }
 
     private List<StoredQuestion> versionsOf(String operation) {

@@ -85,6 +85,9 @@ final class QueueRunHost implements RunHost {
 
     @Override
     public Optional<PastStep> outcomeIn(String step) {
+        if (waits.isFile(step)) { // it is downloaded only if the handler asks for it
+            return Optional.empty();
+        }
         return job.findStep(step).flatMap(value -> {
             if (value.type().equals(SLEEP)) {
                 return Optional.of(WaitSteps.read(value.bytes()).time())

@@ -13,6 +13,7 @@ import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.relay.SettlingJob;
+import io.unibus.client.internal.run.LargeSteps;
 import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.internal.run.RunSteps;
 import io.unibus.client.internal.runtime.BoundedWaits;
@@ -32,14 +33,18 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 /** An attempt as its handler sees it. Thread-safe. */
-final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob {
+final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, LargeSteps {
+    private static final Set<String> REFUSALS = Set.of("too-many-steps", "queue-full");
+
     private final QueueLog log;
     private final WorkerStores stores;
     private final QueueAttempt attempt;
@@ -175,7 +180,7 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob {
     /** {@inheritDoc} Transfers wait through an outage, since the end of the attempt interrupts them. */
     @Override
     public JobContent content() {
-        return log.files().contentOf(record.content(), BoundedWaits.FOR_EVER);
+        return contentOf(record.content());
     }
 
     @Override
@@ -237,35 +242,92 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob {
 
     @Override
     public Optional<CallPart> findStep(String name) {
+        return findValue(name).map(this::partOf);
+    }
+
+    private Optional<QueueContent> findValue(String name) {
         QueueLimits.requireName("step", name);
         return waits.query(now -> now.step(name))
                 .map(step -> waits.await(waits.read(step))
                         .flatMap(signed -> QueueLog.valueOf(job, name, signed))
-                        .map(this::partOf)
                         .orElseThrow(() -> waits.notShown("a step")));
     }
 
     private CallPart partOf(QueueContent value) {
         return new CallPart(
                 value.type(),
-                log.files().contentOf(value, BoundedWaits.FOR_EVER).bytes());
+                value.file().isPresent()
+                        ? files().download(value)
+                        : contentOf(value).bytes());
+    }
+
+    private JobContent contentOf(QueueContent value) {
+        return log.files().contentOf(value, BoundedWaits.FOR_EVER);
+    }
+
+    private StepFiles files() {
+        return new StepFiles(log, attempt, waits, stores.results());
+    }
+
+    @Override
+    public long fileSizeOf(String step) {
+        return waits.isFile(step) ? contentOf(findValue(step).orElseThrow()).size() : 0;
     }
 
     @Override
     public CallPart storeStep(String name, MessageType type, byte[] bytes) {
-        QueueRecord.Step step = new QueueRecord.Step(
-                job.id(), attempt.token, name, new QueueContent(type, HandlerRun.copyOfValue(bytes)));
-        Optional<CallPart> stored = findStep(name);
+        if (!StepFiles.needsFile(bytes.length)) {
+            return partOf(store(name, new QueueContent(type, bytes.clone())));
+        }
+        return storeContent(name, JobContent.of(type, bytes))
+                ? new CallPart(type, bytes.clone())
+                : findStep(name).orElseThrow();
+    }
+
+    @Override
+    public boolean storeContent(String step, JobContent value) {
+        if (findValue(step).isPresent()) {
+            noteStep(value.type());
+            return false;
+        }
+        QueueContent own = StepFiles.needsFile(value.size())
+                ? files().upload(value)
+                : new QueueContent(value.type(), value.bytes());
+        try {
+            QueueContent stored = store(step, own);
+            if (stored.type().equals(own.type())
+                    && stored.file().equals(own.file())
+                    && Arrays.equals(stored.bytes(), own.bytes())) {
+                return true;
+            }
+        } catch (CallException e) {
+            if (REFUSALS.contains(e.code())) { // after any other error, the record may still count
+                log.files().discard(own);
+            }
+            throw e;
+        }
+        log.files().discard(own);
+        return false;
+    }
+
+    /** Returns the value that counts. */
+    private QueueContent store(String name, QueueContent value) {
+        QueueRecord.Step step = new QueueRecord.Step(job.id(), attempt.token, name, value);
+        Optional<QueueContent> stored = findValue(name);
         while (stored.isEmpty()) {
             if (waits.query(LedgerJob::stepCount) >= QueueLimits.MAX_STEPS) {
                 throw attempt.space.refuse("too-many-steps", "a job has at most 1000 steps: go on in a new job");
             }
-            stored = write(step) ? Optional.of(partOf(step.value())) : findStep(name);
+            stored = write(step) ? Optional.of(value) : findValue(name);
         }
+        noteStep(value.type());
+        return stored.get();
+    }
+
+    private void noteStep(MessageType type) {
         if (!type.value().startsWith("unibus/")) {
             attempt.stepped();
         }
-        return stored.get();
     }
 
     /** Returns whether the step is known to be stored. */

@@ -25,7 +25,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Stores the results of one service. A large one waits for space, and displaces old ones if the offer allows that. Thread-safe. */
+/** Stores the results and large steps of one service. A large result waits for space, and displaces old ones if the offer allows that. Thread-safe. */
 final class ResultSpace {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
@@ -36,6 +36,10 @@ final class ResultSpace {
 
     /** Bounds the memory of uploads. A result that waits for space holds no permit. */
     private static final int MAX_UPLOADS = 8;
+
+    private static final HeldFiles.SpaceWait NO_WAIT = refusal -> {
+        throw refusal;
+    };
 
     private final QueueLog log;
     private final LiveLedger live;
@@ -81,13 +85,19 @@ final class ResultSpace {
                 attempt.job.source().submitter());
         try (Upload upload = new Upload(attempt, pause)) {
             upload.awaitTurn();
-            HeldFiles.SpaceWait whenFull = waitsForSpace
-                    ? upload
-                    : refusal -> {
-                        throw refusal;
-                    };
+            HeldFiles.SpaceWait whenFull = waitsForSpace ? upload : NO_WAIT;
             return QueueFiles.referenceTo(
                     log.host().files().holdResult(name.text(), content, whenFull), content.type(), content.size());
+        }
+    }
+
+    /** Stores the value of a step as a file. It does not wait for space, since open jobs may hold all of it. */
+    QueueContent storeStep(QueueAttempt attempt, JobContent value) {
+        String name = "step of " + offer.name() + " job " + attempt.job.id();
+        try (Upload upload = new Upload(attempt, time -> {})) {
+            upload.awaitTurn();
+            return QueueFiles.referenceTo(
+                    log.host().files().holdResult(name, value, NO_WAIT), value.type(), value.size());
         }
     }
 

@@ -1,0 +1,130 @@
+package io.unibus.gateway.operation;
+
+import io.unibus.client.ProblemException;
+import io.unibus.client.call.CallPart;
+import io.unibus.client.internal.run.LargeSteps;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobContent;
+import io.unibus.client.job.JobRequest;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.session.OpenRequest;
+import io.unibus.gateway.view.Content;
+import io.unibus.gateway.view.JsonViews;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The methods that find and store the values of steps. */
+final class StepOperations {
+    private static final int MAX_STEP_NAME = 256;
+
+    private StepOperations() {}
+
+    static void find(OpenRequest request, JsonMap params) {
+        JobStream stream = WorkOperations.streamOf(request, params);
+        String name = params.requiredText("name");
+        Function<IncomingJob, JsonMap> find = job -> job.findStep(name)
+                .map(value -> Json.object().with("value", viewOf(value)))
+                .orElseGet(() -> missingStep(job, name));
+        long fileSize = stream.use(job -> job instanceof LargeSteps steps ? steps.fileSizeOf(name) : 0L);
+        if (fileSize > 0) {
+            LargeAnswers.answer(request, fileSize, () -> stream.use(find));
+        } else {
+            request.succeed(stream.use(find));
+        }
+    }
+
+    /** Spares the libraries a second request for each new step, with which they would look for its kept failure. */
+    private static JsonMap missingStep(IncomingJob job, String name) {
+        String failure = name + " ↻failed";
+        boolean isAbsent =
+                failure.length() <= MAX_STEP_NAME && job.findStep(failure).isEmpty();
+        return isAbsent ? Json.object().with("also_absent", failure) : Json.object();
+    }
+
+    static void store(OpenRequest request, JsonMap params) {
+        JobStream stream = WorkOperations.streamOf(request, params);
+        String name = params.requiredText("name");
+        if (params.text("path").isPresent() || StagedFile.find(request, params).isPresent()) {
+            storeLarge(request, params, FileOperations.requiredContent(request, params), /* repeatsValue= */ false);
+            return;
+        }
+        Content value = Content.required(params);
+        if (value.bytes().length > JobRequest.MAX_BYTES) {
+            storeLarge(request, params, JobContent.of(value.type(), value.bytes()), /* repeatsValue= */ true);
+        } else {
+            answer(
+                    request,
+                    stream,
+                    isOrdered(params),
+                    stream.use(job -> viewOf(job.storeStep(name, value.type(), value.bytes()))));
+        }
+    }
+
+    /** Stores before it takes a turn for the answer, since a step may wait for the space that another job holds. */
+    private static void storeLarge(OpenRequest request, JsonMap params, JobContent value, boolean repeatsValue) {
+        JobStream stream = WorkOperations.streamOf(request, params);
+        String name = params.requiredText("name");
+        boolean isOrdered = isOrdered(params);
+        boolean counts = stream.use(job -> largeStepsOf(job).storeContent(name, value));
+        if (counts && !repeatsValue) {
+            answer(
+                    request,
+                    stream,
+                    isOrdered,
+                    Json.object().with("type", value.type().value()));
+            return;
+        }
+        long size = counts ? value.size() : stream.use(job -> largeStepsOf(job).fileSizeOf(name));
+        LargeAnswers.answer(request, size, () -> {
+            JsonMap stored = counts
+                    ? viewOf(value)
+                    : stream.use(job -> viewOf(job.findStep(name).orElseThrow()));
+            answer(request, stream, isOrdered, stored);
+            return stored;
+        });
+    }
+
+    private static boolean isOrdered(JsonMap params) {
+        return params.bool("ordered").orElse(false);
+    }
+
+    private static LargeSteps largeStepsOf(IncomingJob job) {
+        if (job instanceof LargeSteps steps) {
+            return steps;
+        }
+        throw new ProblemException(
+                409, "room-not-a-queue", "Only a queue has steps. Create the room with --queue --flows.");
+    }
+
+    private static void answer(OpenRequest request, JobStream stream, boolean isOrdered, JsonMap stored) {
+        if (isOrdered) {
+            stream.answerWithSteps(request, stored, /* fromStart= */ false);
+        } else {
+            request.succeed(stored);
+        }
+    }
+
+    /** Shows a step of any job. A download leaves this thread, which other requests share. */
+    static void show(OpenRequest request, JsonMap params) {
+        Optional<JobContent> found = JobOperations.find(request, params).stepValue(params.requiredText("name"));
+        if (found.flatMap(JobContent::fileId).isEmpty()) {
+            request.succeed(found.map(StepOperations::shown).orElse(Json.object()));
+        } else {
+            JobContent value = found.orElseThrow();
+            request.gateway().threads().execute(() -> LargeAnswers.answer(request, value.size(), () -> shown(value)));
+        }
+    }
+
+    private static JsonMap shown(JobContent value) {
+        return Json.object().with("value", viewOf(value));
+    }
+
+    private static JsonMap viewOf(JobContent value) {
+        return new Content(value.type(), value.bytes()).toJson();
+    }
+
+    private static JsonMap viewOf(CallPart value) {
+        return JsonViews.part(value).value();
+    }
+}

@@ -1,0 +1,122 @@
+package io.unibus.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.BusRoom;
+import io.unibus.client.CallException;
+import io.unibus.client.Identity;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.file.StoredFile;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.SignalWait;
+import io.unibus.node.TestNode;
+import io.unibus.node.config.NodeOption;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.RoomPolicy;
+import io.unibus.testsupport.HangLimit;
+import io.unibus.testsupport.Polling;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests large steps on a node whose space for files holds one of the largest size. */
+final class LargeStepsIT {
+    private static final int LARGEST = 16 << 20;
+
+    private final AtomicInteger runs = new AtomicInteger();
+    private TestNode node;
+    private UnibusClient client;
+    private BusRoom room;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        node = TestNode.start(directory, Map.of(NodeOption.FILE_MAX_BYTES, "24M"));
+        client = UnibusClient.builder(node.http())
+                .identity(Identity.generate(new SecureRandom()))
+                .stateless()
+                .connect();
+        room = client.createRoom(
+                Optional.empty(), RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(1), 8 << 20)));
+        room.upgrade();
+        room.jobs().work(ServiceOffer.named("render").parkAtOnce(true), this::render);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        client.close();
+        node.close();
+    }
+
+    /** Replies with the length of its step, or with the code of the refusal. It is replayed after the signal. */
+    private void render(IncomingJob job) throws Exception {
+        try {
+            String value = job.step("page", () -> {
+                runs.incrementAndGet();
+                return "x".repeat(Integer.parseInt(job.text()));
+            });
+            job.reply(String.valueOf(value.length()));
+        } catch (CallException e) {
+            job.reply(e.code());
+        }
+        var unused = job.waitForSignal(SignalWait.named("go"));
+    }
+
+    private JobHandle parked(int size) {
+        JobHandle job = room.jobs()
+                .submit(JobRequest.to("render").text(String.valueOf(size)).attempts(1));
+        Polling.everyMillis(20).await("the job waits", () -> job.details().phase() == JobPhase.DELAYED);
+        return job;
+    }
+
+    private static String resultOf(JobHandle job) {
+        job.signal("go", "");
+        return job.await(HangLimit.DURATION).text();
+    }
+
+    @Test
+    void onlyAValueBeyondARecordBecomesAFileWhichAReplayReads() {
+        assertThat(resultOf(parked(JobRequest.MAX_BYTES))).isEqualTo(String.valueOf(JobRequest.MAX_BYTES));
+        assertThat(resultOf(parked(LARGEST + 1))).isEqualTo("too-large");
+        assertThat(room.files().listAll()).isEmpty();
+
+        JobHandle largest = parked(LARGEST);
+
+        assertThat(largest.stepValue("page").orElseThrow().bytes()).hasSize(LARGEST);
+        assertThat(room.files().listAll()).map(StoredFile::kind).containsExactly(StoredFile.Kind.JOB);
+        assertThat(resultOf(largest)).isEqualTo(String.valueOf(LARGEST));
+        assertThat(runs).hasValue(3);
+    }
+
+    @Test
+    void refusalForLackOfSpaceStaysWhenThereIsSpaceAgain() {
+        JobHandle first = parked(LARGEST);
+        JobHandle refused = parked(LARGEST);
+        assertThat(resultOf(first)).isEqualTo(String.valueOf(LARGEST));
+
+        room.files().listAll().forEach(file -> room.files().delete(file.id()));
+
+        assertThat(resultOf(refused)).isEqualTo("too-large");
+        assertThat(runs).hasValue(2);
+    }
+
+    @Test
+    void stepWhoseFileIsGoneDoesNotRunAgain() {
+        JobHandle job = parked(JobRequest.MAX_BYTES + 1);
+
+        room.files().delete(job.stepValue("page").orElseThrow().fileId().orElseThrow());
+
+        assertThat(resultOf(job)).isEqualTo("content-missing");
+        assertThat(runs).hasValue(1);
+    }
+}

@@ -1,0 +1,51 @@
+// Passes the value of a large step through a temporary file, so that the gateway need not hold it in memory.
+import { Buffer } from 'node:buffer';
+import { partsOf, RECORD_BYTES } from './contents.js';
+import { CallError, UnibusError } from './errors.js';
+import { withCopies } from './files.js';
+import type { Gateway } from './gateway.js';
+import type { ValueStore } from './run/run.js';
+import type { Content } from './types.js';
+import { encodeBody, type Fields } from './wire.js';
+
+type Stored = Partial<Content> & { steps?: string[] };
+
+/** Returns the function that stores the steps of one attempt. */
+export function stepWriter(gateway: Gateway, signal: AbortSignal, request: <T>(params: Fields) => Promise<T>): ValueStore['store'] {
+  async function storeFile(name: string, content: string | Uint8Array, type: string, gain: (steps: string[]) => void): Promise<Content> {
+    if (!gateway.hasLargeSteps) throw tooLarge(name, ': store it as a file, and use its id');
+    const store = async (source: Fields) => {
+      const answer = await request<Stored>({ name, ordered: true, type, ...source });
+      gain(answer.steps ?? []);
+      return answer.data ? (answer as Content) : contentOf(type, content);
+    };
+    const refuse = (error: Error) => Promise.reject(tooLarge(name, `, and needs a temporary file: ${error.message}`));
+    return await withCopies(async (copies) => {
+      const path = await copies.of(content).catch(refuse);
+      return await (gateway.translator?.staged(path, signal, store) ?? store({ path })).catch((error) => {
+        if (error instanceof UnibusError && error.code === 'local-file') return refuse(error);
+        throw error;
+      });
+    });
+  }
+  return (name, value, gain) => {
+    const { content = '', type = 'application/octet-stream' } = partsOf(value) ?? {};
+    const isLarge = content.length > RECORD_BYTES / 3 && Buffer.byteLength(content) > RECORD_BYTES;
+    return isLarge ? storeFile(name, content, type, gain) : request({ name, ordered: true, ...encodeBody(value) });
+  };
+}
+
+function tooLarge(name: string, rest: string): CallError {
+  return new CallError('too-large', `The step '${name}' has more than ${RECORD_BYTES} bytes${rest}`);
+}
+
+function contentOf(type: string, content: string | Uint8Array): Content {
+  const data = typeof content === 'string' ? new TextEncoder().encode(content) : new Uint8Array(content);
+  return {
+    type,
+    data,
+    get text() {
+      return Buffer.from(data.buffer).toString();
+    },
+  };
+}
