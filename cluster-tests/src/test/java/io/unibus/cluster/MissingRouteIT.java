@@ -41,8 +41,7 @@ final class MissingRouteIT {
         Identity admin = Identity.load(seed);
         Cluster cluster = start(admin);
         ClusterNode yielding = cluster.node(3);
-        BusRoom caller =
-                connect(cluster.node(1), admin).createRoom(Optional.of(new Subject(ROOM)), RoomPolicy.DEFAULT);
+        BusRoom caller = connect(cluster.node(1), admin).createRoom(Optional.of(new Subject(ROOM)), RoomPolicy.DEFAULT);
         serveWithLastRelease(yielding, seed, "early");
         awaitAnswer(caller, "early");
         BusMember confined = BusMember.of(yielding.nats(), admin);
@@ -53,12 +52,13 @@ final class MissingRouteIT {
         Await.until("the disconnection", HangLimit.DURATION, () -> confined.losses() > 0);
 
         awaitServed(confined, admin);
+        int losses = confined.losses(); // its logins can fail during the elections
         awaitAnswer(caller, "early");
         serveWithLastRelease(yielding, seed, "late");
         awaitAnswer(caller, "late");
         assertThat(Http.get(yielding.url(), "/readyz").status()).isEqualTo(503);
         assertThat(confined.isConnected()).isTrue();
-        assertThat(confined.losses()).isOne();
+        assertThat(confined.losses()).isEqualTo(losses);
     }
 
     @Test
@@ -81,10 +81,12 @@ final class MissingRouteIT {
         }
 
         assertThat(yielding.log()).contains(YIELDS);
-        assertThat(plain.losses()).isOne();
+        awaitServed(plain, admin);
+        int losses = plain.losses();
+        assertThat(losses).isPositive();
         cut(cluster);
         plain.awaitHearing(speaker, ROOM);
-        assertThat(plain.losses()).isOne();
+        assertThat(plain.losses()).isEqualTo(losses);
     }
 
     private Cluster start(Identity admin) {

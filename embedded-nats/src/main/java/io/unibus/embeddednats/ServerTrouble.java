@@ -151,7 +151,8 @@ public record ServerTrouble(Kind kind, Optional<String> peer, String advice) {
                 Kind.OTHER_CLUSTER,
                 Optional.of(peer),
                 "the server on " + peer + " belongs to the cluster " + remote + ", this one to " + own
-                        + "; give both the same cluster name, or remove the address");
+                        + "; if one of them is an old host of a restored cluster, stop it. Otherwise remove the address, or give the"
+                        + " server that is new the cluster name of the other");
     }
 
     private static ServerTrouble noQuorum(String what) {

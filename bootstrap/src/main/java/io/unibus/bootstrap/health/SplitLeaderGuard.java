@@ -21,14 +21,17 @@ public final class SplitLeaderGuard implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
     /** The servers close their routes to a lost node at different moments, which looks like a missing route. */
-    private static final int SURVEYS_BEFORE_HANDOVER = 3;
+    private static final int CHECKS_BEFORE_HANDOVER = 3;
 
     private final String ownName;
     private final Supplier<ClusterState> state;
     private final Handover handover;
     private final PeriodicService service = new PeriodicService("split-leader-guard", log);
-    private Instant lastSurvey = Instant.MIN;
-    private int surveysWithGap;
+
+    /** The time of the survey that first showed the gap. A later one must confirm it, however long that takes. */
+    private Instant firstSurvey = Instant.MIN;
+
+    private int checksWithGap;
 
     /** Hands over leaderships, as {@link Leaderships#giveUpTo} does. */
     @FunctionalInterface
@@ -50,17 +53,15 @@ public final class SplitLeaderGuard implements AutoCloseable {
 
     void check() throws InterruptedException {
         ClusterState survey = state.get();
-        if (survey.at().equals(lastSurvey)) {
-            return;
-        }
-        lastSurvey = survey.at();
+        firstSurvey = checksWithGap == 0 ? survey.at() : firstSurvey;
         RouteMap now = survey.routes();
         Set<String> ends = new HashSet<>();
         now.gaps().forEach(gap -> ends.addAll(List.of(gap.one(), gap.other())));
-        surveysWithGap = ends.contains(ownName) ? Math.min(surveysWithGap + 1, SURVEYS_BEFORE_HANDOVER) : 0;
+        checksWithGap = ends.contains(ownName) ? Math.min(checksWithGap + 1, CHECKS_BEFORE_HANDOVER) : 0;
         Set<String> successors = new HashSet<>(now.neighborsOf(ownName));
         successors.removeAll(ends);
-        int groups = surveysWithGap == SURVEYS_BEFORE_HANDOVER && !successors.isEmpty() ? handover.to(successors) : 0;
+        boolean lasts = checksWithGap == CHECKS_BEFORE_HANDOVER && !survey.at().equals(firstSurvey);
+        int groups = lasts && !successors.isEmpty() ? handover.to(successors) : 0;
         if (groups > 0) {
             log.info("gave up the leadership of {} Raft groups, since this node lacks a route", groups);
         }
