@@ -61,11 +61,6 @@ final class Settings {
         return Integer.getInteger("unibus.harms", 0);
     }
 
-    /** Returns how many hosts of three are lost with their disks, one after the other. */
-    static int replacedHosts() {
-        return Integer.getInteger("unibus.replaced.hosts", 1);
-    }
-
     /** Returns how often somebody is revoked, or let into a room, while connected. */
     static int revocations() {
         return Integer.getInteger("unibus.revocations", FullTier.size(3, 5));

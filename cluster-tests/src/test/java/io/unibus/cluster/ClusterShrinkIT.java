@@ -7,7 +7,6 @@ import io.nats.client.api.ClusterInfo;
 import io.nats.client.api.Replica;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
-import io.unibus.client.OutcomeUnknownException;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.HistoryPolicy;
@@ -15,7 +14,6 @@ import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.testsupport.HangLimit;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -32,23 +29,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/**
- * Replaces hosts that are lost with their disks, one after the other, while rooms are created. With
- * {@code -Dunibus.replaced.hosts=3} none of the first hosts is left at the end.
- */
-final class HostReplacementIT {
+/** Removes nodes without replacing them. {@link ReplacementDrillIT} replaces one. */
+final class ClusterShrinkIT {
     private static final int HOSTS = 3;
-    /** The time within which a write must succeed, which is enough for an election on a busy machine. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
     private static final RoomId KEPT = new RoomId("kept");
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
-
-    private final ConcurrentLinkedQueue<RoomId> created = new ConcurrentLinkedQueue<>();
-    private volatile boolean stopped;
-    private volatile Duration longestGap = Duration.ZERO;
 
     private Path seed;
     private Identity admin;
@@ -59,47 +46,6 @@ final class HostReplacementIT {
         assertThat(scenario.unibus().run("identity", "new", seed.toString()).exitCode())
                 .isZero();
         admin = Identity.load(seed);
-    }
-
-    @Test
-    void newNodesTakeOverTheReplicasOfThoseThatAreRemoved() throws Exception {
-        Cluster cluster =
-                scenario.aCluster().withNodes(HOSTS + Settings.replacedHosts()).prepare();
-        List<ClusterNode> members = new ArrayList<>(cluster.nodes().subList(0, HOSTS));
-        members.forEach(node -> node.option("--routes", routes(members)).start());
-        members.forEach(ClusterNode::awaitReady);
-
-        whileRoomsAreCreated(cluster, members.get(0), () -> {
-            for (ClusterNode replacement : cluster.nodes().subList(HOSTS, cluster.size())) {
-                ClusterNode lost = members.remove(0);
-                members.add(replacement);
-                lost.killHost();
-                lost.wipeData();
-                replacement.option("--routes", routes(members)).restart();
-                remove(lost, members);
-                awaitHistoryOn(cluster, members, KEPT);
-                for (ClusterNode other : members.subList(0, HOSTS - 1)) {
-                    other.option("--routes", routes(members)).stop();
-                    other.restart();
-                    awaitTolerance(other);
-                }
-            }
-        });
-        requireEverythingOn(members);
-    }
-
-    @Test
-    void nodesComeBackUnderTheirNamesWithEmptyDisks() throws Exception {
-        Cluster cluster = scenario.aCluster().withNodes(HOSTS).start().awaitReady();
-        whileRoomsAreCreated(cluster, cluster.node(1), () -> {
-            for (ClusterNode lost : cluster.nodes().subList(0, Settings.replacedHosts())) {
-                lost.killHost();
-                lost.wipeData();
-                lost.restart();
-                awaitTolerance(lost);
-            }
-        });
-        requireEverythingOn(cluster.nodes());
     }
 
     @Test
@@ -151,24 +97,10 @@ final class HostReplacementIT {
                 .contains("removed node node3", "works, and the loss of one more node stops it", "start another node");
     }
 
-    private void whileRoomsAreCreated(Cluster cluster, ClusterNode first, Runnable replacements) throws Exception {
-        awaitTolerance(first);
-        cluster.addAdmin(admin.endpoint());
-        createRoomWithHistory(first, KEPT);
-        try (Workers workers = new Workers()) {
-            workers.begin(() -> createRooms(cluster.urls()));
-            replacements.run();
-            stopped = true;
-            workers.awaitEnd();
-        }
-        System.out.printf(
-                "HostReplacementIT: %d rooms created meanwhile, the longest gap %d ms%n",
-                created.size(), longestGap.toMillis());
-    }
-
     private void createRoomWithHistory(ClusterNode node, RoomId room) {
         RoomPolicy policy = new RoomPolicy(false).withHistory(new HistoryPolicy(Duration.ofHours(1), 1L << 20));
-        create(ControlPlaneClient.of(node.url(), admin), room, policy);
+        ControlPlaneClient.of(node.url(), admin)
+                .createRoom(new CreateRoomRequest(Optional.of(room), Optional.empty(), policy, Map.of()));
     }
 
     private static void awaitHistoryOn(Cluster cluster, List<ClusterNode> members, RoomId room) {
@@ -178,33 +110,6 @@ final class HostReplacementIT {
                 "the history of " + room + " to be on " + names,
                 HangLimit.DURATION,
                 () -> historyServers(cluster, newest, room).equals(names));
-    }
-
-    private void requireEverythingOn(List<ClusterNode> members) {
-        for (ClusterNode node : members) {
-            assertThat(new NodeView(node.url(), List.of(admin)).roomsOf(admin.endpoint()))
-                    .as("rooms that %s shows", node)
-                    .contains(KEPT)
-                    .containsAll(created);
-        }
-    }
-
-    /** Removes the lost node with the command that the status of the others names. */
-    private void remove(ClusterNode lost, List<ClusterNode> members) {
-        ClusterNode survivor = members.get(0);
-        Await.until(
-                "the way out to be named",
-                HangLimit.DURATION,
-                () -> status(survivor).strings("problems").stream()
-                        .anyMatch(problem -> problem.contains("unibus cluster remove " + lost.name())));
-        assertThat(status(survivor).requiredLong("failure_tolerance")).isZero();
-
-        assertThat(remove(survivor, members.get(1).name()).errors()).contains("node-alive");
-        assertThat(remove(survivor, "nobody").errors()).contains("node-not-found");
-        Unibus.Result removed = remove(survivor, lost.name());
-        assertThat(removed.exitCode()).as(removed.errors()).isZero();
-        awaitTolerance(survivor);
-        requireReplicasOn(members);
     }
 
     private static void requireReplicasOn(List<ClusterNode> members) {
@@ -259,30 +164,6 @@ final class HostReplacementIT {
                             + status(asked).strings("problems"),
                     e);
         }
-    }
-
-    /** Creates rooms until it is stopped. Fails when no node takes a write for too long. */
-    private void createRooms(List<URI> nodes) {
-        ClusterClient client = new ClusterClient(nodes, admin, 1, TIMEOUT, new History());
-        long last = System.nanoTime();
-        for (int number = 1; !stopped; number++) {
-            RoomId id = new RoomId("r" + number);
-            try {
-                client.ask("create", id, api -> create(api, id, new RoomPolicy(false)));
-                created.add(id);
-                Duration gap = Duration.ofNanos(System.nanoTime() - last);
-                longestGap = gap.compareTo(longestGap) > 0 ? gap : longestGap;
-                last = System.nanoTime();
-            } catch (OutcomeUnknownException e) {
-                // it may or may not be there
-            }
-            Await.pause(Duration.ofMillis(50));
-        }
-    }
-
-    private static RoomId create(ControlPlaneClient api, RoomId id, RoomPolicy policy) {
-        return api.createRoom(new CreateRoomRequest(Optional.of(id), Optional.empty(), policy, Map.of()))
-                .roomId();
     }
 
     /** Returns the servers that have a current replica of the room's history. */

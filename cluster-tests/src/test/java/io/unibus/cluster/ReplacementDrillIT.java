@@ -1,0 +1,73 @@
+package io.unibus.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Follows "Replace a host" of the manual as a {@link Drill}, while jobs are submitted and done. */
+@Tag("alone")
+final class ReplacementDrillIT {
+    private static final String REMOVE = "Remove the dead node";
+    private static final String SET_UP = "Set up the new host";
+    private static final String START = "Start the new node";
+
+    @RegisterExtension
+    final Scenario scenario = new Scenario();
+
+    @Test
+    void eachJobRunsOnceThoughStepsAreRepeatedAndTheDeadHostReturns() {
+        try (DrillSite site = new DrillSite(scenario);
+                DrillJobs jobs = new DrillJobs(site)) {
+            // The cluster has a name of its own, as after a restore.
+            site.form(site.forming()
+                    .replacing("systemctl", "echo cluster-name=second >> /etc/unibus/node.properties; systemctl"));
+            jobs.begin();
+            site.host(3).crash();
+            awaitAdviceToRemove(site, jobs);
+            assertThat(site.admin.attempt("unibus cluster remove b --yes").errors())
+                    .contains("node-alive");
+
+            Drill drill = new Drill(site, "cluster.md", "Replace a host");
+            drill.then(
+                            REMOVE,
+                            () -> assertThatThrownBy(() -> drill.type(REMOVE)).hasMessageContaining("node-not-found"))
+                    .twice(SET_UP)
+                    .then(START, () -> setUpAgainWithAnEmptyDisk(site.host(4), drill))
+                    .once("Wait until it has all data", "Give the old hosts the new routes")
+                    .run();
+            site.awaitHealthy();
+            jobs.awaitProgress();
+
+            site.host(3).boot();
+            site.host(3).type("await_node");
+            site.host(1).awaitPrinted("unibus check", "nodes_up=4 ");
+            jobs.awaitProgress();
+            site.host(3).type("systemctl disable --now unibus; touch ../lost");
+            awaitAdviceToRemove(site, jobs);
+            drill.type(REMOVE);
+            site.awaitHealthy();
+
+            // The queue now needs the new host for its quorum.
+            site.host(1).type("unibus cluster safe-to-stop --wait && systemctl stop unibus");
+            jobs.requireAllDoneOnce();
+        }
+    }
+
+    private static void awaitAdviceToRemove(DrillSite site, DrillJobs jobs) {
+        site.host(1).awaitPrinted("unibus status", "unibus cluster remove c");
+        jobs.awaitProgress();
+    }
+
+    /** Makes the mistake that stops a cluster for good if it still counts the dead node. */
+    private static void setUpAgainWithAnEmptyDisk(DrillMachine host, Drill drill) {
+        host.type("await_node");
+        host.crash();
+        host.type("rm -r ../lost /var/lib/unibus");
+        drill.type(SET_UP);
+        drill.type(START);
+        drill.type(START);
+    }
+}
