@@ -72,14 +72,14 @@ final class LauncherIT {
     }
 
     @Test
-    void everyGatewaySharesItsClassDataAndASharedOneHasALargerHeap() throws IOException {
+    void everyGatewaySharesItsClassDataAndEveryClientOfAQueueHasALargerHeap() throws IOException {
         String sharing = "-XX:ArchiveRelocationMode=0";
 
-        assertThat(optionsFor("gateway --stdio")).contains(sharing).doesNotContain("-Xmx1g");
-        for (String shared : new String[] {"--socket s", "--profile p --socket=s", "-- sh app.sh"}) {
-            assertThat(optionsFor("gateway " + shared)).contains(sharing).containsSubsequence("-Xmx256m", "-Xmx1g");
-        }
-        assertThat(optionsFor("serve room name -- gateway --socket s")).doesNotContain(sharing, "-Xmx1g");
+        assertThat(optionsFor("gateway --stdio")).contains(sharing).containsSubsequence("-Xmx256m", "-Xmx1g");
+        assertThat(optionsFor("serve room name -- gateway --socket s"))
+                .contains("-Xmx1g")
+                .doesNotContain(sharing);
+        assertThat(optionsFor("node")).doesNotContain("-Xmx1g");
     }
 
     @Test
