@@ -361,14 +361,15 @@ paths:
           description: |
             The room does not have the state that the request expects. `epoch-conflict` (with `current_epoch`), `chain-conflict` (the link does
             not follow the last one, which is in `head`), `last-owner` (`remove` names all owners), `room-not-encrypted`,
-            `user-limit` (the owner to whom the room would pass cannot take it).
+            `user-limit` (the owner to whom the room would pass cannot take it). A link that raises the limits of the history can also get
+            `history-full` and `user-limit`.
           content:
             application/problem+json:
               schema:
                 title: RekeyRoomConflictProblem
                 allOf:
                   - $ref: "#/components/schemas/Problem"
-                  - properties: { code: { enum: [epoch-conflict, chain-conflict, last-owner, room-not-encrypted, user-limit, nodes-outdated] } }
+                  - properties: { code: { enum: [epoch-conflict, chain-conflict, last-owner, room-not-encrypted, user-limit, nodes-outdated, history-full] } }
               examples:
                 conflict:
                   value:
@@ -1927,7 +1928,7 @@ components:
             created with a `link`. Answers have this field only for a queue.
     History:
       type: object
-      description: How long, and how many, messages of the room the bus stores; none when absent. It cannot be changed later.
+      description: How long, and how many, messages of the room the bus stores; none when absent. A rekey with a link of version 3 changes these limits.
       additionalProperties: false
       required: [max_age, max_bytes]
       properties:

@@ -222,7 +222,7 @@ tests:
           - exp_labels: { severity: warning, room: q }
             exp_annotations:
               summary: "The conversations of q take 85% of their space"
-              description: "At 100 %, new turns fail, unless their agent drops the oldest. Delete conversations, or move to a larger queue."
+              description: "At 100 %, new turns fail, unless their agent drops the oldest. Delete conversations, or enlarge the queue with `unibus room resize`."
   - name: a file that is no longer written is told
     interval: 1m
     input_series:

@@ -131,7 +131,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The conversations of {{ $labels.room }} take {{ $value | humanizePercentage }} of their space"
-          description: "At 100 %, new turns fail, unless their agent drops the oldest. Delete conversations, or move to a larger queue."
+          description: "At 100 %, new turns fail, unless their agent drops the oldest. Delete conversations, or enlarge the queue with `unibus room resize`."
       - alert: UnibusQueueMetricsStale
         expr: time() - unibus_queue_stats_time_seconds > 600
         labels: { severity: warning }

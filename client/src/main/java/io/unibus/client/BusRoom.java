@@ -17,6 +17,7 @@ import io.unibus.client.job.JobSalvage;
 import io.unibus.client.job.RoomValues;
 import io.unibus.client.reading.ManualSubscription;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
@@ -35,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * A room that this identity is a member of, for publishing and subscribing. Thread-safe; usable until its
@@ -335,13 +337,34 @@ public final class BusRoom {
     /** Makes an idle queue apply the rights that this client knows. It is needed only after {@link Rooms#allow}, and in no other room. */
     public void applyRights() {
         if (hasFlows()) {
-            room.jobs().applyRights();
+            room.jobs().applyLink();
         }
     }
 
     /** Gives this queue children, signals and values, which this client can use at once; see {@link Rooms#upgrade}. */
     public void upgrade() {
         room.changeKey(() -> rooms.upgrade(id()));
+    }
+
+    /**
+     * Changes the limits of this queue or history under running programs, in a rekey, and returns the new ones. The size of a queue
+     * only grows. Lower limits delete what is beyond them. After the first resize, peers of 0.6.0 and earlier can no longer use the room.
+     *
+     * @param change gets the present limits, and is called again if another owner changes them meanwhile. If it keeps them, nothing is signed
+     * @throws ProblemException {@code owner-only}; {@code room-without-history}; {@code history-full}; {@code user-limit}; {@code nodes-outdated}
+     * @throws io.unibus.protocol.MalformedException when a queue would shrink
+     */
+    public HistoryPolicy resize(UnaryOperator<HistoryPolicy> change) {
+        room.changeKey(() -> rooms.resize(id(), change));
+        try {
+            if (info().policy().isQueue()) {
+                room.jobs().applyLink();
+            }
+        } catch (ClientException e) {
+            ClientLog.warn(
+                    "the limits are signed, but the queue applies them only from its next write: {0}", e.getMessage());
+        }
+        return info().policy().history().orElseThrow();
     }
 
     /** Returns the rights of the members as this client knows them now, without a request. */

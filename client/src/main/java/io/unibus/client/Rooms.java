@@ -47,6 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * The operations of an endpoint on rooms, including the keys of encrypted ones. Thread-safe.
@@ -273,6 +274,10 @@ public final class Rooms {
      */
     public void upgrade(RoomId room) {
         changes.upgrade(room);
+    }
+
+    void resize(RoomId room, UnaryOperator<HistoryPolicy> change) {
+        changes.resize(room, change);
     }
 
     private RoomId requireSigned(RoomId room) {

@@ -14,6 +14,7 @@ import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.EncodedLink;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.InviteRequest;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.Member;
@@ -64,9 +65,9 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
     /** The problem codes of changes that were based on an outdated state of the room. */
     private static final Set<String> RACES = Set.of("chain-conflict", "epoch-conflict", "keys-do-not-cover-members");
 
-    private static final RightsChange KEEP_RIGHTS = (state, draft) -> draft;
+    private static final DraftChange KEEP_RIGHTS = (state, draft) -> draft;
 
-    private interface RightsChange {
+    private interface DraftChange {
         LinkDraft apply(ChainState before, LinkDraft draft);
     }
 
@@ -92,7 +93,9 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
     Room createUpgraded(
             Optional<Subject> subject, RoomPolicy policy, Optional<MemberName> ownName, MemberRights membersMay) {
         RightsTable first = new RightsTable(membersMay, Map.of());
-        return upgrading(
+        return withNewLink(
+                "upgrades a queue",
+                "0.4",
                 () -> create(subject, policy, ownName, draft -> draft.upgrade().rights(table -> first)));
     }
 
@@ -261,10 +264,50 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
                     "Only an owner may upgrade " + state.subject() + ". Ask one to run `unibus room upgrade " + room
                             + "`.");
         }
-        Room unused = upgrading(() -> rekey(room, Optional.empty(), true, (before, draft) -> draft.upgrade()));
+        Room unused = withNewLink(
+                "upgrades a queue",
+                "0.4",
+                () -> rekey(room, Optional.empty(), true, (before, draft) -> draft.upgrade()));
     }
 
-    private static Room upgrading(Supplier<Room> change) {
+    /** Rekeys a room with other limits, unless it has them. */
+    void resize(RoomId room, UnaryOperator<HistoryPolicy> change) {
+        ChainState state = chains.refresh(room)
+                .map(PinnedChain::state)
+                .filter(known -> known.policy().history().isPresent())
+                .orElseThrow(() -> new ProblemException(
+                        409,
+                        "room-without-history",
+                        "Room " + room + " is neither a queue nor has it a history, so it has no limits to change."));
+        if (state.policy().history().equals(Optional.of(limitsAfter(state, change)))) {
+            return;
+        }
+        if (!state.isOwner(self)) {
+            throw new ProblemException(
+                    403,
+                    "owner-only",
+                    "Only an owner may resize " + state.subject() + ". Ask one to run `unibus room resize`.");
+        }
+        Room unused = withNewLink(
+                "resizes a room",
+                "0.7",
+                () -> rekey(
+                        room, Optional.empty(), true, (before, draft) -> draft.limits(limitsAfter(before, change))));
+    }
+
+    private static HistoryPolicy limitsAfter(ChainState state, UnaryOperator<HistoryPolicy> change) {
+        HistoryPolicy before = state.policy().history().orElseThrow();
+        HistoryPolicy after = change.apply(before);
+        if (state.policy().isQueue() && after.maxBytes() < before.maxBytes()) {
+            throw new MalformedException(
+                    "size",
+                    "a queue only grows, and " + state.subject() + " has " + before.maxBytes()
+                            + " bytes already. To shrink it, use `unibus job move`");
+        }
+        return after;
+    }
+
+    private static Room withNewLink(String purpose, String release, Supplier<Room> change) {
         try {
             return change.get();
         } catch (ProblemException e) {
@@ -274,7 +317,8 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
             throw new ProblemException(
                     409,
                     "nodes-outdated",
-                    "The node cannot read the link that upgrades a queue. Update all nodes to unibus 0.4 or later, and try again.");
+                    "The node cannot read the link that " + purpose + ". Update all nodes to unibus " + release
+                            + " or later, and try again.");
         }
     }
 
@@ -292,7 +336,7 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
     }
 
     /** @param always whether to rekey even if only members who stay have the key */
-    private Room rekey(RoomId room, Optional<Endpoint> leaving, boolean always, RightsChange rights) {
+    private Room rekey(RoomId room, Optional<Endpoint> leaving, boolean always, DraftChange rights) {
         Change change = new Change();
         Room rekeyed = new OutcomeResolver<>(
                         RACES,
@@ -303,8 +347,7 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
         return rekeyed;
     }
 
-    private Room rekeyOnce(
-            RoomId room, Optional<Endpoint> leaving, boolean always, RightsChange rights, Change change) {
+    private Room rekeyOnce(RoomId room, Optional<Endpoint> leaving, boolean always, DraftChange rights, Change change) {
         ConfirmedChain confirmed = confirmed(room);
         ChainState state = confirmed.chain().state();
         leaving.filter(member -> change.isFirst() && state.member(member).isEmpty())

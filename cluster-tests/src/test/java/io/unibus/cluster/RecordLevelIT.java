@@ -3,6 +3,7 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.client.Identity;
 import io.unibus.client.ProblemException;
 import io.unibus.client.Rooms;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that a cluster remembers which records all its nodes read. A room with limited members needs the level of 0.4.0. */
 final class RecordLevelIT {
-    private static final int LEVEL_OF_LIMITS = 4;
+    private static final int OWN_LEVEL = RecordKind.levelOf(RecordKind.KNOWN);
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -45,14 +46,14 @@ final class RecordLevelIT {
 
         third.stop();
         third.install(older).restart();
-        awaitRemembered(cluster.others(third), LEVEL_OF_LIMITS - 1);
+        awaitRemembered(cluster.others(third), RecordKind.LIMITS.level() - 1);
         cutPowerAndStartTwo(cluster);
         assertThatExceptionOfType(ProblemException.class)
                 .isThrownBy(() -> createLimitedRoom(cluster))
                 .matches(refusal -> refusal.hasCode("nodes-outdated"));
 
         third.install(Unibus.jar()).restart();
-        awaitRemembered(cluster.nodes(), LEVEL_OF_LIMITS);
+        awaitRemembered(cluster.nodes(), OWN_LEVEL);
         cutPowerAndStartTwo(cluster);
         createLimitedRoom(cluster);
         third.install(older).start();
@@ -70,7 +71,7 @@ final class RecordLevelIT {
         cluster.awaitReplicas(3);
         cluster.addAdmin(admin.endpoint());
         cluster.awaitKnown(admin);
-        awaitRemembered(cluster.nodes(), LEVEL_OF_LIMITS);
+        awaitRemembered(cluster.nodes(), OWN_LEVEL);
         return cluster;
     }
 

@@ -3,7 +3,7 @@ package io.unibus.protocol;
 import java.util.Optional;
 
 /**
- * The settings of a room that never change.
+ * The settings of a room. Only the limits of its history can change.
  *
  * @param encrypted whether messages are end-to-end encrypted; then every member has a sealed key of the current epoch
  * @param history the limits of the room's history; empty when the room has none

@@ -244,6 +244,20 @@ public sealed interface Rejection {
         }
     }
 
+    /** Returned when a history that shares a stream would grow beyond what such a stream can hold for one room. */
+    record SharedHistoryTooLarge(long limit) implements Rejection {
+        @Override
+        public RejectionCode type() {
+            return RejectionCode.HISTORY_FULL;
+        }
+
+        @Override
+        public String detail() {
+            return "This history shares a stream with others, and so can have at most " + limit
+                    + " bytes. For more, create a new room of that size, which gets a stream of its own.";
+        }
+    }
+
     record SharedHistoriesFull(long used, long limit) implements Rejection {
         @Override
         public RejectionCode type() {

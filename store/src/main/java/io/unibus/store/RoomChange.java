@@ -1,6 +1,7 @@
 package io.unibus.store;
 
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.SealedKey;
@@ -45,6 +46,25 @@ public record RoomChange(
     /** Returns whether this change replaces the room key. */
     public boolean isRekey() {
         return !room.epoch().equals(before.room().epoch());
+    }
+
+    /** Returns whether this change gives the room's history other limits. */
+    public boolean isResize() {
+        return !room.policy().equals(before.room().policy());
+    }
+
+    /** Returns this change with other limits for the room's history. A link must sign them. */
+    public RoomChange withLimits(HistoryPolicy limits) {
+        Room resized = new Room(
+                room.roomId(),
+                room.subject(),
+                room.epoch(),
+                room.policy().withHistory(limits),
+                room.owner(),
+                room.rekeyRequired(),
+                room.createdAt(),
+                room.updatedAt());
+        return new RoomChange(before, resized, joining, leaving, keys, link);
     }
 
     /**

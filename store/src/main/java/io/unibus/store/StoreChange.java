@@ -35,7 +35,7 @@ public record StoreChange(
         ROOM_DELETED,
         /** A room has a new epoch. */
         ROOM_REKEYED,
-        /** A room has another subject or policy. Unibus itself never changes these. */
+        /** A room has another subject or policy. Unibus itself changes only the limits of its history. */
         ROOM_CHANGED,
         /** A room was written after the listener's position, but what changed is no longer known. */
         ROOM_FOUND,

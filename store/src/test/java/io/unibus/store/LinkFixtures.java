@@ -64,7 +64,7 @@ public final class LinkFixtures {
     }
 
     private static RoomLink link(NewRoom room, List<LinkAction> actions) {
-        return link(room.room(), Optional.empty(), room.keys(), List.of(room.owner()), actions);
+        return link(room.room(), Optional.empty(), room.keys(), List.of(room.owner()), actions, false);
     }
 
     private static RoomLink link(RoomChange change, List<LinkAction> actions) {
@@ -73,7 +73,8 @@ public final class LinkFixtures {
                 change.before().head(),
                 change.keys(),
                 change.after(0).members().values(),
-                actions);
+                actions,
+                change.isResize());
     }
 
     private static RoomLink link(
@@ -81,7 +82,8 @@ public final class LinkFixtures {
             Optional<ChainHead> before,
             Map<Endpoint, SealedKey> keys,
             Collection<Member> members,
-            List<LinkAction> actions) {
+            List<LinkAction> actions,
+            boolean isResized) {
         Epoch epoch = room.epoch();
         return RoomLink.sign(
                 new LinkContent(
@@ -101,7 +103,10 @@ public final class LinkFixtures {
                         StoreFixtures.NOW,
                         before.isPresent()
                                 ? Optional.empty()
-                                : Optional.of(CreationNonce.of(new byte[CreationNonce.BYTES]))),
+                                : Optional.of(CreationNonce.of(new byte[CreationNonce.BYTES])),
+                        Optional.empty(),
+                        Optional.empty(),
+                        isResized),
                 LinkFixtures::sign);
     }
 

@@ -678,6 +678,23 @@ public abstract class StoreContract {
     }
 
     @Test
+    void resizedRoomKeepsItsNewLimitsAndGetsNoRights() throws Exception {
+        Room resized = StoreFixtures.resizedRoom(store, ROOM, ALICE).room();
+        assertThat(resized.policy().history().orElseThrow().maxBytes()).isEqualTo(2 << 20);
+
+        store.close();
+        store = open();
+
+        assertThat(store.findRoom(ROOM).orElseThrow().room()).isEqualTo(resized);
+        assertThat(store.roomsWithStreams()).containsExactly(resized);
+        assertThat(store.roomsOf(ALICE))
+                .singleElement()
+                .extracting(MemberRoom::policy)
+                .isEqualTo(resized.policy());
+        assertThat(store.rightsOf(ALICE)).isEmpty();
+    }
+
+    @Test
     void idOfADeletedRoomIsNeverUsedAgainAndItsSubjectIs() {
         RoomId other = new RoomId("other");
         Subject subject = Subject.defaultFor(ROOM);

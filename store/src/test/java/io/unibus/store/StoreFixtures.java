@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.InviteRequest;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RekeyRequest;
@@ -23,6 +24,7 @@ import io.unibus.protocol.invitation.RegisteredInvitation;
 import io.unibus.store.invitation.InvitationRules;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -95,6 +97,16 @@ public final class StoreFixtures {
     }
 
     /** Returns the id of an invitation; ids are ordered like their numbers. */
+    /** Creates a room with a history of an hour, and resizes it to two. */
+    public static RoomState resizedRoom(Store store, RoomId id, Endpoint owner) {
+        RoomPolicy policy = ENCRYPTED.withHistory(new HistoryPolicy(Duration.ofHours(1), 1 << 20));
+        RoomState created =
+                done(store.createRoom(LinkFixtures.linked(newRoom(id, Subject.defaultFor(id), policy, owner, NOW))));
+        RoomChange resize =
+                rekey(created, "a", List.of(), NOW).withLimits(new HistoryPolicy(Duration.ofHours(2), 2 << 20));
+        return store.commit(LinkFixtures.linked(resize)).orElseThrow();
+    }
+
     public static InvitationId invitationId(int number) {
         return new InvitationId("%064x".formatted(number));
     }

@@ -28,8 +28,12 @@ public record RecordKind(String name, int level) {
     /** The rooms with a table of rights, and the invitations for guests. */
     public static final RecordKind LIMITS = new RecordKind("limited members", 4);
 
+    /** The rooms whose limits have changed, with their links of version 3. */
+    public static final RecordKind RESIZES = new RecordKind("resized rooms", 5);
+
     /** All kinds above the first level that this release reads. */
-    public static final List<RecordKind> KNOWN = List.of(ONE_WAY_HISTORIES, QUEUES, FILES, SHARED_HISTORIES, LIMITS);
+    public static final List<RecordKind> KNOWN =
+            List.of(ONE_WAY_HISTORIES, QUEUES, FILES, SHARED_HISTORIES, LIMITS, RESIZES);
 
     /** Returns the record level of a node that reads the given kinds. */
     public static int levelOf(List<RecordKind> kinds) {

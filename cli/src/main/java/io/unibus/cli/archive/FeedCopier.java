@@ -101,7 +101,7 @@ public final class FeedCopier implements StoryFeed.Listener {
         sink.skipped(gap, cursor);
         String cause = switch (gap.reason()) {
             case TRIMMED ->
-                "the log was trimmed before it was read. Keep this command running with --follow, or use a larger queue";
+                "the log was trimmed before it was read. Keep this command running with --follow, or enlarge the queue with `unibus room resize`";
             case DAMAGED -> "the log has lost records. See `unibus check`";
             case DISPUTED ->
                 "a member contradicts the queue's checkpoint, which may hide later jobs too. Look for a false checkpoint in the logs of the workers";

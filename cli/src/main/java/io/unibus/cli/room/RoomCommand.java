@@ -43,6 +43,7 @@ import picocli.CommandLine.Parameters;
             RoomRemoveCommand.class,
             RoomRekeyCommand.class,
             RoomUpgradeCommand.class,
+            RoomResizeCommand.class,
             RoomKeepCommand.class,
             RoomDeleteCommand.class,
             RoomVerifyCommand.class,

@@ -218,7 +218,8 @@ public final class ControlPlane {
                                 caller,
                                 id,
                                 () -> caller.isAdmin() ? find(id, state -> true) : findAsOwner(caller, id),
-                                state -> store.deleteRoom(state, now()) ? Optional.of(state) : Optional.empty()),
+                                state -> Outcome.done(
+                                        store.deleteRoom(state, now()) ? Optional.of(state) : Optional.empty())),
                         state -> OptionalLong.empty())
                 .map(deleted -> {
                     histories.deleted(deleted);
@@ -510,11 +511,24 @@ public final class ControlPlane {
     private Outcome<RoomState> change(AdmittedCaller caller, RoomId id, Supplier<Outcome<RoomChange>> decision) {
         Supplier<Outcome<RoomChange>> withinQuota = () ->
                 decision.get().flatMap(featureGate::admit).flatMap(change -> roomQuota.checkSuccession(caller, change));
-        return change(caller, id, withinQuota, change -> {
-            Optional<RoomState> committed = store.commit(change);
-            committed.ifPresent(after -> sendHints(change.before(), after));
-            return committed;
+        return change(
+                caller,
+                id,
+                withinQuota,
+                change -> change.isResize() ? resize(caller, change) : Outcome.done(commit(change)));
+    }
+
+    private Outcome<Optional<RoomState>> resize(AdmittedCaller caller, RoomChange change) {
+        return histories.resizeWithinBudget(change, () -> roomQuota.findExcessOfResize(caller, change), () -> {
+            requireFresh(caller); // it may have waited for creations, and for the stream
+            return commit(change);
         });
+    }
+
+    private Optional<RoomState> commit(RoomChange change) {
+        Optional<RoomState> committed = store.commit(change);
+        committed.ifPresent(after -> sendHints(change.before(), after));
+        return committed;
     }
 
     /**
@@ -523,15 +537,19 @@ public final class ControlPlane {
      * @param commit returns empty when another change was committed first
      */
     private <T> Outcome<RoomState> change(
-            AdmittedCaller caller, RoomId id, Supplier<Outcome<T>> decision, Function<T, Optional<RoomState>> commit) {
+            AdmittedCaller caller,
+            RoomId id,
+            Supplier<Outcome<T>> decision,
+            Function<T, Outcome<Optional<RoomState>>> commit) {
         long start = nanoTime.getAsLong();
         Outcome<AdmittedCaller> admitted = Outcome.done(caller);
         do {
-            Outcome<T> decided = admitted.flatMap(present -> whileFresh(present, decision));
-            if (decided instanceof Outcome.Refused<T> refused) {
+            Outcome<Optional<RoomState>> tried =
+                    admitted.flatMap(present -> whileFresh(present, decision)).flatMap(commit::apply);
+            if (tried instanceof Outcome.Refused<Optional<RoomState>> refused) {
                 return Outcome.refused(refused.rejection());
             }
-            Optional<RoomState> committed = commit.apply(((Outcome.Done<T>) decided).value());
+            Optional<RoomState> committed = ((Outcome.Done<Optional<RoomState>>) tried).value();
             if (committed.isPresent()) {
                 return Outcome.done(committed.get());
             }

@@ -11,7 +11,7 @@ import io.unibus.store.Store;
 import io.unibus.store.errors.StoreUnavailableException;
 import java.util.function.Supplier;
 
-/** Lets queues and limits be stored only when all nodes of the cluster can read their records. Thread-safe. */
+/** Lets queues, limits and resizes be stored only when all nodes of the cluster can read their records. Thread-safe. */
 final class FeatureGate {
     private final Store store;
     private final Supplier<RecordGate> records;
@@ -29,7 +29,7 @@ final class FeatureGate {
      */
     Outcome<NewRoom> admit(NewRoom created) {
         if (created.rights().isPresent()) {
-            return admitLimit(created);
+            return admit(RecordKind.LIMITS, created);
         }
         if (!created.room().policy().isQueue()) {
             return Outcome.done(created);
@@ -43,20 +43,23 @@ final class FeatureGate {
         return refusal(RecordKind.QUEUES, gate);
     }
 
-    /** Refuses the first limit in a room while a node is behind. */
+    /** Refuses a resize, and the first limit in a room, while a node is behind. */
     Outcome<RoomChange> admit(RoomChange change) {
+        if (change.isResize()) {
+            return admit(RecordKind.RESIZES, change);
+        }
         return change.rights().isPresent() && change.before().rights().isEmpty()
-                ? admitLimit(change)
+                ? admit(RecordKind.LIMITS, change)
                 : Outcome.done(change);
     }
 
     Outcome<InvitationTerms> admit(InvitationTerms terms) {
-        return terms.isForGuests() ? admitLimit(terms) : Outcome.done(terms);
+        return terms.isForGuests() ? admit(RecordKind.LIMITS, terms) : Outcome.done(terms);
     }
 
-    private <T> Outcome<T> admitLimit(T limit) {
+    private <T> Outcome<T> admit(RecordKind kind, T record) {
         RecordGate gate = records.get();
-        return gate.mayWrite(RecordKind.LIMITS) ? Outcome.done(limit) : refusal(RecordKind.LIMITS, gate);
+        return gate.mayWrite(kind) ? Outcome.done(record) : refusal(kind, gate);
     }
 
     private static <T> Outcome<T> refusal(RecordKind kind, RecordGate gate) {

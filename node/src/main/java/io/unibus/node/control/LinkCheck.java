@@ -82,9 +82,16 @@ final class LinkCheck {
         RoomLink link = RoomLink.parse(encoded.get());
         LinkOutcome outcome = head.isEmpty() ? ChainRules.adopt(link) : ChainRules.next(chain(change.before()), link);
         Collection<Member> members = change.after(0).members().values();
+        // Only the link says that a rekey is a resize, and the chain's rules have checked its limits.
+        RoomChange signed = link.content()
+                .policy()
+                .history()
+                .filter(limits -> link.content().isResized())
+                .map(change::withLimits)
+                .orElse(change);
         return accepted(outcome, head)
-                .flatMap(state -> matching(state, author, change.room(), members, change.keys()))
-                .map(state -> change.withLink(remember(link)));
+                .flatMap(state -> matching(state, author, signed.room(), members, change.keys()))
+                .map(state -> signed.withLink(remember(link)));
     }
 
     private Outcome<RoomChange> changeWithoutLink(RoomChange change) {

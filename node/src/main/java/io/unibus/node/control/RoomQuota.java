@@ -7,11 +7,13 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.User;
 import io.unibus.store.NewRoom;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
 import io.unibus.store.RoomChange;
 import io.unibus.store.RoomPayer;
+import io.unibus.store.RoomState;
 import io.unibus.store.Store;
 import io.unibus.streams.history.RoomHistories;
 import java.util.ArrayList;
@@ -95,6 +97,23 @@ final class RoomQuota {
         return excess.map(Outcome::<RoomChange>refused).orElseGet(() -> Outcome.done(change));
     }
 
+    /** Returns why a history may not grow for the user who pays for it. A shared one counts with what it holds. */
+    Optional<Rejection> findExcessOfResize(AdmittedCaller caller, RoomChange change) {
+        Room room = change.room();
+        RoomState before = change.before();
+        long bytes = histories.userBytes(room, before.shard());
+        boolean isExempt = caller.isAdmin()
+                || bytes <= histories.userBytes(before.room(), before.shard())
+                || store.findUser(room.owner()).filter(User::isActiveAdmin).isPresent();
+        return isExempt
+                ? Optional.empty()
+                : findExcessBytes(
+                        room,
+                        RoomPayer.of(change.after(before.revision())),
+                        Map.of(room.roomId(), bytes),
+                        Optional.empty());
+    }
+
     private boolean appliesTo(AdmittedCaller caller, Room room) {
         return !caller.isAdmin()
                 && (limits.rooms().isPresent() || historyLimitOf(room).isPresent());
@@ -129,6 +148,11 @@ final class RoomQuota {
                         new Rejection.UserLimit(NodeOption.USER_MAX_ROOMS.flag(), mostRooms, rooms, successor));
             }
         }
+        return findExcessBytes(room, payer, unstored, successor);
+    }
+
+    private Optional<Rejection> findExcessBytes(
+            Room room, RoomPayer payer, Map<RoomId, Long> unstored, Optional<Endpoint> successor) {
         OptionalLong mostBytes = historyLimitOf(room);
         if (mostBytes.isEmpty()) {
             return Optional.empty();

@@ -9,7 +9,6 @@ import io.unibus.bootstrap.health.ReplicaGroup;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.internal.queue.QueueSizes;
-import io.unibus.streams.history.queue.QueueAllowance;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -53,7 +52,7 @@ public record HistoryState(
                 room,
                 messages,
                 bytes + second.bytes,
-                new QueueAllowance(new QueueSizes(maxBytes)).totalBytes(),
+                new QueueSizes(maxBytes).reservedBytes(),
                 wanted,
                 worse.leader,
                 worse.replicas);

@@ -43,6 +43,9 @@ public final class RecordSupport {
 
     /** Returns a kind of room in a snapshot that not every release reads. */
     public static Optional<RecordKind> neededBy(SnapshotSource rooms) {
+        if (rooms.hasResizes()) {
+            return Optional.of(RecordKind.RESIZES);
+        }
         if (rooms.hasLimits()) {
             return Optional.of(RecordKind.LIMITS);
         }

@@ -2,6 +2,7 @@ package io.unibus.protocol.chain;
 
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
+import io.unibus.protocol.RoomPolicy;
 import java.util.Collections;
 import java.util.Set;
 import java.util.SortedMap;
@@ -54,10 +55,7 @@ record ChainTransition(SortedMap<Endpoint, ChainMember> members, Set<Endpoint> k
 
     /** Applies a link that names the last one as its predecessor. */
     static ChainTransition follow(ChainState before, LinkContent content) throws RuleBrokenException {
-        require(
-                content.policy().equals(before.policy()),
-                LinkRefusal.POLICY_CHANGED,
-                "The policy of a room never changes.");
+        requirePolicyFollows(before, content);
         require(
                 content.subject().equals(before.subject()),
                 LinkRefusal.SUBJECT_CHANGED,
@@ -89,6 +87,40 @@ record ChainTransition(SortedMap<Endpoint, ChainMember> members, Set<Endpoint> k
         requireRightsFit(content, members);
         requireRightsFollow(before, content, rekeys);
         return new ChainTransition(members, rekeys ? keysOf(members) : added(content));
+    }
+
+    /** Returns whether the next link is of version 3 if it has this policy. */
+    static boolean isResizedWith(ChainState before, RoomPolicy policy) {
+        return before.link().content().isResized()
+                || (before.policy().history().isPresent() && !policy.equals(before.policy()));
+    }
+
+    private static void requirePolicyFollows(ChainState before, LinkContent content) throws RuleBrokenException {
+        RoomPolicy old = before.policy();
+        RoomPolicy next = content.policy();
+        require(
+                next.equals(old.history()
+                        .flatMap(limits -> next.history())
+                        .map(old::withHistory)
+                        .orElse(old)),
+                LinkRefusal.POLICY_CHANGED,
+                "Of the policy of a room, only the limits of a history can change.");
+        require(
+                content.isResized() == isResizedWith(before, next),
+                LinkRefusal.POLICY_CHANGED,
+                "The link that first changes the limits is of version 3, like all after it and none before it.");
+        require(
+                next.equals(old) || !content.epoch().equals(before.epoch()),
+                LinkRefusal.POLICY_CHANGED,
+                "The limits change only with a new epoch.");
+        require(
+                !old.isQueue() || bytesOf(next) >= bytesOf(old),
+                LinkRefusal.POLICY_CHANGED,
+                "The size of a queue only grows.");
+    }
+
+    private static long bytesOf(RoomPolicy policy) {
+        return policy.history().orElseThrow().maxBytes();
     }
 
     private static void requireFirst(LinkContent content) throws RuleBrokenException {

@@ -28,7 +28,8 @@ import java.util.Optional;
  *     ordered by number, since the clocks of owners differ
  * @param nonce in the first link, and only there
  * @param previousKey the key of the previous epoch, sealed under the new one; only in a link that rekeys a queue
- * @param rights those after this link; present in version 2, and only there
+ * @param rights those after this link; present in version 2, and optional in version 3
+ * @param isResized whether this link or an earlier one has changed the limits of the history, which makes it of version 3
  */
 public record LinkContent(
         RoomId room,
@@ -45,7 +46,8 @@ public record LinkContent(
         Instant time,
         Optional<CreationNonce> nonce,
         Optional<SealedKey> previousKey,
-        Optional<RightsTable> rights) {
+        Optional<RightsTable> rights,
+        boolean isResized) {
 
     /** The maximum number of actions in a link, the same as that of members in a room. */
     public static final int MAX_ACTIONS = ChainState.MAX_MEMBERS;
@@ -55,6 +57,7 @@ public record LinkContent(
 
     static final String LABEL = "unibus room link v1";
     private static final String LABEL_WITH_RIGHTS = "unibus room link v2";
+    private static final String LABEL_RESIZED = "unibus room link v3";
 
     private static final String LABEL_OF_ANY_VERSION = "unibus room link v";
     private static final int MAX_LABEL_LENGTH = 32;
@@ -78,6 +81,9 @@ public record LinkContent(
                 "the hash of the link before is zero in the first link, and only there");
         require((number == 1) == nonce.isPresent(), "there are random bytes in the first link, and only there");
         require(PolicyCodec.isEncodable(policy), "its policy has a history but no encryption");
+        require(
+                !isResized || (number > 1 && policy.history().isPresent()),
+                "it is of version 3, but resizes no history");
         requireTime(time);
         requireOrder(actions);
         previousKey.ifPresent(key -> {
@@ -86,6 +92,42 @@ public record LinkContent(
                     key.bytes().length == PreviousRoomKey.BYTES,
                     "its previous key does not have " + PreviousRoomKey.BYTES + " bytes");
         });
+    }
+
+    /** Creates the content of a link of version 1 or 2. */
+    public LinkContent(
+            RoomId room,
+            long number,
+            ChainDigest previous,
+            Epoch epoch,
+            ChainDigest keyCommitment,
+            ChainDigest keysDigest,
+            RoomPolicy policy,
+            Subject subject,
+            List<LinkAction> actions,
+            ChainDigest membersDigest,
+            Endpoint author,
+            Instant time,
+            Optional<CreationNonce> nonce,
+            Optional<SealedKey> previousKey,
+            Optional<RightsTable> rights) {
+        this(
+                room,
+                number,
+                previous,
+                epoch,
+                keyCommitment,
+                keysDigest,
+                policy,
+                subject,
+                actions,
+                membersDigest,
+                author,
+                time,
+                nonce,
+                previousKey,
+                rights,
+                false);
     }
 
     /** Creates the content of a link of version 1. */
@@ -180,7 +222,7 @@ public record LinkContent(
      * digest can be mistaken for a link.
      *
      * <ol>
-     *   <li>the label and version {@code unibus room link v1} or {@code v2} in ASCII
+     *   <li>the label and version {@code unibus room link v1}, {@code v2} or {@code v3} in ASCII
      *   <li>the room id in ASCII
      *   <li>the number, 8 bytes big endian
      *   <li>the hash of the previous link, 32 bytes
@@ -196,11 +238,12 @@ public record LinkContent(
      *   <li>the time in milliseconds since 1970 (UTC), 8 bytes big endian
      *   <li>in the first link its 16 random bytes, in others an empty field
      *   <li>only in a queue: the sealed previous key, 48 bytes, or an empty field
-     *   <li>only in version 2: {@link RightsTable#encode}
+     *   <li>only in version 3: one byte, 1 if a table of rights follows and otherwise 0
+     *   <li>in version 2, and after that 1: {@link RightsTable#encode}
      * </ol>
      */
     byte[] signedText() {
-        FieldWriter fields = new FieldWriter(rights.isPresent() ? LABEL_WITH_RIGHTS : LABEL)
+        FieldWriter fields = new FieldWriter(label())
                 .ascii(room.value())
                 .number64(number)
                 .field(previous)
@@ -217,13 +260,23 @@ public record LinkContent(
         if (policy.isQueue()) {
             fields.field(previousKey.map(SealedKey::bytes).orElse(new byte[0]));
         }
+        if (isResized) {
+            fields.number8(rights.isPresent() ? 1 : 0);
+        }
         rights.ifPresent(table -> fields.field(table.encode()));
         return fields.toBytes();
     }
 
+    private String label() {
+        if (isResized) {
+            return LABEL_RESIZED;
+        }
+        return rights.isPresent() ? LABEL_WITH_RIGHTS : LABEL;
+    }
+
     /** Reads the fields of {@link #signedText}, and leaves the reader after them. */
     static LinkContent read(FieldReader fields) {
-        boolean hasRights = readLabel(fields).equals(LABEL_WITH_RIGHTS);
+        String label = readLabel(fields);
         RoomId room = new RoomId(fields.ascii("room id", MAX_ROOM_LENGTH));
         long number = fields.number64("number");
         ChainDigest previous = fields.digest("hash of the link before");
@@ -251,19 +304,32 @@ public record LinkContent(
                 time,
                 readNonce(fields),
                 policy.isQueue() ? readPreviousKey(fields) : Optional.empty(),
-                hasRights
+                readsRights(label, fields)
                         ? Optional.of(RightsTable.decode(fields.field("rights", 0, RightsTable.MAX_BYTES)))
-                        : Optional.empty());
+                        : Optional.empty(),
+                label.equals(LABEL_RESIZED));
+    }
+
+    /** Returns whether a table of rights follows. */
+    private static boolean readsRights(String label, FieldReader fields) {
+        if (!label.equals(LABEL_RESIZED)) {
+            return label.equals(LABEL_WITH_RIGHTS);
+        }
+        int flag = fields.number8("flag of the rights");
+        if (flag > 1) {
+            throw fields.malformed("its flag of the rights is neither 0 nor 1");
+        }
+        return flag == 1;
     }
 
     private static String readLabel(FieldReader fields) {
         String label = fields.ascii("label", MAX_LABEL_LENGTH);
-        if (label.equals(LABEL) || label.equals(LABEL_WITH_RIGHTS)) {
+        if (List.of(LABEL, LABEL_WITH_RIGHTS, LABEL_RESIZED).contains(label)) {
             return label;
         }
         if (label.startsWith(LABEL_OF_ANY_VERSION)) {
             throw fields.malformed(
-                    "it is of another version than v1 and v2, made by newer software: use a newer unibus");
+                    "it is of another version than v1 to v3, made by newer software: use a newer unibus");
         }
         throw fields.malformed("it does not begin with the label \"" + LABEL + "\"");
     }

@@ -3,6 +3,7 @@ package io.unibus.protocol.chain;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.EndpointSigner;
 import io.unibus.protocol.Epoch;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
@@ -28,9 +29,9 @@ public final class LinkDraft {
     private final RoomId room;
     private final Endpoint author;
     private final Optional<CreationNonce> nonce;
-    private final RoomPolicy policy;
     private final Subject subject;
     private final SortedMap<Endpoint, LinkAction> actions = new TreeMap<>();
+    private RoomPolicy policy;
     private Epoch epoch;
     private ChainDigest keyCommitment;
     private Map<Endpoint, SealedKey> keys = Map.of();
@@ -163,6 +164,12 @@ public final class LinkDraft {
         return this;
     }
 
+    /** Changes the limits of the history, which needs a new epoch. Other limits make this link and all later ones of version 3. */
+    public LinkDraft limits(HistoryPolicy limits) {
+        policy = policy.withHistory(limits);
+        return this;
+    }
+
     /** Sets the sealed keys that come with the link, which are those of {@link #epoch}. */
     public LinkDraft keys(Map<Endpoint, SealedKey> keys) {
         this.keys = Map.copyOf(keys);
@@ -220,7 +227,8 @@ public final class LinkDraft {
                 time.truncatedTo(ChronoUnit.MILLIS),
                 nonce,
                 previousKey,
-                rights.map(table -> table.fittedTo(members)));
+                rights.map(table -> table.fittedTo(members)),
+                before != null && ChainTransition.isResizedWith(before, policy));
     }
 
     private ChainTransition transition(LinkContent content) throws RuleBrokenException {

@@ -30,6 +30,7 @@ final class EditedLink {
     Optional<CreationNonce> nonce;
     Optional<SealedKey> previousKey;
     Optional<RightsTable> rights;
+    boolean isResized;
 
     EditedLink(RoomLink link) {
         LinkContent content = link.content();
@@ -48,6 +49,7 @@ final class EditedLink {
         nonce = content.nonce();
         previousKey = content.previousKey();
         rights = content.rights();
+        isResized = content.isResized();
     }
 
     /** Returns a link after a state, without any changes yet. */
@@ -104,7 +106,8 @@ final class EditedLink {
                 time,
                 nonce,
                 previousKey,
-                rights);
+                rights,
+                isResized);
     }
 
     RoomLink signedBy(EndpointSigner signer) {

@@ -2,6 +2,7 @@ package io.unibus.protocol.chain;
 
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
@@ -76,7 +77,14 @@ final class TestChain {
     }
 
     TestChain rekey(TestPeer author, TestPeer... removed) {
-        LinkDraft draft = LinkDraft.follow(state(), author.endpoint);
+        return rekey(LinkDraft.follow(state(), author.endpoint), author, removed);
+    }
+
+    TestChain resize(TestPeer author, HistoryPolicy limits) {
+        return rekey(LinkDraft.follow(state(), author.endpoint).limits(limits), author);
+    }
+
+    private TestChain rekey(LinkDraft draft, TestPeer author, TestPeer... removed) {
         Set<Endpoint> remaining = new TreeSet<>(state().members().keySet());
         for (TestPeer peer : removed) {
             draft.remove(peer.endpoint);

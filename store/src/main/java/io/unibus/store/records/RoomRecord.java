@@ -34,8 +34,10 @@ import java.util.TreeMap;
  * @param version the number of changes, the creation included
  * @param recent the ids of the last {@value #REMEMBERED} changes, in their order
  * @param keySets the key sets of the current epoch; empty in a room without encryption
+ * @param isResized whether the room has links of version 3. Its field makes older nodes refuse the record, before they meet such a link
  */
-public record RoomRecord(RoomState state, long version, List<String> recent, Optional<KeySets> keySets) {
+public record RoomRecord(
+        RoomState state, long version, List<String> recent, Optional<KeySets> keySets, boolean isResized) {
     /** The number of changes whose ids a record keeps. */
     public static final int REMEMBERED = 8;
 
@@ -50,6 +52,15 @@ public record RoomRecord(RoomState state, long version, List<String> recent, Opt
 
     public RoomRecord {
         recent = List.copyOf(recent);
+    }
+
+    /** Makes the record of a room that was never resized. */
+    public RoomRecord(RoomState state, long version, List<String> recent, Optional<KeySets> keySets) {
+        this(state, version, recent, keySets, false);
+    }
+
+    public RoomRecord withResized(boolean resized) {
+        return new RoomRecord(state, version, recent, keySets, resized);
     }
 
     /**
@@ -89,11 +100,12 @@ public record RoomRecord(RoomState state, long version, List<String> recent, Opt
         change.leaving().forEach(members::remove);
         change.joining().forEach(member -> members.put(member.endpoint(), MillisPrecision.truncate(member)));
         return next(
-                RoomState.of(MillisPrecision.truncate(change.room()), 0, members.values(), change.head())
-                        .withShard(state.shard())
-                        .withRights(change.rights()),
-                changeId,
-                newKeySets);
+                        RoomState.of(MillisPrecision.truncate(change.room()), 0, members.values(), change.head())
+                                .withShard(state.shard())
+                                .withRights(change.rights()),
+                        changeId,
+                        newKeySets)
+                .withResized(isResized || change.isResize());
     }
 
     /** Returns the record after an import replaced this one by another state. */
@@ -117,7 +129,8 @@ public record RoomRecord(RoomState state, long version, List<String> recent, Opt
                 new RoomState(state.room(), revision, state.members(), state.head(), state.shard(), state.rights()),
                 version,
                 recent,
-                keySets);
+                keySets,
+                isResized);
     }
 
     public Room room() {
@@ -169,7 +182,8 @@ public record RoomRecord(RoomState state, long version, List<String> recent, Opt
                         .withRights(RightsJson.read(json)),
                 json.requiredLong("version"),
                 json.strings("recent"),
-                json.string("key_set").map(set -> new KeySets(set, joiners)));
+                json.string("key_set").map(set -> new KeySets(set, joiners)),
+                json.bool("resized").orElse(false));
         json.refuseUnknownFields();
         if (record.state.members().size() != members.size()) {
             throw new MalformedException("json", "a member is listed twice");
@@ -186,6 +200,9 @@ public record RoomRecord(RoomState state, long version, List<String> recent, Opt
             ChainHeadJson.write(json, state.head());
             ShardJson.write(json, state.shard());
             RightsJson.write(json, state.rights());
+            if (isResized) {
+                json.field("resized", true);
+            }
             json.field("version", version);
             json.strings("recent", recent);
             keySets.ifPresent(sets -> json.field("key_set", sets.name()));

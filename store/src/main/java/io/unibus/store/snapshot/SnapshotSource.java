@@ -1,5 +1,6 @@
 package io.unibus.store.snapshot;
 
+import io.unibus.protocol.Epoch;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -50,6 +51,22 @@ public interface SnapshotSource extends AutoCloseable {
             }
         }
         return hasRoom(record -> record.rights().isPresent());
+    }
+
+    /** Returns whether any room has a link of version 3. */
+    default boolean hasResizes() {
+        if (!hasRoom(record -> record.room().policy().history().isPresent()
+                && !record.room().epoch().equals(Epoch.FIRST))) {
+            return false;
+        }
+        try (SnapshotCursor records = from(SnapshotSection.LINKS)) {
+            while (records.next().orElse(null) instanceof SnapshotRecord.OfLink record) {
+                if (record.link().content().isResized()) {
+                    return true;
+                }
+            }
+            return false;
+        }
     }
 
     private boolean hasRoom(Predicate<SnapshotRecord.OfRoom> test) {

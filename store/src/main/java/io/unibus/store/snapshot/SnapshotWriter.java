@@ -16,7 +16,10 @@ final class SnapshotWriter {
      * invitations; version 3 also has no histories; version 2 also has no deleted rooms; version 1 also has no links and no
      * heads of chains.
      */
-    static final int VERSION = 7;
+    static final int VERSION = 8;
+
+    /** The version of a snapshot with rights, guests or flows, and without resized rooms. */
+    static final int VERSION_WITHOUT_RESIZES = 7;
 
     /** The version of a snapshot without rights or guests, which unibus 0.3.0 reads too. */
     static final int VERSION_WITHOUT_LIMITS = 6;
@@ -62,8 +65,11 @@ final class SnapshotWriter {
     }
 
     private static int earliestVersionFor(SnapshotSource source, HistorySource histories) {
-        if (source.hasLimits()) {
+        if (source.hasResizes()) {
             return VERSION;
+        }
+        if (source.hasLimits()) {
+            return VERSION_WITHOUT_RESIZES;
         }
         if (source.hasQueues()
                 || source.hasSharedHistories()

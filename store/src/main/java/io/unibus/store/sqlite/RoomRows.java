@@ -55,7 +55,7 @@ final class RoomRows {
             "SELECT room_id, epoch, endpoint, sealed_key, " + RecordTable.SEALED_KEYS.verdict() + " FROM sealed_keys";
     private static final String LINKS = "SELECT link, " + RecordTable.LINKS.verdict() + " FROM links";
 
-    /** The last link of a room if it has a table of rights. The 21st byte of a link is the version in its label. */
+    /** The last link of a room if it can have a table of rights. The 21st byte of a link is the version in its label. */
     private static final String LINK_WITH_RIGHTS =
             "(SELECT link FROM links WHERE links.room_id = rooms.room_id AND number = head_number AND substr(link, 21, 1) <> CAST('1' AS BLOB)) AS last_link";
 
@@ -160,6 +160,15 @@ final class RoomRows {
         Room room = change.room();
         if (!isAtRevision(session, change.before())) {
             return Optional.empty();
+        }
+        if (change.isResize()) {
+            HistoryPolicy limits = room.policy().history().orElseThrow();
+            SqliteSchema.allowResizes(session);
+            session.update(
+                    "UPDATE rooms SET history_seconds = ?, history_bytes = ? WHERE room_id = ?",
+                    limits.maxAge().toSeconds(),
+                    limits.maxBytes(),
+                    room.roomId().value());
         }
         session.update(
                 "UPDATE rooms SET revision = revision + 1, epoch = ?, owner = ?, rekey_required = ?, updated_at = ?,"
@@ -325,12 +334,12 @@ final class RoomRows {
                 .list(
                         "SELECT room_id, head_hash, " + LINK_WITH_RIGHTS
                                 + " FROM members JOIN rooms USING (room_id) WHERE endpoint = ? AND last_link IS NOT NULL",
-                        row -> Map.entry(
-                                new RoomId(row.getString(1)),
-                                rights(row).orElseThrow().of(member)),
+                        row -> Map.entry(new RoomId(row.getString(1)), rights(row)),
                         member.nkey())
                 .stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+                .filter(room -> room.getValue().isPresent())
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, room -> room.getValue().orElseThrow().of(member)));
     }
 
     private static OptionalInt shard(ResultSet row) throws SQLException {
@@ -385,6 +394,9 @@ final class RoomRows {
     }
 
     static void insertLink(SqliteSession session, RoomLink link) throws SQLException {
+        if (link.content().isResized()) {
+            SqliteSchema.allowResizes(session);
+        }
         session.update(INSERT_LINK, link.content().room().value(), link.number(), link.bytes());
     }
 

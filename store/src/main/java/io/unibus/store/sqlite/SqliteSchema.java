@@ -247,10 +247,31 @@ final class SqliteSchema {
             QUEUES_AND_SHARDS,
             CHECKSUMS);
 
+    /** The last version, which only the first resize of a room applies. Until then, the release before can open the file. */
+    private static final List<String> RESIZES = List.of("DROP TRIGGER rooms_changed", """
+            CREATE TRIGGER rooms_changed AFTER UPDATE ON rooms WHEN NEW.room_id = OLD.room_id
+            BEGIN
+                INSERT INTO changes (kind, room_id, epoch) SELECT 'room-rekeyed', NEW.room_id, NEW.epoch
+                    WHERE NEW.epoch <> OLD.epoch;
+                INSERT INTO changes (kind, room_id) SELECT 'room-changed', NEW.room_id
+                    WHERE NEW.subject <> OLD.subject OR NEW.encrypted <> OLD.encrypted
+                        OR NEW.history_seconds IS NOT OLD.history_seconds OR NEW.history_bytes IS NOT OLD.history_bytes;
+            END""");
+
     private SqliteSchema() {}
 
     static int newestVersion() {
-        return MIGRATIONS.size();
+        return MIGRATIONS.size() + 1;
+    }
+
+    /** Prepares a current schema for a link of version 3. Call this in the transaction that writes the link. */
+    static void allowResizes(SqliteSession session) throws SQLException {
+        if (session.number("PRAGMA user_version") < newestVersion()) {
+            for (String statement : RESIZES) {
+                session.execute(statement);
+            }
+            session.execute("PRAGMA user_version = " + newestVersion());
+        }
     }
 
     /**
@@ -327,10 +348,10 @@ final class SqliteSchema {
     }
 
     static boolean isCurrent(SqliteSession session) throws SQLException {
-        return session.number("PRAGMA user_version") == newestVersion();
+        return session.number("PRAGMA user_version") >= MIGRATIONS.size();
     }
 
-    /** Upgrades the schema to {@link #newestVersion}. Other processes may do the same concurrently. */
+    /** Applies the migrations that are missing. Other processes may do the same concurrently. */
     static void migrate(SqliteSession session) throws SQLException {
         while (!isCurrent(session)) {
             inTransaction(session, SqliteSchema::migrateOnce);
@@ -383,7 +404,7 @@ final class SqliteSchema {
 
     private static void migrateOnce(SqliteSession session) throws SQLException {
         int version = (int) session.number("PRAGMA user_version");
-        if (version == newestVersion()) {
+        if (version >= MIGRATIONS.size()) {
             return; // another process has upgraded the schema
         }
         List<String> migration = MIGRATIONS.get(version);

@@ -264,8 +264,8 @@ final class SnapshotTest {
                 lines -> lines.set(1, lines.get(1).replaceAll("2026-11-21T", "+999999999-11-21T")),
                 "field user.created_at must be a time like");
         assertEdited(
-                lines -> lines.set(0, "{\"unibus_snapshot\":8}"),
-                "line 1: the snapshot has version 8, but this unibus can read versions 1 to 7");
+                lines -> lines.set(0, "{\"unibus_snapshot\":9}"),
+                "line 1: the snapshot has version 9, but this unibus can read versions 1 to 8");
         assertEdited(lines -> lines.set(0, "{\"unibus_snapshot\":0}"), "line 1: the snapshot has version 0");
         assertEdited(lines -> lines.set(0, "{\"what\":1}"), "line 1: the file is not a snapshot of unibus");
         assertEdited(lines -> lines.add("{}"), "line 25: there is more after the manifest");

@@ -188,6 +188,26 @@ final class KvSnapshotTest {
     }
 
     @Test
+    void resizedRoomMarksItsSnapshotAndItsRecordAsNewer() throws IOException {
+        Path sqlite = database();
+        try (SqliteStore source = SqliteStore.open(sqlite, HangLimit.DURATION)) {
+            StoreFixtures.resizedRoom(source, new RoomId("log"), endpoint(2));
+        }
+        Path snapshot = exported(sqlite);
+        InMemoryBuckets buckets = InMemoryBuckets.toldAtOnce();
+
+        imported(buckets, snapshot);
+
+        assertThat(Files.readAllLines(snapshot).get(0)).isEqualTo("{\"unibus_snapshot\":8}");
+        assertThat(buckets.records(Bucket.ROOMS)
+                        .get(BucketKeys.room(new RoomId("log")))
+                        .value())
+                .asString()
+                .contains("\"resized\":true");
+        assertThat(exported(buckets)).hasSameBinaryContentAs(snapshot);
+    }
+
+    @Test
     void theSameImportWritesTheSameBytes() throws IOException {
         Path sqlite = representative();
         InMemoryBuckets one = InMemoryBuckets.toldAtOnce();

@@ -25,7 +25,7 @@ final class GuestShare {
         this.budget = budget;
     }
 
-    /** Returns why a new room gets no stream of its own. */
+    /** Returns why a new or resized room gets no stream of that size. */
     Optional<Rejection> findExcess(Room room) {
         long limit = budget.limit() / PARTS;
         long size = budget.size(room.policy());
@@ -39,6 +39,7 @@ final class GuestShare {
         }
         long needed = size
                 + store.roomsWithStreams().stream()
+                        .filter(other -> !other.roomId().equals(room.roomId()))
                         .filter(other -> guests.contains(other.owner()) || isRevoked(other.owner()))
                         .mapToLong(other -> budget.size(other.policy()))
                         .sum();

@@ -2,11 +2,11 @@ package io.unibus.streams.history;
 
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.internal.queue.QueueSizes;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
 import io.unibus.store.Store;
 import io.unibus.store.errors.StoreUnavailableException;
-import io.unibus.streams.history.queue.QueueAllowance;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -61,7 +61,7 @@ final class HistoryBudget {
                 && used() + size(wanted) <= mostBytes.getAsLong() / 2;
     }
 
-    /** Runs work while no other thread creates a history. */
+    /** Runs work while no other thread creates or resizes a history. */
     <T> T inTurn(Duration limit, Supplier<T> work) {
         awaitTurn(limit);
         try {
@@ -75,13 +75,13 @@ final class HistoryBudget {
         try {
             if (!creating.tryLock(limit.toNanos(), TimeUnit.NANOSECONDS)) {
                 throw new StoreUnavailableException(
-                        "the room was not created: other rooms with a history took longer than " + limit.toMillis()
-                                + " ms to create; try again",
+                        "nothing was changed: other rooms with a history took longer than " + limit.toMillis()
+                                + " ms to create or resize; try again",
                         null);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreUnavailableException("the room was not created: the node is stopping", e);
+            throw new StoreUnavailableException("nothing was changed: the node is stopping", e);
         }
     }
 
@@ -94,10 +94,19 @@ final class HistoryBudget {
                 : Optional.of(new Rejection.HistoryFull(used, size(wanted), most));
     }
 
+    /** Returns why a history may not grow from one policy to another; empty if it fits into the budget. */
+    Optional<Rejection> findRejection(RoomPolicy before, RoomPolicy after) {
+        long others = used() - size(before);
+        long most = mostBytes.getAsLong();
+        return others + size(after) <= most
+                ? Optional.empty()
+                : Optional.of(new Rejection.HistoryFull(others, size(after), most));
+    }
+
     /** Returns the size that a room counts as; zero without a history. A queue counts with all that both its streams can hold. */
     long size(RoomPolicy policy) {
         return policy.history()
-                .map(limits -> policy.isQueue() ? QueueAllowance.of(limits).totalBytes() : limits.maxBytes())
+                .map(limits -> policy.isQueue() ? QueueSizes.of(limits).reservedBytes() : limits.maxBytes())
                 .map(bytes -> replicas.getAsInt() == 1 ? bytes : Math.max(bytes, LEAST_IN_CLUSTER))
                 .orElse(0L);
     }

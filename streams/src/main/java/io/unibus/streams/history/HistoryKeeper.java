@@ -1,6 +1,7 @@
 package io.unibus.streams.history;
 
 import io.unibus.protocol.BusSubjects;
+import io.unibus.protocol.Epoch;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reconciles the streams of histories with the rooms in the store: creates missing streams, raises their replicas to
- * those of the buckets, converts those of 0.1, and deletes the streams of deleted rooms. Thread-safe; started once, closed by whoever started
+ * those of the buckets, converts those of 0.1, gives them the limits of their rooms, and deletes the streams of deleted rooms. Thread-safe; started once, closed by whoever started
  * it.
  *
  * <p>The node that creates a room creates its stream at once; this class retries what failed. A stream is deleted only
@@ -94,6 +95,25 @@ final class HistoryKeeper implements AutoCloseable {
         }
     }
 
+    /**
+     * Gives a stream the limits of its room.
+     *
+     * @throws StreamUnavailableException when that fails
+     */
+    void fit(Room room) {
+        streams.fit(room, CREATION_LIMIT);
+    }
+
+    /** Fits the stream of a room after its resize. If that fails, it is retried in the background. */
+    void resized(Room room) {
+        try {
+            fit(room);
+        } catch (StreamUnavailableException e) {
+            log.info("the stream of room {} could not be resized yet, trying again: {}", room.roomId(), e.getMessage());
+            wake();
+        }
+    }
+
     /** Deletes the streams of deleted rooms, in the background. */
     void deleted() {
         wake();
@@ -120,6 +140,7 @@ final class HistoryKeeper implements AutoCloseable {
             List<String> failures = createMissing(present, rooms);
             failures.addAll(raiseReplicas());
             failures.addAll(convertSubjects(rooms));
+            failures.addAll(fitLimits(rooms));
             if (!failures.isEmpty()) {
                 throw new StreamUnavailableException(
                         failures.size() + " streams are not as they should be; the first error: " + failures.get(0));
@@ -219,6 +240,25 @@ final class HistoryKeeper implements AutoCloseable {
                 } catch (StreamUnavailableException e) {
                     failures.add("that of room " + room.roomId() + " cannot be converted: " + e.getMessage());
                 }
+            }
+        }
+        return failures;
+    }
+
+    /** Completes the resizes that a crash or a race has interrupted. Each has begun a new epoch. */
+    private List<String> fitLimits(List<Room> rooms) {
+        List<String> failures = new ArrayList<>();
+        List<Room> rekeyed =
+                rooms.stream().filter(room -> !room.epoch().equals(Epoch.FIRST)).toList();
+        if (rekeyed.isEmpty() || !leads.getAsBoolean()) {
+            return failures;
+        }
+        for (Room room : streams.unfitted(rekeyed, LIST_LIMIT)) {
+            try {
+                fit(room);
+                log.info("the history of room {} has its new limits now", room.roomId());
+            } catch (StreamUnavailableException e) {
+                failures.add("that of room " + room.roomId() + " keeps its old limits: " + e.getMessage());
             }
         }
         return failures;

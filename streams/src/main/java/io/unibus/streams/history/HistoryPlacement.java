@@ -7,6 +7,7 @@ import io.unibus.store.ChangePosition;
 import io.unibus.store.NewRoom;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
+import io.unibus.store.RoomChange;
 import io.unibus.store.RoomState;
 import io.unibus.store.Store;
 import io.unibus.store.StoreChange;
@@ -16,6 +17,7 @@ import io.unibus.streams.history.shared.SharedHistories;
 import io.unibus.streams.history.shared.SharedUsage;
 import io.unibus.streams.history.shared.SharedUsage.SpaceLevel;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -99,6 +101,20 @@ final class HistoryPlacement implements AutoCloseable {
         return atOnce.shard().isPresent()
                 ? withinBudget.apply(atOnce)
                 : budget.inTurn(limit, () -> withinBudget.apply(place(room)));
+    }
+
+    /** Returns why a history cannot get new limits in the place that it has. Call it {@linkplain HistoryBudget#inTurn in turn}. */
+    Optional<Rejection> findRejection(RoomChange resize) {
+        RoomPolicy before = resize.before().room().policy();
+        RoomPolicy after = resize.room().policy();
+        if (resize.before().shard().isPresent()) {
+            return after.history()
+                    .filter(limits -> limits.maxBytes() > LARGEST_SHARED)
+                    .map(limits -> new Rejection.SharedHistoryTooLarge(LARGEST_SHARED));
+        }
+        return budget.size(after) > budget.size(before)
+                ? budget.findRejection(before, after).or(() -> guests.findExcess(resize.room()))
+                : Optional.empty();
     }
 
     /** Returns a new room with its shard, if its history is to be shared. */

@@ -5,6 +5,8 @@ import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.NewRoom;
 import io.unibus.store.Outcome;
+import io.unibus.store.Rejection;
+import io.unibus.store.RoomChange;
 import io.unibus.store.RoomPayer;
 import io.unibus.store.RoomState;
 import io.unibus.store.Store;
@@ -30,6 +32,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Manages the histories of rooms: limits their total size, maintains their streams, and reads them for members.
@@ -131,6 +134,34 @@ public final class RoomHistories implements AutoCloseable {
         return room.room().policy().history().isPresent()
                 ? placement.create(room, opTimeout, creation)
                 : creation.apply(room);
+    }
+
+    /**
+     * Commits a resize, unless it exceeds a budget or a quota. The log of a queue grows first, since its members count on the
+     * new size as soon as they see the link. A history follows the commit, since lower limits delete messages.
+     *
+     * @param commit returns empty when another change was committed first
+     * @throws StreamUnavailableException when the log cannot be enlarged; nothing is committed then
+     */
+    public Outcome<Optional<RoomState>> resizeWithinBudget(
+            RoomChange change, Supplier<Optional<Rejection>> quota, Supplier<Optional<RoomState>> commit) {
+        Room room = change.room();
+        return budget.inTurn(opTimeout, () -> {
+            Optional<Rejection> rejection = placement.findRejection(change).or(quota);
+            if (rejection.isPresent()) {
+                return Outcome.refused(rejection.get());
+            }
+            if (room.policy().isQueue()) {
+                keeper.fit(room);
+            }
+            Optional<RoomState> committed = commit.get();
+            if (committed.isPresent()
+                    && !room.policy().isQueue()
+                    && change.before().shard().isEmpty()) {
+                keeper.resized(room);
+            }
+            return Outcome.done(committed);
+        });
     }
 
     /** Returns how much of a share of the disk the histories leave for files. */

@@ -105,10 +105,15 @@ public final class JetStreamClient {
 
     /** Returns the configured number of replicas of each stream, by its name. */
     public Map<String, Integer> replicas(Duration limit) {
+        return configurations(limit).values().stream()
+                .collect(Collectors.toMap(StreamConfiguration::getName, StreamConfiguration::getReplicas));
+    }
+
+    /** Returns the configuration of each stream by its name. */
+    public Map<String, StreamConfiguration> configurations(Duration limit) {
         return requests.manage(limit, JetStreamManagement::getStreams).stream()
                 .map(StreamInfo::getConfiguration)
-                .collect(Collectors.toMap(
-                        StreamConfiguration::getName, StreamConfiguration::getReplicas, (earlier, later) -> later));
+                .collect(Collectors.toMap(StreamConfiguration::getName, stream -> stream, (earlier, later) -> later));
     }
 
     /** Returns the states of all streams of a server without a cluster. Asks once for each page. */

@@ -2,6 +2,7 @@ package io.unibus.streams.history;
 
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.streams.damage.StreamDamage;
 import io.unibus.streams.history.stream.HistoryRange;
@@ -36,6 +37,9 @@ final class FakeHistoryStreams implements HistoryStreams {
 
     /** The streams that have the subjects of 0.1. */
     final Set<String> direct = ConcurrentHashMap.newKeySet();
+
+    /** The rooms whose streams lack their limits. */
+    final Set<RoomId> behindRooms = ConcurrentHashMap.newKeySet();
 
     /** The answer of {@link #hasOneWay}. */
     volatile boolean anyIsOneWay;
@@ -193,5 +197,17 @@ final class FakeHistoryStreams implements HistoryStreams {
     @Override
     public QueueStream queue(RoomId room, Supplier<Duration> limit) {
         throw new UnsupportedOperationException("queues are tested with a server");
+    }
+
+    @Override
+    public List<Room> unfitted(List<Room> rooms, Duration limit) {
+        return rooms.stream()
+                .filter(room -> behindRooms.contains(room.roomId()))
+                .toList();
+    }
+
+    @Override
+    public void fit(Room room, Duration limit) {
+        behindRooms.remove(room.roomId());
     }
 }

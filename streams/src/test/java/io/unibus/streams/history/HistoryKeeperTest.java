@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.Epoch;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
@@ -13,6 +14,7 @@ import io.unibus.store.MemoryStore;
 import io.unibus.store.NewRoom;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
+import io.unibus.store.RoomChange;
 import io.unibus.store.RoomState;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.streams.history.stream.HistoryRange;
@@ -26,6 +28,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -84,6 +88,34 @@ final class HistoryKeeperTest {
         keeper.created(room("b", MEBIBYTE), MEBIBYTE, HangLimit.DURATION);
         assertThat(streams.asked()).containsSequence(3, 2, 3, 2).doesNotContain(1);
         assertThat(streams.replicas(HangLimit.DURATION)).containsOnlyKeys("ROOM_a");
+    }
+
+    @Test
+    void resizeThatACrashHasInterruptedAfterItsCommitIsCompleted() {
+        Room created = room("a", MEBIBYTE);
+        keeper.created(created, MEBIBYTE, HangLimit.DURATION);
+        Room rekeyed = new Room(
+                created.roomId(),
+                created.subject(),
+                Epoch.FIRST.next(),
+                created.policy(),
+                ALICE,
+                false,
+                Instant.EPOCH,
+                Instant.EPOCH);
+        store.commit(new RoomChange(
+                        store.findRoom(created.roomId()).orElseThrow(),
+                        rekeyed,
+                        Set.of(),
+                        new TreeSet<>(),
+                        new TreeMap<>(),
+                        Optional.empty())
+                .withLimits(new HistoryPolicy(Duration.ofHours(2), 2L << 20)));
+        streams.behindRooms.add(created.roomId());
+
+        keeper.start();
+
+        await(streams.behindRooms::isEmpty);
     }
 
     @Test

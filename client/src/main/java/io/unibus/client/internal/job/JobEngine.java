@@ -15,8 +15,8 @@ public interface JobEngine extends JobQueue {
     /** Handles that the room may have new links. Never blocks. */
     default void chainFetched() {}
 
-    /** Waits until the latest rights hold for the records of all members. */
-    default void applyRights() {}
+    /** Waits until the latest rights and limits hold for the records of all members. */
+    default void applyLink() {}
 
     /** Takes no further job. Those that run go on. */
     void leave();

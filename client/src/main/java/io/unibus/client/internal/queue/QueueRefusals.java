@@ -33,7 +33,8 @@ final class QueueRefusals {
                 409,
                 "queue-full",
                 "Queue " + log.host().epochs().sealingState().subject() + " has no space for " + what
-                        + ". Delete values, drop failed jobs with `unibus job forget ROOM --state failed`, or move to a larger queue with `unibus job move`."
+                        + ". Delete values, drop failed jobs with `unibus job forget ROOM --state failed`, or "
+                        + log.host().growthAdvice() + "."
                         + otherUses(log));
     }
 
@@ -43,7 +44,8 @@ final class QueueRefusals {
                 "queue-full",
                 "Queue " + log.host().epochs().sealingState().subject()
                         + " is nearly full, and your signals to the jobs of others take more than a sixteenth of it."
-                        + " Send this signal when its job waits for it.");
+                        + " Send this signal when its job waits for it, or "
+                        + log.host().growthAdvice() + ".");
     }
 
     /** Returns sentences about values and signals that take much of the queue, since no worker frees them. */
@@ -90,7 +92,8 @@ final class QueueRefusals {
                         "Queue " + log.host().epochs().sealingState().subject()
                                 + " has no space for the job: open and failed jobs may fill three quarters of its "
                                 + log.host().policy().maxBytes()
-                                + " bytes, and number about 2,000 for each MiB. Wait for the workers, drop failed jobs with `unibus job forget ROOM --state failed`, or move to a larger queue with `unibus job move`."
+                                + " bytes, and number about 2,000 for each MiB. Wait for the workers, drop failed jobs with `unibus job forget ROOM --state failed`, or "
+                                + log.host().growthAdvice() + "."
                                 + otherUses(log));
         };
     }

@@ -165,11 +165,12 @@ final class QueueResults implements LedgerObserver {
         waiters.take(job).forEach(result -> executor.execute(() -> result.completeExceptionally(error)));
     }
 
-    private static CallException trimmed(LedgerJob job) {
+    private CallException trimmed(LedgerJob job) {
         return new CallException(
                 CallException.EXPIRED,
                 "job " + job.id()
-                        + " is done, but the queue no longer has its result: read results sooner, or use a larger queue."
+                        + " is done, but the queue no longer has its result: read results sooner, or "
+                        + log.host().growthAdvice() + "."
                         + (job.terms().key().isEmpty()
                                 ? ""
                                 : " To run it again, submit its key with --rerun-expired, rerun_expired or rerunExpired."));

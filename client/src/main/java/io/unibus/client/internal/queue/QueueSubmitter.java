@@ -52,7 +52,9 @@ final class QueueSubmitter {
 
     private JobHandle store(JobRequest request) {
         QueueRecord.Submit record = recordOf(request);
-        return handleOf(request, write(PendingWrite.of(record), record.content()));
+        PendingWrite write = new PendingWrite();
+        write.offerJob(record, 0, log.host().runtime().millis());
+        return handleOf(request, write(write, record.content()));
     }
 
     /** Writes records, and deletes the file of the last one's content if that is certainly not needed. */
@@ -108,8 +110,11 @@ final class QueueSubmitter {
                 }
                 PendingWrite write = new PendingWrite();
                 int bytes = log.writer().sharedBytes();
+                long now = log.host().runtime().millis();
                 int next = accepted.size();
-                while (next < all.size() && isSmall(all.get(next)) && write.offer(recordOf(all.get(next)), bytes)) {
+                while (next < all.size()
+                        && isSmall(all.get(next))
+                        && write.offerJob(recordOf(all.get(next)), bytes, now)) {
                     next++;
                 }
                 log.writer()

@@ -8,6 +8,7 @@ import io.unibus.client.internal.queue.ledger.LedgerSchedule;
 import io.unibus.client.internal.queue.ledger.LedgerService;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.log.LiveLedger;
+import io.unibus.client.internal.queue.log.QueueHost;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.log.QueueMembers;
 import io.unibus.client.internal.queue.record.QueueRecord;
@@ -77,18 +78,18 @@ final class QueueViews {
     private final QueueMembers members;
     private final LiveLedger live;
     private final InstantSource clock;
-    private final long maxAge;
+    private final QueueHost host;
 
     QueueViews(QueueLog log) {
         this.members = log.members();
         this.live = log.live();
         this.clock = log.host().runtime();
-        this.maxAge = log.host().policy().maxAge().toMillis();
+        this.host = log.host();
     }
 
     /** Returns false for a job that has ended too long ago, and only waits to be dropped. */
     boolean isKept(LedgerJob job) {
-        return job.isOpen() || job.ended() + maxAge > clock.millis();
+        return job.isOpen() || job.ended() + host.policy().maxAge().toMillis() > clock.millis();
     }
 
     JobPhase phaseOf(LedgerJob job) {

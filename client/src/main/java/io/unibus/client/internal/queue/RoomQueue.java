@@ -156,7 +156,7 @@ public final class RoomQueue implements JobEngine, QueueAdmin.Provider {
 
     /** {@inheritDoc} A ledger knows a link only once a batch names it, so this writes an empty one. */
     @Override
-    public void applyRights() {
+    public void applyLink() {
         idling.awaitStart();
         var unused = log.writer().writeAndAwait(new PendingWrite());
     }

@@ -97,8 +97,12 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
                 new RoomLane(room.roomId(), subjects, codec, chain, linkAtFetch, client, this::resume, this::failed);
     }
 
+    /** Returns the room as it was opened, with the limits that it has now. */
     public RoomRef ref() {
-        return room;
+        return epochs.map(known -> known.sealingState().policy())
+                .filter(policy -> !policy.equals(room.policy()))
+                .map(policy -> new RoomRef(room.roomId(), room.subject(), room.epoch(), policy, room.role()))
+                .orElse(room);
     }
 
     /** Returns the lane of the program's messages. */
@@ -234,7 +238,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
     private JobEngine historyJobs(RoomEpochs known) {
         return new RoomJobs(new JobContext(
                 room.subject(),
-                room.policy().history().orElseThrow(),
+                () -> ref().policy().history().orElseThrow(),
                 known.chain(),
                 client.signer(),
                 client.runtime(),

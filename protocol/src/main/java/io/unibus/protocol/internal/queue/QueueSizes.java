@@ -44,4 +44,19 @@ public record QueueSizes(long budget) {
     public long uploadBytes() {
         return checkpointBytes() + stateBytes() / 2;
     }
+
+    /** Returns a node's limit of the kept frames, with a margin. Only a false checkpoint pins more than the budget. */
+    public long keptFrameBytes() {
+        return budget + stateBytes();
+    }
+
+    /** Returns a node's limit of the checkpoints and the uploads together: the base, the newest two, and one more. */
+    public long partBytes() {
+        return 4 * uploadBytes();
+    }
+
+    /** Returns what a node reserves for the queue, which is the most that both its streams hold together. */
+    public long reservedBytes() {
+        return logBytes() + keptFrameBytes() + partBytes();
+    }
 }

@@ -25,25 +25,10 @@ public record QueueAllowance(QueueSizes sizes) {
         return new QueueAllowance(QueueSizes.of(policy));
     }
 
-    /** Returns the most that both streams hold together. */
-    public long totalBytes() {
-        return sizes.logBytes() + keptFrameBytes() + partBytes();
-    }
-
-    /** Returns the limit of the kept frames, with a margin. Only a false checkpoint pins more than the budget. */
-    long keptFrameBytes() {
-        return sizes.budget() + sizes.stateBytes();
-    }
-
-    /** Returns the limit of the checkpoints and the uploads together. */
-    long partBytes() {
-        return (PROTECTED_POSITIONS + 1) * sizes.uploadBytes();
-    }
-
     /** Adds or advances an upload, and drops the other uploads with the least progress until it fits. */
     QueueCatalog admit(QueueCatalog catalog, Upload upload) {
         QueueCatalog next = catalog.withUpload(upload);
-        while (next.uploads().size() > MAX_UPLOADS || next.bytes() > partBytes()) {
+        while (next.uploads().size() > MAX_UPLOADS || next.bytes() > sizes.partBytes()) {
             Upload least = next.uploads().stream()
                     .filter(other -> !other.equals(upload))
                     .min(Comparator.comparingLong(Upload::bytes))

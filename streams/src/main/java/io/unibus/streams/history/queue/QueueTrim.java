@@ -247,6 +247,7 @@ final class QueueTrim {
 
     private boolean isWithinSpace(QueueCatalog catalog) {
         // An export delays the freeing, which must not stall the writers.
-        return !catalog.holds().isEmpty() || stream.bytes() - catalog.bytes() <= space.keptFrameBytes();
+        return !catalog.holds().isEmpty()
+                || stream.bytes() - catalog.bytes() <= space.sizes().keptFrameBytes();
     }
 }

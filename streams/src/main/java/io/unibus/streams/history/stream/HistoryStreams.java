@@ -1,6 +1,7 @@
 package io.unibus.streams.history.stream;
 
 import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.streams.damage.StreamDamage;
 import io.unibus.streams.jetstream.Creation;
@@ -116,4 +117,10 @@ public interface HistoryStreams {
      * @throws StreamUnavailableException when no replica answers within the limit
      */
     List<StreamRecord> batch(RoomId room, long from, int count, long bytes, Duration limit);
+
+    /** Returns those of some rooms whose streams exist, and lack their limits. */
+    List<Room> unfitted(List<Room> rooms, Duration limit);
+
+    /** Gives a stream the limits of its room, unless it has those of a later epoch. The log of a queue never shrinks. */
+    void fit(Room room, Duration limit);
 }

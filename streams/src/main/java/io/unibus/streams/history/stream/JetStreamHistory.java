@@ -6,6 +6,7 @@ import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.internal.queue.QueueSizes;
 import io.unibus.store.kv.ConnectionSource;
@@ -33,8 +34,6 @@ import java.util.function.Supplier;
  * Manages the streams of histories over a connection to the account {@code HISTORY}.
  */
 public final class JetStreamHistory implements HistoryStreams {
-    private static final Duration DUPLICATE_WINDOW = Duration.ofMinutes(2);
-
     private static final int MAX_REMEMBERED = 2_000;
 
     private final JetStreamClient client;
@@ -87,16 +86,13 @@ public final class JetStreamHistory implements HistoryStreams {
     /** Returns the configuration of a room's stream. It acknowledges nothing: the republished message is the receipt. */
     public static StreamConfiguration configuration(
             HistorySubjects subjects, RoomId room, HistoryPolicy policy, long first, int replicas) {
-        return subjects.applyTo(StreamConfiguration.builder(), room)
+        return subjects.applyTo(StreamLimits.ofHistory(StreamConfiguration.builder(), policy), room)
                 .name(BusSubjects.historyStream(room))
                 .retentionPolicy(RetentionPolicy.Limits)
                 .storageType(StorageType.File)
                 .discardPolicy(DiscardPolicy.Old)
-                .maxAge(policy.maxAge())
-                .maxBytes(policy.maxBytes())
                 // max_payload does not limit the server's own reports, which a member can order with Nats-Trace-Dest.
                 .maximumMessageSize(Math.toIntExact(HistoryReader.MAX_BYTES))
-                .duplicateWindow(DUPLICATE_WINDOW.compareTo(policy.maxAge()) < 0 ? DUPLICATE_WINDOW : policy.maxAge())
                 .allowDirect(true)
                 .denyDelete(true)
                 .denyPurge(true)
@@ -146,6 +142,22 @@ public final class JetStreamHistory implements HistoryStreams {
     @Override
     public void replicate(String stream, int replicas, Duration limit) {
         client.update(stream, present -> present.replicas(replicas), limit);
+    }
+
+    @Override
+    public List<Room> unfitted(List<Room> rooms, Duration limit) {
+        Map<String, StreamConfiguration> present = client.configurations(limit);
+        return rooms.stream()
+                .filter(room -> Optional.ofNullable(present.get(BusSubjects.historyStream(room.roomId())))
+                        .filter(stream -> StreamLimits.isBehind(stream, room))
+                        .isPresent())
+                .toList();
+    }
+
+    @Override
+    public void fit(Room room, Duration limit) {
+        client.update(
+                BusSubjects.historyStream(room.roomId()), present -> StreamLimits.fit(present.build(), room), limit);
     }
 
     @Override

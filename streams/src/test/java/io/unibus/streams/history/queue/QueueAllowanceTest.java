@@ -63,7 +63,7 @@ final class QueueAllowanceTest {
         }
 
         assertThat(catalog.checkpoints()).extracting(Checkpoint::position).containsExactly(1L, 8L, 9L);
-        assertThat(catalog.bytes()).isEqualTo(allowance.partBytes());
+        assertThat(catalog.bytes()).isEqualTo(allowance.sizes().partBytes());
     }
 
     @Test
@@ -78,8 +78,7 @@ final class QueueAllowanceTest {
 
     @Test
     void queuesCountWithTheSizesInTheManual() {
-        assertThat(LongStream.of(1, 64, 1_024)
-                        .map(size -> new QueueAllowance(new QueueSizes(size << 20)).totalBytes() >> 20))
+        assertThat(LongStream.of(1, 64, 1_024).map(size -> new QueueSizes(size << 20).reservedBytes() >> 20))
                 .containsExactly(39L, 368L, 3_968L);
     }
 }

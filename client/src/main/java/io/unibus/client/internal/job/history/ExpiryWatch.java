@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Finds the open jobs that a history will soon drop, and those that it has dropped, and words the warnings. It has no part in any
@@ -27,21 +28,21 @@ final class ExpiryWatch {
     private static final String ADVICE =
             "A queue keeps each job until it has ended: create one with " + QueueLimits.CREATE_QUEUE + ".";
 
-    /** The count of bytes and the time from which on a job is at risk: three quarters of the history's limits after it. */
-    private record Threshold(long bytes, Instant time) {}
+    /** The count of bytes that were read before a job, and its time. */
+    private record Origin(long bytes, Instant time) {}
 
     private final Subject room;
-    private final HistoryPolicy limits;
+    private final Supplier<HistoryPolicy> limits;
 
     /** The open jobs that no warning has counted, oldest first. */
-    private final Map<JobEntry, Threshold> safe = new LinkedHashMap<>();
+    private final Map<JobEntry, Origin> safe = new LinkedHashMap<>();
 
     private final Set<JobEntry> atRisk = new HashSet<>();
     private final List<JobEntry> dropped = new ArrayList<>();
     private long bytesRead;
     private Instant quietUntil = Instant.MIN;
 
-    ExpiryWatch(Subject room, HistoryPolicy limits) {
+    ExpiryWatch(Subject room, Supplier<HistoryPolicy> limits) {
         this.room = room;
         this.limits = limits;
     }
@@ -49,10 +50,7 @@ final class ExpiryWatch {
     /** Watches a job of the frame that is counted next. */
     void watch(JobEntry job, Instant now) {
         Instant sentAt = job.origin().sentAt();
-        Duration age = limits.maxAge().dividedBy(4).multipliedBy(3);
-        safe.putIfAbsent(
-                job,
-                new Threshold(bytesRead + limits.maxBytes() / 4 * 3, (sentAt.isBefore(now) ? sentAt : now).plus(age)));
+        safe.putIfAbsent(job, new Origin(bytesRead, sentAt.isBefore(now) ? sentAt : now));
     }
 
     /** Counts the messages of a frame, whether they are records or not. */
@@ -97,10 +95,13 @@ final class ExpiryWatch {
         return warnings;
     }
 
+    /** Returns the jobs after which three quarters of a limit of the history have passed. */
     private List<JobEntry> pastThreshold(Instant now) {
+        long bytes = limits.get().maxBytes() / 4 * 3;
+        Duration age = limits.get().maxAge().dividedBy(4).multipliedBy(3);
         return safe.entrySet().stream()
-                .takeWhile(job -> bytesRead >= job.getValue().bytes()
-                        || !now.isBefore(job.getValue().time()))
+                .takeWhile(job -> bytesRead >= job.getValue().bytes() + bytes
+                        || !now.isBefore(job.getValue().time().plus(age)))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -109,7 +110,8 @@ final class ExpiryWatch {
         JobEntry oldest = jobs.get(0);
         String which = jobs.size() == 1 ? "the open job " : jobs.size() + " open jobs, beginning with ";
         return "the history of room " + room + " " + event + " " + which + oldest.id() + " of service " + oldest.service
-                + ". It keeps at most " + (limits.maxBytes() >> 20) + " MiB for " + limits.ageText() + ". " + remedy
+                + ". It keeps at most " + (limits.get().maxBytes() >> 20) + " MiB for "
+                + limits.get().ageText() + ". " + remedy
                 + " " + ADVICE;
     }
 }

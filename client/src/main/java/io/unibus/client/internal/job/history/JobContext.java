@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  */
 public record JobContext(
         Subject subject,
-        HistoryPolicy limits,
+        Supplier<HistoryPolicy> limits,
         KnownChain chain,
         EncryptedRoomCodec.FrameSigner signer,
         ClientRuntime runtime,

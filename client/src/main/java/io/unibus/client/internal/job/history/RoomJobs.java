@@ -207,7 +207,7 @@ public final class RoomJobs implements JobEngine {
         if (!hasAdvised.getAndSet(true)) {
             ClientLog.warn(
                     "room {0} is not a queue, so it drops a job that waits for {1}, and retries none after an error: create a queue with {2}",
-                    parts.subject(), parts.limits().ageText(), QueueLimits.CREATE_QUEUE);
+                    parts.subject(), parts.limits().get().ageText(), QueueLimits.CREATE_QUEUE);
         }
     }
 

@@ -183,7 +183,8 @@ final class ConversationSpace {
         return log.host().epochs().sealingState().subject().toString();
     }
 
-    private static String remedy() {
-        return "Delete some, give the agent the option 'drop-oldest', or move to a larger queue with `unibus job move`.";
+    private String remedy() {
+        return "Delete some, give the agent the option 'drop-oldest', or "
+                + log.host().growthAdvice() + ".";
     }
 }

@@ -63,7 +63,7 @@ final class LedgerInvariants {
         check(state.services.keySet().containsAll(jobs.keySet()), "a job has no service");
         state.services.forEach(
                 (name, service) -> check(service.jobs == jobs.getOrDefault(name, 0), "a service miscounts its jobs"));
-        check(state.done.size() <= state.sizes.doneJobs(), "too many done jobs are kept");
+        check(state.done.size() <= state.sizes().doneJobs(), "too many done jobs are kept");
         check(state.cuts.size() <= QueueLedger.MAX_CUTS, "too many cuts are kept");
     }
 
@@ -85,7 +85,7 @@ final class LedgerInvariants {
             users.merge(schedule.source().record().position(), 1, Integer::sum);
         }
         check(weight == state.space.weight(), "the weight is not the sum of its parts");
-        check(weight <= state.sizes.stateBytes(), "the weight is above its limit");
+        check(weight <= state.sizes().stateBytes(), "the weight is above its limit");
         check(state.space.pinsExactly(users), "the pinned frames are not the needed ones");
     }
 

@@ -24,8 +24,9 @@ import java.util.stream.Stream;
 
 /** The tables of a ledger, and the changes that keep them consistent. Outside this package it can only be read. */
 public final class LedgerState {
-    final QueueSizes sizes;
-    final long maxAge;
+    /** The age that the highest link gives ended jobs. */
+    long maxAge;
+
     final QueueSpace space;
 
     /** The open and failed jobs, oldest first. */
@@ -49,9 +50,18 @@ public final class LedgerState {
     private long lastOrder;
 
     LedgerState(HistoryPolicy policy) {
-        this.sizes = QueueSizes.of(policy);
         this.maxAge = policy.maxAge().toMillis();
-        this.space = new QueueSpace(sizes);
+        this.space = new QueueSpace(QueueSizes.of(policy));
+    }
+
+    /** Returns the limits that follow from the size in the highest link. */
+    public QueueSizes sizes() {
+        return space.sizes;
+    }
+
+    void resize(HistoryPolicy limits) {
+        maxAge = limits.maxAge().toMillis();
+        space.sizes = QueueSizes.of(limits);
     }
 
     LedgerService addService(String name) {
@@ -105,7 +115,7 @@ public final class LedgerState {
     void add(DoneJob job) {
         done.put(job.id(), job);
         job.key().ifPresent(key -> keys.put(key, job.id()));
-        if (done.size() > sizes.doneJobs()) {
+        if (done.size() > sizes().doneJobs()) {
             drop(done.values().iterator().next());
         }
     }

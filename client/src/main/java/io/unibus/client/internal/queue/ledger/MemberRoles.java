@@ -3,6 +3,7 @@ package io.unibus.client.internal.queue.ledger;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.chain.MemberRights;
 import java.util.Optional;
@@ -29,5 +30,10 @@ public interface MemberRoles {
     /** Returns false for a batch that release 0.3.0 would read and find malformed. */
     default boolean knowsRecordsOf(QueueBatch batch) {
         return hasFlows(batch.link()) || batch.records().stream().noneMatch(QueueRecord.OfFlows.class::isInstance);
+    }
+
+    /** Returns the limits of the queue after a known link; empty if no link up to it has changed those of the first. */
+    default Optional<HistoryPolicy> resizedLimits(long link) {
+        return Optional.empty();
     }
 }

@@ -57,7 +57,11 @@ public final class QueueLedger {
         assert invariants.holdAtStart() : invariants.report();
     }
 
-    /** Returns the ledger before the first frame. */
+    /**
+     * Returns the ledger before the first frame.
+     *
+     * @param policy the limits in the room's first link, whatever the later ones have
+     */
     public static QueueLedger empty(HistoryPolicy policy, MemberRoles members) {
         LedgerState state = new LedgerState(policy);
         state.cuts.add(QueueCut.FIRST);
@@ -67,12 +71,24 @@ public final class QueueLedger {
     /**
      * Returns the ledger after a cut.
      *
+     * @param policy the limits in the room's first link
+     * @param members must know the {@linkplain #linkOf link of the state}
      * @throws MalformedException when the bytes are no state
      */
     public static QueueLedger decode(HistoryPolicy policy, MemberRoles members, byte[] encoded) {
-        LedgerState state = StateDecoder.decode(policy, encoded);
+        LedgerState state =
+                StateDecoder.decode(members.resizedLimits(linkOf(encoded)).orElse(policy), encoded);
         state.cuts.add(new QueueCut(state.position, BinaryId.digestOf(encoded)));
         return new QueueLedger(state, members);
+    }
+
+    /**
+     * Returns the highest link that an encoded state has counted.
+     *
+     * @throws MalformedException when the bytes are no state
+     */
+    public static long linkOf(byte[] encoded) {
+        return StateDecoder.linkOf(encoded);
     }
 
     public LedgerState state() {
@@ -95,7 +111,10 @@ public final class QueueLedger {
         }
         QueueBatch counted = batch.orElseThrow();
         effort += (long) counted.records().size() * RECORD_EFFORT;
-        state.link = Math.max(state.link, counted.link());
+        if (counted.link() > state.link) {
+            state.link = counted.link();
+            members.resizedLimits(state.link).ifPresent(state::resize);
+        }
         BatchRules rules = new BatchRules(state, counted, members, charge);
         List<RecordVerdict> verdicts = rules.apply();
         Optional<LedgerSnapshot> cut = cutIfDue(frame, rules.hasSwept());
@@ -118,7 +137,7 @@ public final class QueueLedger {
     private Optional<LedgerSnapshot> cutIfDue(byte[] frame, boolean isDemanded) {
         long weight = state.space.weight() + (long) state.done.size() * DONE_JOB_WEIGHT;
         boolean isDue = isDemanded
-                || chargesSinceCut >= state.sizes.logBytes() / 8
+                || chargesSinceCut >= state.sizes().logBytes() / 8
                 || effort >= Math.max(LEAST_CUT_EFFORT, 4 * weight);
         return isDue ? Optional.of(cut(frame)) : Optional.empty();
     }

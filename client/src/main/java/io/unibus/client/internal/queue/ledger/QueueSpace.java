@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 public final class QueueSpace {
     private record Pin(int charge, int users) {}
 
-    private final QueueSizes sizes;
+    QueueSizes sizes;
     private final NavigableMap<Long, Pin> pins = new TreeMap<>();
     private long pinned;
     private long weight;

@@ -39,6 +39,12 @@ final class StateDecoder {
         return state;
     }
 
+    static long linkOf(byte[] bytes) {
+        BinaryInput in = new BinaryInput(ByteBuffer.wrap(bytes));
+        long unusedPosition = in.number();
+        return in.number();
+    }
+
     private LedgerState read() {
         state.position = in.number();
         state.link = in.number();
@@ -87,7 +93,7 @@ final class StateDecoder {
     private void repeatWithinWeight(Runnable reader) {
         in.repeat(() -> {
             reader.run();
-            require(state.space.weight() <= state.sizes.stateBytes(), "it weighs more than the queue allows");
+            require(state.space.weight() <= state.sizes().stateBytes(), "it weighs more than the queue allows");
         });
     }
 

@@ -15,16 +15,14 @@ final class FrameSizes {
     private static final long COUNT_INTERVAL = Duration.ofSeconds(1).toNanos();
 
     private final LiveLedger live;
-    private final long budget;
 
     /** The charge of the frames without steps at the last count. All growth since then is put down to steps. */
     private long backlog;
 
     private long countAt;
 
-    FrameSizes(LiveLedger live, long budget) {
+    FrameSizes(LiveLedger live) {
         this.live = live;
-        this.budget = budget;
     }
 
     int forJobs() {
@@ -44,12 +42,16 @@ final class FrameSizes {
                             .filter(job -> job.stepCount() > 0)
                             .flatMap(job -> job.steps().stream().map(LedgerJob.Step::value)));
         }
-        long left = Math.max(1, budget * QueueShares.FIRST_STEP / QueueShares.WHOLE - backlog);
+        long left = Math.max(1, budget() * QueueShares.FIRST_STEP / QueueShares.WHOLE - backlog);
         return Math.max(forJobs(), sizeAt((double) Math.max(0, space.charge() - backlog) / left));
     }
 
     private int sizeAt(double fullness) {
         int quarters = (int) Math.min(2, 4 * fullness);
-        return (int) Math.min(LARGEST >> (2 * quarters), budget / 256);
+        return (int) Math.min(LARGEST >> (2 * quarters), budget() / 256);
+    }
+
+    private long budget() {
+        return live.state().sizes().budget();
     }
 }

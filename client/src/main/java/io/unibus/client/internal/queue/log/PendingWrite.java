@@ -7,6 +7,7 @@ import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueRecordCodec;
 import io.unibus.client.internal.queue.record.RecordNote;
 import io.unibus.protocol.MalformedException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,8 @@ public final class PendingWrite {
      */
     public record Effect(RecordVerdict verdict, Optional<LedgerJob> job) {}
 
+    private static final long LONG_DELAY_MILLIS = Duration.ofHours(1).toMillis();
+
     final List<byte[]> records = new ArrayList<>(1);
     private final CompletableFuture<List<Effect>> effects = new CompletableFuture<>();
     private int size;
@@ -31,6 +34,9 @@ public final class PendingWrite {
 
     /** The time that the handler took whose outcome this is; 0 for other writes. */
     long handlerNanos;
+
+    /** True for jobs that are due much later. They share a frame only with each other, since they pin it for long. */
+    boolean isDelayed;
 
     boolean isStep;
     boolean submits;
@@ -66,6 +72,16 @@ public final class PendingWrite {
         submits |= record instanceof QueueRecord.Submit;
         lasts |= record instanceof QueueRecord.Value || record instanceof QueueRecord.Signal;
         return true;
+    }
+
+    /** Adds a job like {@link #offer}, unless only one of it and the earlier ones is delayed for long. */
+    public boolean offerJob(QueueRecord.Submit job, int mostBytes, long nowMillis) {
+        boolean delays = job.due() > nowMillis + LONG_DELAY_MILLIS;
+        if (!records.isEmpty() && delays != isDelayed) {
+            return false;
+        }
+        isDelayed = delays;
+        return offer(job, mostBytes);
     }
 
     /** Adds the note of its last record, unless no frame can hold both. */

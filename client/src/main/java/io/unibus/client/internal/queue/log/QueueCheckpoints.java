@@ -43,7 +43,7 @@ public final class QueueCheckpoints {
     }
 
     public QueueLedger emptyLedger() {
-        return QueueLedger.empty(host.policy(), frames.members());
+        return QueueLedger.empty(frames.members().firstLimits(), frames.members());
     }
 
     void store(LedgerSnapshot snapshot) {
@@ -113,13 +113,15 @@ public final class QueueCheckpoints {
         long now = host.runtime().nanoTime();
         try {
             CheckpointCodec.SignedState signed = CheckpointCodec.open(sealed, part -> frames.open(part, now));
-            QueueLedger ledger = QueueLedger.decode(host.policy(), frames.members(), signed.state());
             Endpoint author = signed.header().sender();
+            long link = Math.max(
+                    QueueLedger.linkOf(signed.state()), signed.header().head().number());
+            boolean isKnown = frames.members().learn(link, now); // first, since the state has the limits of its link
+            QueueLedger ledger = QueueLedger.decode(frames.members().firstLimits(), frames.members(), signed.state());
             if (ledger.state().position() != position) {
                 return Download.UNREADABLE;
             }
-            long link = Math.max(ledger.state().link(), signed.header().head().number());
-            boolean isWorker = frames.members().learn(link, now)
+            boolean isWorker = isKnown
                     && frames.members().roleOf(author, link).isPresent()
                     && frames.members().rightsOf(author, link).mayServeAny();
             return new Download(Optional.of(author), isWorker ? Optional.of(ledger) : Optional.empty(), false);

@@ -87,8 +87,14 @@ public interface QueueHost {
         }
     }
 
+    /** Returns the limits in the newest link, which the next batch names. A replay must judge by those of its ledger instead. */
     default HistoryPolicy policy() {
         return epochs().sealingState().policy().history().orElseThrow();
+    }
+
+    /** Returns the advice to enlarge this queue, as a clause with the command. */
+    default String growthAdvice() {
+        return QueueLimits.growthAdvice(epochs().sealingState().subject(), policy());
     }
 
     /** Returns a task that may block, and that is repeated while no node answers it. Damage to the queue ends the room. */

@@ -4,8 +4,10 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.internal.chain.RoomEpochs;
 import io.unibus.client.internal.queue.ledger.MemberRoles;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.chain.LinkAction;
+import io.unibus.protocol.chain.LinkContent;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.chain.RightsTimeline;
@@ -17,7 +19,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The roles and names of a room's members after each of its links. Thread-safe. */
+/** The roles and names of a room's members, and its limits, after each of its links. Thread-safe. */
 public final class QueueMembers implements MemberRoles {
     private final RoomEpochs epochs;
 
@@ -29,6 +31,9 @@ public final class QueueMembers implements MemberRoles {
 
     @GuardedBy("this")
     private final RightsTimeline rights = new RightsTimeline();
+
+    @GuardedBy("this")
+    private final NavigableMap<Long, HistoryPolicy> resizes = new TreeMap<>();
 
     @GuardedBy("this")
     private long upgradeLink = Long.MAX_VALUE;
@@ -63,6 +68,9 @@ public final class QueueMembers implements MemberRoles {
     private synchronized void add(RoomLink link) {
         if (link.number() == lastLink + 1) {
             lastLink++;
+            if (link.content().isResized()) {
+                resizes.put(lastLink, link.content().policy().history().orElseThrow());
+            }
             if (link.content().rights().isPresent()) {
                 rights.append(link);
                 upgradeLink = Math.min(upgradeLink, lastLink);
@@ -97,6 +105,18 @@ public final class QueueMembers implements MemberRoles {
     @Override
     public synchronized boolean hasFlows(long link) {
         return link >= upgradeLink;
+    }
+
+    @Override
+    public synchronized Optional<HistoryPolicy> resizedLimits(long link) {
+        return Optional.ofNullable(resizes.floorEntry(link)).map(Map.Entry::getValue);
+    }
+
+    /** Returns the limits with which the queue was created, and with which its ledger begins. */
+    HistoryPolicy firstLimits() {
+        LinkContent last = epochs.sealingState().link().content();
+        LinkContent first = last.isResized() ? epochs.storedLinks(1).get(0).content() : last;
+        return first.policy().history().orElseThrow();
     }
 
     /** Returns the last name of a present or former member. */

@@ -98,7 +98,7 @@ public final class QueueWriter implements LedgerObserver {
         this.host = host;
         this.live = live;
         this.reader = reader;
-        this.sizes = new FrameSizes(live, host.policy().maxBytes());
+        this.sizes = new FrameSizes(live);
         this.id =
                 new WriterId(host.signer().endpoint(), host.signer().random().nextLong() >>> (Long.SIZE - WRITER_BITS));
         this.backoff = new RetryBackoff(Duration.ofSeconds(10), host.runtime()::jitter);
@@ -300,7 +300,9 @@ public final class QueueWriter implements LedgerObserver {
             limit = next.pins ? Math.min(limit, sharedBytesOf(next)) : limit;
             limit = next.lasts ? Math.min(limit, LASTING_BYTES) : limit;
             if (records > 0
-                    && (bytes + next.size() > limit || records + next.records.size() > QueueBatch.MAX_RECORDS)) {
+                    && (bytes + next.size() > limit
+                            || records + next.records.size() > QueueBatch.MAX_RECORDS
+                            || next.isDelayed != writes.get(0).isDelayed)) {
                 break;
             }
             bytes += next.size();

@@ -3,7 +3,9 @@ package io.unibus.client.internal.queue.record;
 import io.unibus.client.CallException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.codec.binary.BinaryInput;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.Subject;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,6 +31,8 @@ public final class QueueLimits {
     /** The command that each advice to create a queue names. A queue without flows would lead to the next error. */
     public static final String CREATE_QUEUE = "`unibus room create NAME --queue --flows`";
 
+    private static final long MEBIBYTE = 1 << 20;
+    private static final long LARGEST_MEBIBYTES = 1 << 20;
     private static final Duration LONGEST = Duration.ofDays(3_650);
     private static final Duration SHORTEST = Duration.ofMillis(1);
 
@@ -48,6 +52,12 @@ public final class QueueLimits {
                 409,
                 "queue-not-upgraded",
                 "Only a queue with --flows has " + what + ". Ask an owner to run `unibus room upgrade ROOM`.");
+    }
+
+    /** Returns the advice to double the size of a queue, as a clause with the command. */
+    public static String growthAdvice(Subject queue, HistoryPolicy limits) {
+        long mebibytes = Math.min(LARGEST_MEBIBYTES, (2 * limits.maxBytes() + MEBIBYTE - 1) / MEBIBYTE);
+        return "let an owner run `unibus room resize " + queue + " --history-bytes " + mebibytes + "M`";
     }
 
     /** Requires the name of a signal, which must fit into the label of a wait. */

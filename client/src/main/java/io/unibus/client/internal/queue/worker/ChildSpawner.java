@@ -223,7 +223,8 @@ final class ChildSpawner {
                         Duration.ofSeconds(10),
                         "queue-full",
                         "the queue has no space for the child '" + next.getKey()
-                                + "', and no job can end to free some: forget failed jobs, delete values, or use a larger queue");
+                                + "', and no job can end to free some: forget failed jobs, delete values, or "
+                                + log.host().growthAdvice());
             }
             int open = job.flow().openChildren();
             return PendingWait.of(

@@ -207,8 +207,8 @@ final class JobDecisions {
 
     private void warnOfOrder() {
         warnings.warn(
-                "job {0} has no space to note the order of its branches, so a replay may give a race another winner: use fewer steps, or a larger queue",
-                steps.id());
+                "job {0} has no space to note the order of its branches, so a replay may give a race another winner: use fewer steps, or {1}",
+                steps.id(), log.host().growthAdvice());
     }
 
     /** Stores an empty step if there is something to make final. A child cannot show that, since a retry may drop its entry. */
@@ -234,8 +234,8 @@ final class JobDecisions {
     private void warnOfSpace() {
         warnings.warn(
                 "job {0} has no space to note a failure that its handler has acted on, so a retry by hand may run that child or wait"
-                        + " again: use fewer steps, or a larger queue",
-                steps.id());
+                        + " again: use fewer steps, or {1}",
+                steps.id(), log.host().growthAdvice());
     }
 
     /** Fails this job as before, if a retry has reopened it although its failure, or that of an ancestor, is final. */

@@ -352,7 +352,8 @@ final class QueueAttempt {
             written = Optional.empty();
             outcome = Optional.of(failures.retried(
                     "queue-full",
-                    "the queue has no space for the result of this child: forget failed jobs, or use a larger queue"));
+                    "the queue has no space for the result of this child: forget failed jobs, or "
+                            + log.host().growthAdvice()));
             return true;
         }
         return clock.isDue(writtenAt + PROGRESS_INTERVAL);

@@ -88,7 +88,6 @@ final class StepSpace {
     private final LiveLedger live;
     private final ToIntFunction<JobSource> slots;
     private final Predicate<LedgerJob> awaitsArrival;
-    private final long budget;
 
     @GuardedBy("live")
     private final Set<Pending> pending = new LinkedHashSet<>();
@@ -115,7 +114,6 @@ final class StepSpace {
         this.log = log;
         this.live = log.live();
         this.slots = slots;
-        this.budget = log.host().policy().maxBytes();
     }
 
     /** Returns whether the step is known to be stored. It fails as {@code queue-full} if the end of no other job would make space. */
@@ -137,7 +135,9 @@ final class StepSpace {
     /** Returns whether a step fits. Unless it leads, it must leave space for some of its size, which the leader is likely to need. */
     @GuardedBy("live")
     private boolean fits(Pending one, int share) {
-        long margin = share == QueueShares.LEADER_STEP ? 0 : Math.min(8L * one.charge, budget / 8);
+        long margin = share == QueueShares.LEADER_STEP
+                ? 0
+                : Math.min(8L * one.charge, live.state().sizes().budget() / 8);
         return live.state().space().staysWithin(share, sentWeight + OVERHEAD, sentCharge + one.charge + margin);
     }
 
@@ -264,11 +264,13 @@ final class StepSpace {
         boolean isAlone = sentCharge == 0
                 && live.state().jobs().stream()
                         .allMatch(job -> job.id().equals(one.step.job()) || ChildSpace.waitsForJobs(job));
-        if ((isAlone && !fits) || chargeOf(jobOf(one)) + one.charge > budget) {
+        if ((isAlone && !fits)
+                || chargeOf(jobOf(one)) + one.charge > live.state().sizes().budget()) {
             remove(one)
                     .completeExceptionally(one.attempt.space.refuse(
                             "queue-full",
-                            "the queue is too small for the steps of this job: store less, or use a larger queue"));
+                            "the queue is too small for the steps of this job: store less, or "
+                                    + log.host().growthAdvice()));
             return true;
         }
         if (fits && live.clock().isDue(one.retryAt)) {

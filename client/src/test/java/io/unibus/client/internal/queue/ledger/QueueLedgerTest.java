@@ -102,7 +102,7 @@ final class QueueLedgerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
     void decodedLedgerBehavesAsItsAuthor(long seed) {
         Random random = new Random(seed);
         RandomBatches batches = new RandomBatches(log, random);
@@ -111,6 +111,9 @@ final class QueueLedgerTest {
             log.frame = new byte[random.nextInt(50_000)];
             log.link = position < 1_500 ? 1 : 1 + random.nextInt(2);
             log.link = seed > 4 && position > 300 ? TestLog.FLOWS : log.link;
+            if (seed > 8 && position > 600) { // some writers have not heard of the last resize
+                log.link = TestLog.RESIZED + position / 100 - 6 - random.nextInt(2);
+            }
             QueueBatch batch = batches.next();
             QueueLedger.FrameEffect effect = log.apply(batch);
             QueueLedger.FrameEffect twinEffect = twin.apply(log.frame, Optional.of(batch));
@@ -123,6 +126,34 @@ final class QueueLedgerTest {
                     .isEqualTo(log.state().space.fullness());
             twin = effect.cut().map(cut -> TestLog.decode(cut.state())).orElse(twin);
         }
+    }
+
+    @Test
+    void limitsChangeWithTheFirstCountedBatchThatNamesTheirLink() {
+        log.frame = new byte[400_000];
+        log.submit(job(1));
+        assertThat(log.verdict(TestLog.BOB, job(1))).isEqualTo(RecordVerdict.Kind.FULL);
+
+        log.link = TestLog.RESIZED;
+        log.apply(log.batch(TestLog.BOB, new QueueCut(0, new BinaryId(1, 1)), List.of()));
+        assertThat(log.state().sizes().budget()).isEqualTo(TestLog.POLICY.maxBytes());
+        assertThat(log.verdict(TestLog.BOB, job(1))).isEqualTo(RecordVerdict.Kind.APPLIED);
+
+        log.link = 1;
+        assertThat(log.verdict(CAROL, job(1))).isEqualTo(RecordVerdict.Kind.APPLIED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 29, true", "0, 31, false", "1, 119, true", "1, 121, false"})
+    void endedJobsExpireByTheAgeOfTheHighestLink(int resizes, int minutes, boolean isKept) {
+        BinaryId failed = log.run(job(1));
+        log.fail(failed, 0);
+
+        log.link = TestLog.RESIZED + resizes;
+        log.now += minutes * 60_000L;
+        log.sweep();
+
+        assertThat(log.state().job(failed).isPresent()).isEqualTo(isKept);
     }
 
     @Test

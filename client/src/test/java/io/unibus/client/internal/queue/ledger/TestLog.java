@@ -33,6 +33,9 @@ final class TestLog {
     /** The first link of version 2. */
     static final long FLOWS = 3;
 
+    /** The first of the links that each add a MiB, and that halve and double the age by turns. */
+    static final long RESIZED = 10;
+
     private static final MemberRoles ROLES = new MemberRoles() {
         @Override
         public Optional<MemberRole> roleOf(Endpoint endpoint, long link) {
@@ -42,6 +45,15 @@ final class TestLog {
         @Override
         public boolean hasFlows(long link) {
             return link >= FLOWS;
+        }
+
+        @Override
+        public Optional<HistoryPolicy> resizedLimits(long link) {
+            return link < RESIZED
+                    ? Optional.empty()
+                    : Optional.of(new HistoryPolicy(
+                            Duration.ofMinutes(link % 2 == 0 ? 30 : 120),
+                            (link - RESIZED + 2) * HistoryPolicy.LEAST_BYTES));
         }
     };
 
