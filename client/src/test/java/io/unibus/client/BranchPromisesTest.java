@@ -32,6 +32,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -153,6 +154,25 @@ final class BranchPromisesTest {
         assertThat(job.questions()).extracting(OpenQuestion::id).containsExactly(asked.id());
         job.answer("yes");
         assertThat(job.await(LONG).text()).isEqualTo("yes");
+    }
+
+    @Test
+    void withdrawalWaitsForAnOpenQuestionWhoseThreadIsLateInAReplay() {
+        AtomicInteger runs = new AtomicInteger();
+        JobHandle job = start(run -> {
+            Duration delay = Duration.ofMillis(runs.getAndIncrement() == 0 ? 0 : 200);
+            var unused = fork(() -> {
+                pause(delay);
+                return asking(run, question("refund")).call();
+            });
+            var unusedSignal = run.waitForSignal("obsolete");
+            run.reply(Boolean.toString(run.withdraw("refund")));
+        });
+        world.time.pass(LONG);
+
+        job.signal("obsolete", "");
+
+        assertThat(job.await(LONG).text()).isEqualTo("true");
     }
 
     @Test

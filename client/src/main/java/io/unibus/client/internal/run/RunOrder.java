@@ -589,7 +589,7 @@ final class RunOrder {
         return keep.map(event -> StepFailures.retryOf(event.error()));
     }
 
-    /** Returns the open question of a name. If an earlier run has withdrawn it, its thread gets the time to begin it. */
+    /** Returns the open question of a name. If an earlier run has withdrawn it or left it open, its thread gets the time to begin it. */
     Optional<RunOperation> questionNamed(String name) {
         load();
         for (long waited = 0;
@@ -602,7 +602,10 @@ final class RunOrder {
 
     private synchronized boolean isExpected(String name) {
         String id = past.nextId(StepNames.stored(name, open.countOf(name) + 1));
-        return open.named(name).isEmpty() && past.isClosedBy(id, RunEvent.Kind.CANCEL) && past.isNext(id);
+        boolean wasWithdrawn = past.isClosedBy(id, RunEvent.Kind.CANCEL) && past.isNext(id);
+        boolean isStillOpen =
+                past.hasBegun(id) && past.closingOf(id).isEmpty() && events.isBeyondPast(Thread.currentThread());
+        return open.named(name).isEmpty() && (wasWithdrawn || isStillOpen);
     }
 
     synchronized void warnOfUnusedStep() {

@@ -27,6 +27,10 @@ final class RunRecorder {
 
     private final List<Retry> kept = new ArrayList<>();
     private final Set<Throwable> thrownByOperations = Collections.newSetFromMap(new WeakHashMap<>());
+
+    /** The threads that have got the outcome of a wait that no earlier run has closed. */
+    private final Set<Thread> beyondPast = Collections.newSetFromMap(new WeakHashMap<>());
+
     private Optional<RunEvent> last = Optional.empty();
 
     /** The ids of the last unbroken series of cancels. */
@@ -110,7 +114,15 @@ final class RunRecorder {
                 true);
     }
 
+    /** Returns whether all noted events came before what a thread does now. */
+    boolean isBeyondPast(Thread thread) {
+        return beyondPast.contains(thread);
+    }
+
     void handOver(RunOperation operation) {
+        if (operation.kind.isWait() && past.closingOf(operation.id).isEmpty()) {
+            beyondPast.add(operation.thread);
+        }
         operation.failure.ifPresent(thrownByOperations::add);
         operation
                 .failure
