@@ -209,7 +209,7 @@ tests:
           - exp_labels: { severity: warning, room: q }
             exp_annotations:
               summary: "q is 90% full"
-              description: "A full queue refuses new jobs. `unibus job stats` shows what holds the space."
+              description: "A full queue refuses new jobs. `unibus job stats` shows what holds the space, and `unibus room resize` adds more."
   - name: conversations are told before they are full
     interval: 1m
     input_series:

@@ -125,7 +125,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.room }} is {{ $value | humanizePercentage }} full"
-          description: "A full queue refuses new jobs. `unibus job stats` shows what holds the space."
+          description: "A full queue refuses new jobs. `unibus job stats` shows what holds the space, and `unibus room resize` adds more."
       - alert: UnibusConversationsNearlyFull
         expr: unibus_queue_conversation_fullness_ratio > 0.8
         labels: { severity: warning }

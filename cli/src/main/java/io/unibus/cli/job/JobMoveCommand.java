@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  unibus job move team.jobs team.jobs2 --create --history-bytes 256M",
+            "  unibus job move team.jobs team.jobs2 --create --history-bytes 16M",
             "  unibus job move team.jobs team.jobs2"
         })
 final class JobMoveCommand extends JobRoomCommand {

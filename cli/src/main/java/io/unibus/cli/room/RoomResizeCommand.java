@@ -53,12 +53,13 @@ final class RoomResizeCommand extends OneRoomCommand {
         if (bytes == null && age == null) {
             throw new ParameterException(spec.commandLine(), "give --history-bytes, --history, or both");
         }
-        Optional<ResizePlan> plan = withRooms(identity, client, rooms -> rooms.verify(room))
-                .map(VerifiedChain::state)
-                .flatMap(chain -> planFor(chain, identity));
-        plan.ifPresent(this::confirm);
+        Optional<ChainState> chain =
+                withRooms(identity, client, rooms -> rooms.verify(room)).map(VerifiedChain::state);
+        chain.flatMap(state -> planFor(state, identity)).ifPresent(this::confirm);
+        Optional<HistoryPolicy> shown = chain.flatMap(state -> state.policy().history());
         try (UnibusClient bus = bus(identity, notices()).connect()) {
-            print(room, bus.room(room).resize(present -> changed(present, plan)), plan.isPresent());
+            HistoryPolicy limits = bus.room(room).resize(present -> changed(present, shown));
+            print(room, limits, shown.filter(limits::equals).isEmpty());
         }
     }
 
@@ -91,10 +92,9 @@ final class RoomResizeCommand extends OneRoomCommand {
     }
 
     /** Refuses to lower a limit that another owner has raised since the plan was shown. */
-    private HistoryPolicy changed(HistoryPolicy present, Optional<ResizePlan> shown) {
+    private HistoryPolicy changed(HistoryPolicy present, Optional<HistoryPolicy> shown) {
         HistoryPolicy next = wanted(present);
-        if (shown.filter(plan -> !plan.before().equals(present)).isPresent()
-                && new ResizePlan(false, false, present, next).deletes()) {
+        if (shown.filter(present::equals).isEmpty() && new ResizePlan(false, false, present, next).deletes()) {
             throw new FatalException(
                     ExitCode.TRY_AGAIN,
                     "another owner has just set the limits to " + ResizePlan.describe(present)

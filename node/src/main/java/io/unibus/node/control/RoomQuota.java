@@ -7,7 +7,6 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
-import io.unibus.protocol.User;
 import io.unibus.store.NewRoom;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
@@ -102,9 +101,7 @@ final class RoomQuota {
         Room room = change.room();
         RoomState before = change.before();
         long bytes = histories.userBytes(room, before.shard());
-        boolean isExempt = caller.isAdmin()
-                || bytes <= histories.userBytes(before.room(), before.shard())
-                || store.findUser(room.owner()).filter(User::isActiveAdmin).isPresent();
+        boolean isExempt = caller.isAdmin() || bytes <= histories.userBytes(before.room(), before.shard());
         return isExempt
                 ? Optional.empty()
                 : findExcessBytes(

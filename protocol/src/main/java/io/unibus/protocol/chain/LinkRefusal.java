@@ -14,7 +14,7 @@ public enum LinkRefusal {
     NOT_ENCRYPTED,
     /** The first link does not make its author an owner, or, in a new room, adds other members too. */
     CREATOR_NOT_SOLE_OWNER,
-    /** The policy differs from the room's, which never changes. */
+    /** The policy differs from the room's in a way that no resize allows. */
     POLICY_CHANGED,
     /** The subject differs from the room's, which never changes. */
     SUBJECT_CHANGED,

@@ -147,6 +147,11 @@ public final class RoomHistories implements AutoCloseable {
             RoomChange change, Supplier<Optional<Rejection>> quota, Supplier<Optional<RoomState>> commit) {
         Room room = change.room();
         return budget.inTurn(opTimeout, () -> {
+            if (store.findRoom(room.roomId())
+                    .filter(now -> now.revision() == change.before().revision())
+                    .isEmpty()) {
+                return Outcome.done(Optional.empty()); // a log that has grown for a lost change would stay so large
+            }
             Optional<Rejection> rejection = placement.findRejection(change).or(quota);
             if (rejection.isPresent()) {
                 return Outcome.refused(rejection.get());

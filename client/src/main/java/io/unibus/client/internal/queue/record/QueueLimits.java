@@ -6,6 +6,7 @@ import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.Subject;
+import io.unibus.protocol.internal.queue.QueueSizes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,9 +55,9 @@ public final class QueueLimits {
                 "Only a queue with --flows has " + what + ". Ask an owner to run `unibus room upgrade ROOM`.");
     }
 
-    /** Returns the advice to double the size of a queue, as a clause with the command. */
+    /** Returns the advice to double the size of a queue, as a clause with the command. A small queue has the counts of one with 8 MiB. */
     public static String growthAdvice(Subject queue, HistoryPolicy limits) {
-        long mebibytes = Math.min(LARGEST_MEBIBYTES, (2 * limits.maxBytes() + MEBIBYTE - 1) / MEBIBYTE);
+        long mebibytes = Math.min(LARGEST_MEBIBYTES, (2 * QueueSizes.of(limits).logBytes() + MEBIBYTE - 1) / MEBIBYTE);
         return "let an owner run `unibus room resize " + queue + " --history-bytes " + mebibytes + "M`";
     }
 

@@ -282,7 +282,9 @@ final class StepSpace {
             one.attempt.space.beginWait(REASON);
             if (live.clock().now() >= warnAt) {
                 warnAt = live.clock().now() + LEADER_TIMEOUT;
-                ClientLog.warn("job {0} waits for space for {1}", one.step.job(), REASON);
+                ClientLog.warn(
+                        "job {0} waits for space for {1}, or {2}",
+                        one.step.job(), REASON, log.host().growthAdvice());
             }
         }
         return false;
