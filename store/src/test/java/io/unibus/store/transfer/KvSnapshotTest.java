@@ -199,9 +199,8 @@ final class KvSnapshotTest {
         imported(buckets, snapshot);
 
         assertThat(Files.readAllLines(snapshot).get(0)).isEqualTo("{\"unibus_snapshot\":8}");
-        assertThat(buckets.records(Bucket.ROOMS)
-                        .get(BucketKeys.room(new RoomId("log")))
-                        .value())
+        assertThat(buckets.records(Bucket.ROOMS).get(BucketKeys.room(new RoomId("log"))))
+                .extracting(record -> new String(record.value(), StandardCharsets.UTF_8))
                 .asString()
                 .contains("\"resized\":true");
         assertThat(exported(buckets)).hasSameBinaryContentAs(snapshot);

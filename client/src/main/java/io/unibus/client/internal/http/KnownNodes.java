@@ -83,15 +83,19 @@ final class KnownNodes {
         synchronized (this) {
             add(listed);
             nodes = nodes.stream()
-                    .filter(node -> !replaces || given.contains(node.url()) || listed.contains(node.url()))
+                    .filter(node -> !replaces || isGiven(node.url()) || listed.contains(node.url()))
                     .toList();
         }
         memory.save(learnedAmong(listed, replaces ? List.of() : remembered));
     }
 
-    private synchronized List<URI> learnedAmong(List<URI> some, List<URI> others) {
+    private synchronized boolean isGiven(URI url) {
+        return given.contains(url);
+    }
+
+    private List<URI> learnedAmong(List<URI> some, List<URI> others) {
         return Stream.concat(some.stream(), others.stream())
-                .filter(url -> isSafe(url) && !given.contains(url))
+                .filter(url -> isSafe(url) && !isGiven(url))
                 .distinct()
                 .sorted()
                 .toList();
