@@ -38,7 +38,28 @@ final class JobFlowBenchmark {
                     run.report().compare(plain, MeasureUnit.MILLIS, own.plain(), "BullMQ", theirs.plain());
                 }
             });
+            compareLists(run, queue);
         }
+    }
+
+    /** Measures lists in which jobs that are due and jobs that are delayed for long take turns, so that they cannot share frames. */
+    private static void compareLists(BenchmarkRun run, JobCrew queue) throws Exception {
+        for (int every : List.of(20, 2)) {
+            String what = "a list of " + CHILDREN + " jobs, of which 1 in " + every + " is delayed";
+            run.eachRound(
+                    what,
+                    round -> run.report()
+                            .compare(
+                                    what,
+                                    MeasureUnit.MILLIS,
+                                    timeList(queue, every),
+                                    "none is delayed",
+                                    timeList(queue, CHILDREN + 1)));
+        }
+    }
+
+    private static double timeList(JobCrew crew, int delayedEvery) throws Exception {
+        return Double.parseDouble(crew.submitter().ask("list " + CHILDREN + " " + delayedEvery));
     }
 
     private static void warmUp(JobCrew crew, Duration time) throws Exception {

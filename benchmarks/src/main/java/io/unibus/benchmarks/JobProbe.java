@@ -37,6 +37,7 @@ import java.util.stream.Stream;
  * parents                    begins to work on parents too, for good
  * flow COUNT                 submits a parent of that many children, and answers the milliseconds until its result
  * batch COUNT                submits that many jobs at once, and answers the milliseconds until their last result
+ * list COUNT EVERY           submits a list in which each EVERY-th job is delayed, and answers the milliseconds until it is stored
  * heap                       answers the MiB of live heap
  * </pre>
  */
@@ -101,6 +102,9 @@ public final class JobProbe {
             }
             case "batch" -> {
                 return ((LibraryJobs) room).timeBatch(numbers[0], MessagePath.randomBytes(BYTES));
+            }
+            case "list" -> {
+                return ((LibraryJobs) room).timeList(numbers[0], numbers[1], MessagePath.randomBytes(BYTES));
             }
             case "parents" -> ((LibraryJobs) room).workOnParents(MessagePath.randomBytes(BYTES));
             case "fill" -> fill(room, numbers[0], MessagePath.randomBytes(numbers[1]));

@@ -7,11 +7,13 @@ import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.frame.MessageType;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -84,6 +86,22 @@ record LibraryJobs(JobQueue jobs, Executor submitters) implements JobBackend {
             throw new IllegalStateException("the parent has " + joined + " results, not " + children);
         }
         return (System.nanoTime() - begin) / 1e6;
+    }
+
+    /** Returns the milliseconds in which a list is stored, of whose jobs each so many are delayed for long. Then it cancels them all. */
+    double timeList(int count, int delayedEvery, byte[] content) {
+        JobRequest due = JobRequest.to("nobody").bytes(MessageType.BYTES, content);
+        List<JobRequest> requests = IntStream.rangeClosed(1, count)
+                .mapToObj(number -> number % delayedEvery == 0 ? due.delay(Duration.ofDays(1)) : due)
+                .toList();
+        long begin = System.nanoTime();
+        List<JobHandle> stored = jobs.submitAll(requests);
+        double millis = (System.nanoTime() - begin) / 1e6;
+        stored.stream()
+                .map(job -> CompletableFuture.supplyAsync(job::cancel, submitters))
+                .toList()
+                .forEach(CompletableFuture::join);
+        return millis;
     }
 
     /** Returns the milliseconds from the submission of many jobs to their last result. */
