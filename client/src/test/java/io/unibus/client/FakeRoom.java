@@ -4,6 +4,7 @@ import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.EncodedLink;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.Room;
@@ -41,7 +42,7 @@ final class FakeRoom {
 
     final RoomId id;
     final Subject subject;
-    private final RoomPolicy policy;
+    private RoomPolicy policy;
     private final Endpoint owner;
     private final Map<Endpoint, Member> members = new TreeMap<>();
     private final Map<Epoch, Map<Endpoint, SealedKey>> keys = new TreeMap<>();
@@ -175,6 +176,7 @@ final class FakeRoom {
         links.add(after.link());
         chain = Optional.of(after);
         epoch = after.epoch();
+        policy = after.policy();
         keys.computeIfAbsent(epoch, begun -> new TreeMap<>()).putAll(sealed);
         members.keySet().retainAll(after.members().keySet());
         after.members().values().stream()
@@ -202,6 +204,18 @@ final class FakeRoom {
 
     /** Gives all members a new secret except those who are {@code gone}, who are removed; signed by an owner. */
     synchronized RoomSecret rekeyBy(Identity author, SeededRandom random, Endpoint... gone) {
+        return rekeyBy(author, random, UnaryOperator.identity(), gone);
+    }
+
+    /** Adds bytes to the size of a queue, signed by an owner. */
+    synchronized void growBy(Identity author, SeededRandom random, long bytes) {
+        HistoryPolicy before = policy.history().orElseThrow();
+        var unused = rekeyBy(
+                author, random, draft -> draft.limits(new HistoryPolicy(before.maxAge(), before.maxBytes() + bytes)));
+    }
+
+    private RoomSecret rekeyBy(
+            Identity author, SeededRandom random, UnaryOperator<LinkDraft> change, Endpoint... gone) {
         RoomSecret secret = RoomSecret.generate(random);
         Set<Endpoint> remaining = members.keySet().stream()
                 .filter(member -> !List.of(gone).contains(member))
@@ -211,7 +225,7 @@ final class FakeRoom {
                 : follow(author).rekey(secret.bytes());
         List.of(gone).forEach(draft::remove);
         Map<Endpoint, SealedKey> sealed = sealed(secret, epoch.next(), author.endpoint(), remaining);
-        sign(author, draft.keys(sealed), sealed);
+        sign(author, change.apply(draft).keys(sealed), sealed);
         return secret;
     }
 

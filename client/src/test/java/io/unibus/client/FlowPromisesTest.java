@@ -15,6 +15,7 @@ import io.unibus.client.job.BulkSubmitException;
 import io.unibus.client.job.ChildJob;
 import io.unibus.client.job.ChildOutcome;
 import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobHandler;
@@ -24,6 +25,7 @@ import io.unibus.client.job.JobResult;
 import io.unibus.client.job.RoomValues;
 import io.unibus.client.job.SharedValue;
 import io.unibus.client.job.SignalWait;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.chain.MemberRights;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -203,6 +205,37 @@ final class FlowPromisesTest {
 
         assertThat(scene.submit(JOB.text(" ".repeat(700_000))).await(MOMENT).text())
                 .isEqualTo("done");
+    }
+
+    @Test
+    void parentThatLacksSpaceGoesOnWithinFiveSecondsOfAResize() {
+        JobRequest reminder = JobRequest.to("nobody").delay(Duration.ofDays(1));
+        upgradeAndWork(job -> joinAll(
+                job, List.of(CHILD.text("later").delay(Duration.ofDays(1)), CHILD.text("now" + " ".repeat(400_000)))));
+        scene.jobs(world.alice).submitAll(Collections.nCopies(300, reminder));
+        JobHandle parent = scene.submit(JOB.text(" ".repeat(700_000)));
+        world.time.pass(QueueScene.LONG);
+        assertThat(parent.details().waitsFor()).contains(JobDetails.WaitReason.SPACE);
+
+        world.alice.in(scene.room).resize(limits -> new HistoryPolicy(limits.maxAge(), 16 << 20));
+        world.time.pass(Duration.ofSeconds(5));
+
+        assertThat(worked).containsExactly("now");
+    }
+
+    @Test
+    void childrenThatAreDelayedForLongHoldOnlyTheirOwnSpace() {
+        JobRequest due = CHILD.text(" ".repeat(1_000));
+        upgradeAndWork(job -> joinAll(
+                job,
+                IntStream.range(0, 60)
+                        .mapToObj(number -> number % 3 == 0 ? CHILD.delay(Duration.ofDays(1)) : due)
+                        .toList()));
+        scene.submit(JOB);
+        world.time.pass(QueueScene.PARKED);
+
+        assertThat(worked).hasSize(40);
+        assertThat(scene.jobs(world.alice).stats().fullness() * (768 << 10)).isLessThan(40 * 1_000);
     }
 
     @Test

@@ -52,7 +52,7 @@ final class FlowScenario implements SeededScenario {
         this.room = world.addQueue(Duration.ofMinutes(2));
         this.load = new FlowWorkload(world, room, broken);
         this.faults = new QueueFaults(world, room, load::work);
-        faults.choose(seed % 4 == 0, seed % 4 == 3);
+        faults.choose(seed % 4 == 0, seed % 4 == 3, seed % 8 < 2 || seed % 16 == 15);
     }
 
     @Override

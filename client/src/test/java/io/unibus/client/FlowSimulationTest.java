@@ -29,6 +29,7 @@ final class FlowSimulationTest {
                             "not-allowed",
                             "timed out",
                             "kill",
+                            "resize",
                             "trim");
         }
     }

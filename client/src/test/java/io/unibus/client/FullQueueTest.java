@@ -13,6 +13,7 @@ import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
+import io.unibus.protocol.HistoryPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -131,6 +132,24 @@ final class FullQueueTest {
         assertThat(results)
                 .allSatisfy(result -> assertThat(result).isCompletedWithValueMatching(done -> done.attempt() == 1));
         assertThat(worked).doesNotHaveDuplicates().hasSize(15);
+    }
+
+    @Test
+    void waitingStepsGoOnWithinFiveSecondsOfAResize() {
+        scene.submit(JobRequest.to("nobody").text("x".repeat(700_000)));
+        List<JobHandle> jobs = scene.jobs(scene.world.alice).submitAll(Collections.nCopies(6, JOB));
+        work(scene.world.bob, 2, job -> step(job, "large", 600_000));
+        work(scene.world.carol, 2, job -> step(job, "large", 600_000));
+        scene.world.time.pass(LONG.dividedBy(2));
+        List<CompletableFuture<JobResult>> results =
+                jobs.stream().map(JobHandle::result).toList();
+        assertThat(results).noneMatch(CompletableFuture::isDone);
+
+        scene.world.alice.in(scene.room).resize(limits -> new HistoryPolicy(limits.maxAge(), 16 << 20));
+        scene.world.time.pass(Duration.ofSeconds(5));
+
+        assertThat(results).allMatch(CompletableFuture::isDone);
+        assertDone(jobs, 6);
     }
 
     @Test

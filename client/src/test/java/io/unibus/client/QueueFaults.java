@@ -38,7 +38,7 @@ final class QueueFaults {
         this.program = program;
     }
 
-    void choose(boolean isMild, boolean restores) {
+    void choose(boolean isMild, boolean restores, boolean resizes) {
         faults.put("trim", peer -> storage.trim(time.random().nextInt(2)));
         faults.put("rekey", peer -> world.rekey(room));
         faults.put("replay", peer -> replay());
@@ -56,6 +56,9 @@ final class QueueFaults {
             faults.put("lag", this::lag);
             faults.put("removal", peer -> remove(world.carol));
             faults.put("wrong clock", this::jump);
+        }
+        if (resizes) {
+            faults.put("resize", peer -> world.grow(room, time.oneOf(List.of(1L << 10, 1L << 20, 8L << 20))));
         }
         if (restores) {
             faults.put("restore", peer -> restoreLater());

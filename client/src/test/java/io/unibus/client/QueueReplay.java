@@ -7,9 +7,11 @@ import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.chain.LinkAction;
+import io.unibus.protocol.chain.LinkContent;
 import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.chain.RightsTable;
 import io.unibus.protocol.chain.RoomLink;
@@ -65,6 +67,13 @@ final class QueueReplay implements MemberRoles {
         return link > 1 && roleOf(endpoint, link).isEmpty()
                 ? rightsOf(endpoint, link - 1)
                 : tableOf(link).orElse(RightsTable.UNLIMITED).of(endpoint);
+    }
+
+    @Override
+    public Optional<HistoryPolicy> resizedLimits(long link) {
+        return Optional.of(room.control().link((int) link).content())
+                .filter(LinkContent::isResized)
+                .flatMap(content -> content.policy().history());
     }
 
     private Optional<RightsTable> tableOf(long link) {

@@ -45,7 +45,7 @@ final class QueueScenario implements SeededScenario {
         this.load = new QueueWorkload(time, room);
         this.isMild = seed % 4 == 0;
         this.faults = new QueueFaults(world, room, load::work);
-        faults.choose(isMild, seed % 4 == 3);
+        faults.choose(isMild, seed % 4 == 3, seed % 8 < 2 || seed % 16 == 15);
     }
 
     @Override

@@ -27,7 +27,7 @@ final class QueueSimulationTest {
         if (seeds.areComplete()) {
             assertThat(covered)
                     .containsAll(recordsOf(QueueRecord.class).toList())
-                    .contains("trim", "wrong clock");
+                    .contains("trim", "resize", "wrong clock");
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 
 /** The stream of a room with history. Remembers every frame that it ever had, with the verdict of {@link VerdictModel}. */
 final class SimulatedHistory {
@@ -47,7 +48,7 @@ final class SimulatedHistory {
     private final List<Entry> everStored = new ArrayList<>();
     private final Set<Entry> everExpired = new HashSet<>();
     private final SortedSet<Long> damaged = new TreeSet<>();
-    private long capacity = Long.MAX_VALUE;
+    private LongSupplier capacity = () -> Long.MAX_VALUE;
     private int expired;
     private int copiedEntries;
     private int copiedExpired;
@@ -57,7 +58,7 @@ final class SimulatedHistory {
     }
 
     /** Discards new frames beyond a size, as the log of a queue does. */
-    void limitTo(long bytes) {
+    void limitTo(LongSupplier bytes) {
         capacity = bytes;
     }
 
@@ -67,7 +68,7 @@ final class SimulatedHistory {
 
     /** Stores a frame, unless one with its id was stored lately or there is no space. */
     Optional<StoredFrame> store(String id, Optional<FrameHeader> header, byte[] bytes) {
-        if (bytes() + bytes.length > capacity) {
+        if (bytes() + bytes.length > capacity.getAsLong()) {
             time.note("the full log discards a frame");
             return Optional.empty();
         }

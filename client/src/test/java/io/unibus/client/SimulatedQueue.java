@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,7 +33,7 @@ final class SimulatedQueue {
 
     private final SimulatedTime time;
     private final SimulatedHistory log;
-    private final long logBytes;
+    private final LongSupplier logBytes;
     private List<Upload> uploads = new ArrayList<>();
     private Map<Long, StoredFrame> kept = new HashMap<>();
     private List<Upload> copiedUploads = List.of();
@@ -46,7 +47,9 @@ final class SimulatedQueue {
     SimulatedQueue(SimulatedTime time, SimulatedRoom room) {
         this.time = time;
         this.log = room.history();
-        this.logBytes = QueueSizes.of(room.policy().history().orElseThrow()).logBytes();
+        this.logBytes =
+                () -> QueueSizes.of(room.control().view().policy().history().orElseThrow())
+                        .logBytes();
         log.limitTo(logBytes);
     }
 
@@ -118,7 +121,7 @@ final class SimulatedQueue {
             uploads.add(new Upload(name, pins, bytes));
             uploads.sort(Comparator.comparingLong(upload -> upload.name().position()));
         }
-        if (log.bytes() > logBytes * 3 / 4) {
+        if (log.bytes() > logBytes.getAsLong() * 3 / 4) {
             trim(uploads.size() / 2);
         }
         return new Answer(204, "text/plain", new byte[0]);

@@ -97,6 +97,13 @@ final class SimulatedWorld {
         node.changed(room);
     }
 
+    /** Enlarges a queue as another process of the owner does, which dies before it writes a batch. */
+    void grow(SimulatedRoom room, long bytes) {
+        room.control().growBy(alice.identity, secrets, bytes);
+        time.note("the queue has grown in epoch " + room.control().epoch());
+        node.changed(room);
+    }
+
     /** Removes a member as another process of the owner does. */
     void remove(SimulatedRoom room, SimulatedPeer member) {
         member.note("is removed");

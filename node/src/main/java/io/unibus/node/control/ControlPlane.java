@@ -545,7 +545,7 @@ public final class ControlPlane {
         Outcome<AdmittedCaller> admitted = Outcome.done(caller);
         do {
             Outcome<Optional<RoomState>> tried =
-                    admitted.flatMap(present -> whileFresh(present, decision)).flatMap(commit::apply);
+                    admitted.flatMap(present -> whileFresh(present, decision)).flatMap(commit);
             if (tried instanceof Outcome.Refused<Optional<RoomState>> refused) {
                 return Outcome.refused(refused.rejection());
             }

@@ -76,12 +76,20 @@ public final class PendingWrite {
 
     /** Adds a job like {@link #offer}, unless only one of it and the earlier ones is delayed for long. */
     public boolean offerJob(QueueRecord.Submit job, int mostBytes, long nowMillis) {
-        boolean delays = job.due() > nowMillis + LONG_DELAY_MILLIS;
-        if (!records.isEmpty() && delays != isDelayed) {
-            return false;
+        return admitsDue(job.due(), nowMillis) && offer(job, mostBytes);
+    }
+
+    /** Adds a child as {@link #offerJob} adds a job. */
+    public boolean offerChild(QueueRecord.Spawn spawn, int mostBytes, long nowMillis) {
+        return admitsDue(spawn.child().due(), nowMillis) && offer(spawn, mostBytes);
+    }
+
+    private boolean admitsDue(long due, long nowMillis) {
+        boolean delays = due > nowMillis + LONG_DELAY_MILLIS;
+        if (records.isEmpty()) {
+            isDelayed = delays;
         }
-        isDelayed = delays;
-        return offer(job, mostBytes);
+        return delays == isDelayed;
     }
 
     /** Adds the note of its last record, unless no frame can hold both. */

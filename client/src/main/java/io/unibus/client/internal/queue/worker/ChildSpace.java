@@ -139,15 +139,19 @@ final class ChildSpace {
         }
     }
 
-    /** Returns the time after which a parent tries again. It grows with its runs and with the jobs ahead, to save frames. */
+    /**
+     * Returns the time after which a parent tries again. It grows with its runs and with the families that wait ahead of it, to save
+     * frames. The first of them tries within four seconds, so that it soon finds the space that a resize has made.
+     */
     long pauseMillis(LedgerJob parent) {
         synchronized (live) {
             LedgerJob top = topOf(parent);
             long ahead = live.state().jobs().stream()
                     .limit(LAST_RANK)
                     .takeWhile(job -> !job.equals(top))
+                    .filter(ChildSpace::waitsForJobs)
                     .count();
-            return 1_000 + Math.min(9_000, 50 * parent.token()) + 20 * ahead;
+            return 1_000 + Math.min(3_000, 50 * parent.token()) + 20 * ahead;
         }
     }
 }

@@ -189,9 +189,10 @@ final class ChildSpawner {
         PendingWrite write = new PendingWrite();
         ChildSpace.Claim claim = ChildSpace.Claim.NONE;
         int bytes = log.writer().sharedBytes();
+        long now = log.host().runtime().millis();
         for (QueueRecord.Spawn record : records) {
             ChildSpace.Claim more = claim.with(record);
-            if (!space.admits(job, more, write.size() == 0) || !write.offer(record, bytes)) {
+            if (!space.admits(job, more, write.size() == 0) || !write.offerChild(record, bytes, now)) {
                 break;
             }
             write.noting(Optional.ofNullable(digests.get(record.name()))
