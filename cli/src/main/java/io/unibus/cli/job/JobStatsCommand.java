@@ -3,9 +3,11 @@ package io.unibus.cli.job;
 import io.unibus.cli.job.stats.QueueMetrics;
 import io.unibus.cli.job.stats.StatsReport;
 import io.unibus.cli.options.JsonOption;
+import io.unibus.client.BusRoom;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.internal.inspect.QueueAdmin;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.job.JobQueue;
 import java.time.Clock;
 import picocli.CommandLine.Command;
@@ -19,6 +21,8 @@ import picocli.CommandLine.ParameterException;
         description = "Count the jobs of each service, and show why they wait and what holds the space.",
         footer = {"", "Examples:", "  unibus job stats team.jobs", "  unibus job stats team.jobs --prometheus"})
 final class JobStatsCommand extends JobRoomCommand {
+    private static final double NEARLY_FULL = 0.8;
+
     @Option(names = "--prometheus", description = "Print the text format of Prometheus.")
     private boolean prometheus;
 
@@ -37,13 +41,27 @@ final class JobStatsCommand extends JobRoomCommand {
             if (prometheus) {
                 QueueMetrics metrics = new QueueMetrics(out(), room.subject(), jobs.stats());
                 metrics.print(QueueAdmin.of(jobs).loads(), jobs.questions(), clock.instant());
-                metrics.printConversations(
-                        jobs.hasFlows() ? jobs.conversations().fullness() : 0);
+                metrics.printConversations(conversationFullness(jobs));
             } else if (json.isSet()) {
                 printJson(StatsReport.read(jobs).toJson());
             } else {
-                StatsReport.read(jobs).print(out(), roomName(), clock.instant());
+                StatsReport report = StatsReport.read(jobs);
+                report.print(out(), roomName(), clock.instant());
+                if (Math.max(report.stats().fullness(), conversationFullness(jobs)) >= NEARLY_FULL) {
+                    adviseResize(room);
+                }
             }
+        });
+    }
+
+    private static double conversationFullness(JobQueue jobs) {
+        return jobs.hasFlows() ? jobs.conversations().fullness() : 0;
+    }
+
+    private void adviseResize(BusRoom room) {
+        room.info().policy().history().ifPresent(limits -> {
+            out().println();
+            out().println("To make more space, " + QueueLimits.growthAdvice(room.subject(), limits) + ".");
         });
     }
 }

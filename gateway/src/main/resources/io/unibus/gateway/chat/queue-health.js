@@ -4,9 +4,8 @@ import { byId, counted, el, fill, moment, routeLink } from './dom.js';
 import { revealed } from './exact-text.js';
 import { mayHaveObstacle } from './queue.js';
 
-/** @import { Queue } from './queue.js' */
 /** @import { Room } from './room.js' */
-/** @import { Job, Obstacle, SpaceUse } from './types.js' */
+/** @import { Job, Obstacle, RoomInfo, SpaceUse } from './types.js' */
 
 const MAX_LISTED = 3;
 const NEARLY_FULL_PERCENT = 80;
@@ -32,9 +31,9 @@ export function showObstacle({ queue, info }, job) {
 
 /**
  * Only a missing worker gets a banner. The other obstacles come and go in a healthy queue, and would keep moving the questions.
- * @param {Queue} queue
+ * @param {Room} room
  */
-export function showHealth({ health, stats, filter }) {
+export function showHealth({ queue: { health, stats, filter }, info }) {
   const isChosen = (/** @type {{ service: string }} */ { service }) => !filter.service || service === filter.service;
   const { loads = [], space = [], ended_since: since } = health.value ?? {};
   const obstacles = loads.filter(isChosen).flatMap(({ service, obstacle }) => (obstacle ? { service, ...obstacle } : []));
@@ -50,11 +49,21 @@ export function showHealth({ health, stats, filter }) {
   const holders = space.filter(({ share }) => share >= 0.01).map(shareOf);
   const fullness = `The queue is ${percent} % full${holders.length > 0 ? `: ${holders.slice(0, MAX_LISTED).join(', ')}` : ''}. `;
   const reach = health.value && (since ? ['Ended jobs reach back to ', moment(since), '.'] : ['No ended job has been dropped yet.']);
-  fill(byId('backlog'), [fullness, Boolean(reach), since, oldest, others], () => [
-    percent !== undefined && el('p', '', el('span', percent >= NEARLY_FULL_PERCENT ? 'caution' : '', fullness), ...(reach ?? [])),
+  const resize = (percent ?? 0) >= NEARLY_FULL_PERCENT && resizeCommand(info);
+  fill(byId('backlog'), [fullness, Boolean(reach), since, oldest, others, resize], () => [
+    percent !== undefined && el('p', '', el('span', resize ? 'caution' : '', fullness), ...(reach ?? [])),
+    resize && el('p', '', 'To make more space, let an owner run ', el('code', '', resize), '.'),
     oldest && el('p', '', 'The oldest waiting job dates from ', moment(oldest), '.'),
     ...firstLines(others),
   ]);
+}
+
+/**
+ * Returns the command that doubles a queue. A small queue has the counts of one with 8 MiB.
+ * @param {RoomInfo} info
+ */
+function resizeCommand({ subject, history }) {
+  return `unibus room resize ${subject} --history-bytes ${2 * Math.max(8, Math.ceil((history?.max_bytes ?? 0) / 2 ** 20))}M`;
 }
 
 /** @param {string[]} lines one for each service */

@@ -51,7 +51,7 @@ export function showQueue(room, me) {
   fill(byId('queue-problem'), problem, () => [problem && `This view is not up to date: ${problem}`]);
   showCounts(queue);
   showBulkActions(room);
-  showHealth(queue);
+  showHealth(room);
   fill(byId('chart'), queue.chart.value, () => (queue.chart.value ? chart(queue.chart.value.endings) : []));
   showJobs(room, me);
   showPager(queue);

@@ -5,7 +5,7 @@
  * @typedef {{ id: string, size: number, name?: string, type?: string }} FileReference
  * @typedef {Required<FileReference> & { sender: string }} StoredFile
  * @typedef {{ room_id: string, subject: string, role?: string, encrypted?: boolean, queue?: boolean,
- *   history?: { max_age_ms: number } }} RoomInfo
+ *   history?: { max_age_ms: number, max_bytes: number } }} RoomInfo
  * @typedef {{ endpoint: string, role: string, name?: string, revoked?: boolean, may?: string }} Member
  * @typedef {Content & { id: string, sender?: string, sender_name?: string, mine: boolean, sent_at: string, cursor?: string }} Message
  * @typedef {{ name: string, description: string, takes_jobs: boolean }} Service

@@ -73,6 +73,7 @@ final class RoomResizeIT {
         }
         Matcher advice = ADVICE.matcher(String.valueOf(full.getMessage()));
         assertThat(advice.find()).as(full.getMessage()).isTrue();
+        assertThat(run("alice", "job stats jobs").out()).contains(advice.group());
         assertThat(run("alice", advice.group(1)).err()).contains("history-full", "raise --history-max-bytes");
 
         stop();
