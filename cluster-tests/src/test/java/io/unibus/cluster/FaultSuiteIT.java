@@ -48,6 +48,7 @@ final class FaultSuiteIT {
         List<String> reportsOfHarms;
         try (PeerWorkload peers = new PeerWorkload(cluster, scenario.directory("peers"), random)) {
             peers.prepare(QUEUE_LOGS);
+            peers.addResizes();
             try (FaultyWorker worker = new FaultyWorker(cluster, peers, scenario.directory("worker"));
                     Workload workload = Workload.besidePeers(cluster, random)) {
                 peers.begin();

@@ -56,6 +56,7 @@ final class PeerWorkload implements AutoCloseable {
     private final Identity admin;
     private final List<Identity> identities;
     private final List<UnibusClient> clients = new ArrayList<>();
+    private final List<BusRoom> queues = new ArrayList<>();
     private final Path state;
     private final Map<String, PeerTraffic> kinds = new LinkedHashMap<>();
     /** For each kind, the loops of all peers. */
@@ -96,11 +97,22 @@ final class PeerWorkload implements AutoCloseable {
         kinds.put("shared messages", MessageTraffic.in(sharedRoomOfAll()));
         kinds.put("calls", CallTraffic.in(roomOf(clients, RoomPolicy.DEFAULT)));
         kinds.put("jobs", JobTraffic.in(roomOf(clients, KEPT)));
-        kinds.put("queued jobs", QueueTraffic.in(roomOf(clients, QueueTraffic.POLICY), queueLogs));
+        kinds.put("queued jobs", QueueTraffic.in(queueOfAll(), queueLogs));
         kinds.put("files", new FileTraffic(roomOf(clients, RoomPolicy.DEFAULT)));
         kinds.put("connections", PortTraffic.in(roomOf(clients, RoomPolicy.DEFAULT), state.resolve("listeners")));
         kinds.put("task rooms", new TaskRoomTraffic(clients));
-        kinds.put("flows", FlowTraffic.in(roomOf(clients, QueueTraffic.POLICY)));
+        kinds.put("flows", FlowTraffic.in(queueOfAll()));
+    }
+
+    private List<BusRoom> queueOfAll() {
+        List<BusRoom> rooms = roomOf(clients, QueueTraffic.POLICY);
+        queues.add(rooms.get(0));
+        return rooms;
+    }
+
+    /** Lets the first peer resize the queues all along. Call it after {@link #prepare}, and only if no node is older. */
+    void addResizes() {
+        kinds.put("resizes", new ResizeTraffic(queues.get(0), queues.get(1)));
     }
 
     /** Sets the peers to work, and returns when each has done some work of each kind. */
