@@ -16,12 +16,12 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from layout import COMMAND_ENTRY, POSIX_COMMAND, PYTHON_SOURCE, add_python_command, copy_files
 from manual import copy_manual
 from platform_tag import platform_tag, windows_cpu
 
 _HERE = Path(__file__).resolve().parent
 _WINDOWS_SOURCE = _HERE.parent / "windows"
-_PYTHON_SOURCE = _HERE.parents[2] / "sdk/python"
 _JAR_TIME = 1577836800  # as in bin/unibus
 _MODULES = [
     "java.logging",
@@ -73,12 +73,12 @@ def _bundle_for_posix(work: Path, home: Path, npm: Path, output: Path) -> None:
     record_cache(home, work / "runtime")
     shutil.copytree(work / "runtime", home / "runtime")  # resolves the links among its licences, which npm would drop
     wheel = _copy_python_source(home, work / "wheel")
-    _copy(home, ["bin/unibus"], wheel / "src/unibus_bundle")
+    copy_files(home, ["bin/unibus"], wheel / "src/unibus_bundle")
     tag = platform_tag(home / "runtime", home / "lib/unibus.jar")
     with ThreadPoolExecutor() as pool:
         for packing in [
             pool.submit(_pack, home, output / f"{home.name}-{_SYSTEM}-{platform.machine()}.tar.gz"),
-            pool.submit(_bundle_wheel, home, wheel, _HERE / "command.py", tag, output),
+            pool.submit(_bundle_wheel, home, wheel, POSIX_COMMAND, tag, output),
             pool.submit(_bundle_npm, home, npm, home / "bin/unibus", _SYSTEM, _NPM_CPU, output),
         ]:
             packing.result()
@@ -127,18 +127,16 @@ def record_cache(home: Path, runtime: Path) -> None:
 
 
 def _copy_python_source(home: Path, project: Path) -> Path:
-    _copy(_PYTHON_SOURCE, ["pyproject.toml", "README.md", "LICENSE", "src/unibus"], project)
+    copy_files(PYTHON_SOURCE, ["pyproject.toml", "README.md", "LICENSE", "src/unibus"], project)
     copy_manual(home, project / "src/unibus")
     return project
 
 
 def _bundle_wheel(home: Path, project: Path, command: Path, tag: str, output: Path) -> None:
-    package = project / "src/unibus_bundle"
-    _copy(home, _COMMON_FILES, package)
-    shutil.copy(command, package / "__init__.py")
+    add_python_command(home, _COMMON_FILES, command, project / "src")
     shutil.copy(home / "NOTICE", project)
     with (project / "pyproject.toml").open("a") as settings:
-        settings.write('\n[project.scripts]\nunibus = "unibus_bundle:main"\n')
+        settings.write(f'\n[project.scripts]\nunibus = "{COMMAND_ENTRY}"\n')
     (project / "MANIFEST.in").write_text("graft src/unibus_bundle\n")
     (project / "setup.cfg").write_text(f"[bdist_wheel]\nplat_name = {tag}\n")
     _build_wheel(project, output)
@@ -159,8 +157,8 @@ def _has_backend(python: str) -> bool:
 
 
 def _bundle_npm(home: Path, package: Path, command: Path, system: str, cpu: str, output: Path) -> None:
-    _copy(home, _COMMON_FILES, package / "bundle")
-    _copy(command.parent, [command.name], package / "bundle/bin")
+    copy_files(home, _COMMON_FILES, package / "bundle")
+    copy_files(command.parent, [command.name], package / "bundle/bin")
     manifest = json.loads((package / "package.json").read_text())
     del manifest["scripts"], manifest["devDependencies"]
     manifest["files"].append("bundle")
@@ -169,15 +167,6 @@ def _bundle_npm(home: Path, package: Path, command: Path, system: str, cpu: str,
         manifest["libc"] = ["glibc" if platform.libc_ver()[0] == "glibc" else "musl"]
     (package / "package.json").write_text(json.dumps(manifest, indent=2) + "\n")
     _pack(package, output / f"{home.name}-{system}-{cpu}.tgz")
-
-
-def _copy(source: Path, names: list[str], target: Path) -> None:
-    for name in names:
-        (target / name).parent.mkdir(parents=True, exist_ok=True)
-        if (source / name).is_dir():
-            shutil.copytree(source / name, target / name)
-        else:
-            shutil.copy2(source / name, target / name)
 
 
 def _unpack(archive: Path, directory: Path) -> Path:
