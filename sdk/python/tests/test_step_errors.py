@@ -121,6 +121,25 @@ class FakeStepErrorsTest(Test):
 
 class StepErrorsTest(BusTest):
     @asynchronous
+    async def test_failure_names_its_job_in_the_log_and_its_innermost_step_in_the_story(self) -> None:
+        async def handler(job: unibus.IncomingJob) -> None:
+            try:
+                await job.step("order", lambda: job.step("charge", lambda: 1 / 0))
+            except ZeroDivisionError as error:
+                self.assertEqual((error.args, vars(error)), (("division by zero",), {}))
+                raise KeyError from (error if job.attempt == 1 else None)
+
+        queue = await self.alice.create_room(queue=True, history=SMALL)
+        with self.assertLogs("unibus") as logs:
+            async with queue.work("order", handler):
+                job = await queue.submit("order", "", attempts=2, backoff=0.01)
+                with self.fails("failed"):
+                    await job.result()
+        errors = [error.message for error in (await job.info()).errors]
+        self.assertEqual(errors, ["KeyError\nThe step 'charge' has thrown this error.", "KeyError"])
+        self.assertIn(f"job {job.id} (service order, attempt 1) has failed", logs.output[0])
+
+    @asynchronous
     async def test_worker_advises_once_and_fails_a_wrong_argument_at_once(self) -> None:
         async def handler(job: unibus.IncomingJob) -> None:
             with contextlib.suppress(ZeroDivisionError):

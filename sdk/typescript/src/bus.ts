@@ -9,6 +9,7 @@ import { type Environment, requirePosix, STOP_SIGNAL } from './platform.js';
 import { GatewayProcess } from './process.js';
 import { keepRunning } from './restarts.js';
 import { type Policy, Room } from './room.js';
+import { jobLabel } from './run/warnings.js';
 import { type ErrorListener, Services } from './services.js';
 import { GatewaySocket, SharedGateway, socketPathIn } from './socket.js';
 import { RequestedStream, type Stream } from './streams.js';
@@ -116,8 +117,8 @@ function logLine(line: string): void {
   process.stderr.write(`${line}\n`);
 }
 
-function logError(error: unknown, { service }: { service: string }): void {
-  console.error('unibus: in the service %s:', service, error);
+function logError(error: unknown, { service, job }: Parameters<ErrorListener>[1]): void {
+  console.error('unibus: in %s:', job ? jobLabel({ service, ...job }) : `the service ${service}`, error);
 }
 
 /** One identity's connection. It reconnects to nodes by itself, and ends only with its last gateway. */

@@ -4,6 +4,7 @@ import { CallError, PermanentError, UnibusError } from './errors.js';
 
 const REFUSALS = ['too-large', 'too-many-steps', 'queue-full', 'invalid-value'];
 const MAX_LENGTH = 2000;
+const MAX_CAUSES = 8;
 
 const wrongArguments = new WeakSet<object>();
 
@@ -58,6 +59,8 @@ export class StepFailures {
   hasHandler = false;
   /** The texts by their stored names. A failure follows the note of its inner steps. */
   readonly unstored = new Map<string, string>();
+  /** The innermost step that has thrown each error. */
+  readonly #throwers = new WeakMap<object, string>();
   readonly #store: StoreText;
   readonly #log: (clause: string) => void;
 
@@ -68,6 +71,16 @@ export class StepFailures {
 
   warn(name: string, refusal: CallError): void {
     this.#log(`has done the work of '${name}', but cannot store it: ${refusal.message}`);
+  }
+
+  noteThrower(error: unknown, step: string): void {
+    if (this.stepOf(error) === undefined) this.#throwers.set(Object(error), step);
+  }
+
+  /** Returns the step whose work has thrown an error or one of its first causes. */
+  stepOf(error: unknown, depth = MAX_CAUSES): string | undefined {
+    const step = this.#throwers.get(Object(error));
+    return step ?? (depth > 0 && error instanceof Error ? this.stepOf(error.cause, depth - 1) : undefined);
   }
 
   /** Stores the noted failures. One that does not fit is left out, with a warning. */

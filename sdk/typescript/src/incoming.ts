@@ -19,7 +19,7 @@ import type { RunHost } from './run/host.js';
 import { StepPages } from './run/pages.js';
 import { type PartSource, StepRun } from './run/run.js';
 import { SerialHost } from './run/serialhost.js';
-import { RunWarnings } from './run/warnings.js';
+import { type JobAttempt, jobLabel, RunWarnings } from './run/warnings.js';
 import type { RunningJob } from './slots.js';
 import { snapshotBody } from './snapshots.js';
 import { stepWriter } from './stepfiles.js';
@@ -30,6 +30,8 @@ import { decode, encode, encodeBody, type Fields, isObject } from './wire.js';
 
 /** Any member can call, so what is read whole has a limit. */
 const WHOLE_BYTES = 16 * 1024 * 1024;
+type Report = (error: unknown, job?: JobAttempt) => void;
+
 const INVALID_VALUE = 'invalid-value';
 /** Other members get no more of a message. */
 const MESSAGE_LENGTH = 2048;
@@ -208,7 +210,7 @@ export class IncomingStream implements RunningJob {
     const past = await host.past();
     const store = stepWriter(this.#gateway, this.#abort.signal, (params) => this.#request('steps.store', params));
     const queue = stepStoreOf((method, params) => this.#request(method, params), pages, store);
-    const warnings = new RunWarnings({ service: String(this.#fields.service), id: String(this.#fields.id) }, this.#gateway.log);
+    const warnings = new RunWarnings(this.#attempt(), this.#gateway.log);
     const steps = new StepRun(this.#abort, host, past, queue, warnings);
     this.#stepRun = steps;
     const job = this.#asJob(steps, queue, pages, room);
@@ -220,6 +222,11 @@ export class IncomingStream implements RunningJob {
     const result = resultOf(await steps.around(() => handler(loaded)));
     if (contents.isInline(result)) return result;
     await withCopies(async (copies) => this.#request('reply', await contents.encode(snapshotBody(result), copies)));
+  }
+
+  #attempt(): JobAttempt {
+    const { service, id, attempt } = this.#fields;
+    return { service: String(service), id: String(id), attempt: Number(attempt) };
   }
 
   #hostIn(room: JobRoom, pages: StepPages): RunHost {
@@ -249,7 +256,7 @@ export class IncomingStream implements RunningJob {
   }
 
   /** Runs a handler, and ends the stream with its outcome. Errors that the other side does not learn in full go to `report`. */
-  async answer(handler: () => unknown, around: Around | undefined, report: (error: unknown) => void): Promise<void> {
+  async answer(handler: () => unknown, around: Around | undefined, report: Report): Promise<void> {
     try {
       await (around ? around(() => this.#run(handler)) : this.#run(handler));
     } catch (error) {
@@ -300,12 +307,12 @@ export class IncomingStream implements RunningJob {
     }
   }
 
-  async #finishWith(error: unknown, report: (error: unknown) => void): Promise<void> {
+  async #finishWith(error: unknown, report: Report): Promise<void> {
     if (this.#isDueToEnd(error)) return;
     // A `no-worker` or `deadline` of a call that the handler has made itself would mislead this one's caller.
     // A call needs no code that prevents a retry.
     const isForCaller = error instanceof CallError && error.ran === 'yes' && !(error.code === INVALID_VALUE && this.#fields.caller);
-    if (!isForCaller || error.code === INVALID_VALUE) report(error);
+    if (!isForCaller || error.code === INVALID_VALUE) report(error, this.#fields.caller ? undefined : this.#attempt());
     const told = isForCaller
       ? handlerError(error)
       : {
@@ -315,8 +322,9 @@ export class IncomingStream implements RunningJob {
         };
     const advice = this.#stepRun?.advice;
     // A parent may compare the message of a PermanentError.
-    if (!(isForCaller && error instanceof PermanentError)) told.message = this.#withAdvice(String(told.message));
-    else if (advice) this.#gateway.log(`The job ${this.#fields.id} of '${this.#fields.service}' has failed. ${advice}`);
+    const step = isForCaller ? undefined : this.#stepRun?.failures.stepOf(error);
+    if (!(isForCaller && error instanceof PermanentError)) told.message = this.#withAdvice(String(told.message), step);
+    else if (advice) this.#gateway.log(`The ${jobLabel(this.#attempt())} has failed. ${advice}`);
     try {
       await this.#finish({ error: told });
     } catch (refusal) {
@@ -325,8 +333,8 @@ export class IncomingStream implements RunningJob {
     }
   }
 
-  #withAdvice(message: string): string {
-    const advice = this.#stepRun?.advice;
+  #withAdvice(message: string, step?: string): string {
+    const advice = [step && `The step '${step}' has thrown this error.`, this.#stepRun?.advice].filter(Boolean).join('\n');
     return advice ? `${shortened(message, MESSAGE_LENGTH - advice.length - 1)}\n${advice}` : message;
   }
 

@@ -5,6 +5,7 @@ import type { Around } from './hook.js';
 import { IncomingStream } from './incoming.js';
 import { OrphanSlots } from './orphans.js';
 import { flushOutcomes } from './outcomes.js';
+import type { JobAttempt } from './run/warnings.js';
 import { SlotWatch } from './slots.js';
 import type { OfferOptions } from './types.js';
 import { deferred, ignore, onAbort, settled } from './waiting.js';
@@ -19,8 +20,8 @@ export interface Service extends AsyncDisposable {
   close(options?: { graceMs?: number }): Promise<void>;
 }
 
-/** Is told of errors that nobody awaits: those of handlers and of the hook, and the end of a service. */
-export type ErrorListener = (error: unknown, context: { service: string }) => void;
+/** Is told of errors that nobody awaits: those of handlers and of the hook, and the end of a service. `job` is there if its handler has failed. */
+export type ErrorListener = (error: unknown, context: { service: string; job?: { id: string; attempt: number } }) => void;
 
 /** The open services of a bus. */
 export class Services {
@@ -63,7 +64,8 @@ export class Services {
     let isOver = false;
 
     // In a task of its own, so that a listener that throws cannot keep a caller waiting.
-    const report = (error: unknown) => queueMicrotask(() => this.#onError(error, { service: params.service }));
+    const report = (error: unknown, job?: JobAttempt) =>
+      queueMicrotask(() => this.#onError(error, { service: params.service, ...(job && { job: { id: job.id, attempt: job.attempt } }) }));
     const idle = () => closed.promise.catch(ignore).then(() => Promise.all(running.values()));
     const close = async ({ graceMs = GRACE_MS } = {}) => {
       isWithdrawn = true;

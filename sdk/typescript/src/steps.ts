@@ -133,7 +133,10 @@ async function newOutcome(
     const isKept = step.timeout?.aborted || (keepFailure && !(error instanceof RetryAfterError));
     const isFinal = isKept && !abort.signal.aborted && !failures.fatal;
     run.endWork(step, { isFinal });
-    if (!isFinal) throw error;
+    if (!isFinal) {
+      failures.noteThrower(error, step.stored);
+      throw error;
+    }
     const kept = keep(run, step, error);
     await failures.store();
     return kept;

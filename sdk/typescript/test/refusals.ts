@@ -6,7 +6,7 @@ import { agent } from 'unibus/agents';
 import { FakeJob } from 'unibus/testing';
 import { open, SMALL, test, until } from './fixture.js';
 
-const GIVEN_UP = /^The handler of '\w+' is given up in job [0-9a-f]{32}.*let a JobSleep pass/;
+const GIVEN_UP = /^The handler of job [0-9a-f]{32} \(service \w+, attempt 1\) is given up.*let a JobSleep pass/;
 
 /** Calls until that succeeds. The bound lets a test fail where it would otherwise freeze. */
 async function insist(call: () => Promise<unknown>, caught: unknown[] = []): Promise<void> {

@@ -84,3 +84,23 @@ test('a worker advises once, and fails a wrong argument at once', async () => {
   }
   assert.equal(lines.filter((line) => /'parse'.*keepFailure.*catch PermanentError/.test(line)).length, 1);
 });
+
+test('a failure names its job to the listener, and its innermost step in the story', async () => {
+  const contexts: unknown[] = [];
+  const thrown = new RangeError('no route');
+  await using bus = await open({ onError: (_, context) => contexts.push(context) });
+  const room = await bus.createRoom('steps.thrower', { queue: true, history: SMALL });
+  await room.work('order', async ({ step, attempt }) => {
+    const cause = await step('order', () => step('charge', () => Promise.reject(thrown))).catch((error) => error);
+    throw cause === thrown && attempt === 1 ? new Error('no order', { cause }) : new TypeError('other');
+  });
+
+  const job = await room.submit('order', '', { attempts: 2, backoffMs: 10 });
+  await assert.rejects(job.result());
+
+  assert.deepEqual(
+    (await room.job(job.id)).errors?.map(({ message }) => message),
+    ["the handler has failed with Error\nThe step 'charge' has thrown this error.", 'the handler has failed with TypeError'],
+  );
+  assert.deepEqual(contexts[1], { service: 'order', job: { id: job.id, attempt: 2 } });
+});

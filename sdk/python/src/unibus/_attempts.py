@@ -26,6 +26,7 @@ from ._gateway import Gateway
 from ._gateway_host import GatewayHost
 from ._handler_slot import current_slot
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
+from ._job_labels import label_of
 from ._one_wait_host import OneWaitHost
 from ._operations import Ended, RunOperation
 from ._run_host import RunHost
@@ -430,7 +431,8 @@ def incoming_job(gateway: Gateway, exchange: Exchange, host: RunHost, flows: Gat
         submitter_name=wire.get("submitter_name"),
         headers=wire.get("headers", {}),
     )
-    attach(job, _GatewayAttempt(gateway, exchange, flows, StepRun(job.service, job.id, host, owner=current_slot.get())))
+    run = StepRun(job.service, label_of(job), host, owner=current_slot.get())
+    attach(job, _GatewayAttempt(gateway, exchange, flows, run))
     return job
 
 

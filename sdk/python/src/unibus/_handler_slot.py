@@ -9,6 +9,7 @@ from collections.abc import Awaitable, Callable, Iterator
 
 from ._exchange import Exchange
 from ._gateway import Gateway
+from ._step_failures import StepFailures
 from ._step_threads import StepThreads
 
 Ending = Callable[[], Awaitable[None]]
@@ -23,10 +24,12 @@ class HandlerSlot:
 
     task: asyncio.Task[None]
 
-    def __init__(self, gateway: Gateway, offer: Exchange, incoming: Exchange, job: str | None, threads: StepThreads) -> None:
+    def __init__(self, gateway: Gateway, offer: Exchange, incoming: Exchange, job: str | None, label: str, threads: StepThreads) -> None:
         self.gateway = gateway
         self.incoming = incoming
         self.job = job
+        self.label = label
+        """Names the job or the call in the log."""
         self.threads = threads
         self.freed: asyncio.Future[None] = gateway.home.loop.create_future()
         self.has_caused_exit = False
@@ -37,6 +40,7 @@ class HandlerSlot:
         """The handler or a step's work may never end, and no longer takes this slot."""
         self.advice = ""
         """The sentence with which the text of a failure ends."""
+        self.failures: StepFailures | None = None
         self._offer = offer
         self._works: dict[object, Callable[[], bool]] = {}
 

@@ -13,7 +13,7 @@ _log = logging.getLogger("unibus")
 PAUSE_SECONDS = 0.1
 _MOST_WITHOUT_PAUSE = 2000
 _WARNING = (
-    "the handler of %r has gone on after %d refused calls although its run of job %s is over, so each further call pauses first: "
+    "the handler of %s has gone on after %d refused calls although its run is over, so each further call pauses first: "
     "its loop catches every error, but must let this one pass, such as JobSleep, CancelledError or the error that fails the run"
 )
 
@@ -21,16 +21,15 @@ _WARNING = (
 class Refusals:
     """The refused calls of one run. Any thread may use it."""
 
-    def __init__(self, service: str, job: str) -> None:
-        self._service = service
-        self._job = job
+    def __init__(self, label: str) -> None:
+        self._label = label
         self._numbers = itertools.count(1)
 
     def count(self) -> bool:
         """Returns whether the call must pause."""
         number = next(self._numbers)
         if number == _MOST_WITHOUT_PAUSE + 1:
-            _log.warning(_WARNING, self._service, _MOST_WITHOUT_PAUSE, self._job)
+            _log.warning(_WARNING, self._label, _MOST_WITHOUT_PAUSE)
         return number > _MOST_WITHOUT_PAUSE
 
 

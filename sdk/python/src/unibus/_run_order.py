@@ -27,14 +27,13 @@ _TIMEOUT_SECONDS = 5.0
 _SEMAPHORE_SECONDS = 0.5  # between checks during a hold, since a task that reaches a semaphore causes no event
 _THREAD_SECONDS = 0.02  # for a thread to react to an outcome
 _HELD_BY_PENDING_HEAD = (
-    "in job %s of %r, the outcome of %r waits for %r, which is open again although the job has acted on it: "
+    "in %s, the outcome of %r waits for %r, which is open again although the job has acted on it: "
     "answer that question again, or cancel the job"
 )
 
 
 class OrderedRun(Protocol):
-    service: str
-    job: str
+    label: str
     names: StepNames
     failures: StepFailures
     is_blocking: bool
@@ -165,7 +164,7 @@ class RunOrder:
                 self._change(pause=True)
                 await self._clock.wait(self._drained, seconds)
                 if not self._drained.done():
-                    _log.warning("steps of %r have not finished within %d s, so their values are lost", self._run.service, seconds)
+                    _log.warning("steps of %s have not finished within %d s, so their values are lost", self._run.label, seconds)
         finally:
             self._drop_all()
 
@@ -219,8 +218,8 @@ class RunOrder:
             self._change()
             return False
         if self._has_timed_out(missed, wake_at=min(end, self._clock.now() + _SEMAPHORE_SECONDS) if is_step else end):
-            message = "a replay of %r has waited in vain for the %s of %r: if its code has changed, a race may get another winner"
-            _log.warning(message, self._run.service, missed.kind, missed.use.partition(" ")[2])
+            message = "a replay of %s has waited in vain for the %s of %r: if its code has changed, a race may get another winner"
+            _log.warning(message, self._run.label, missed.kind, missed.use.partition(" ")[2])
             self._skip([event.use for event in self._past.missed_by(head.id)])
             return False
         return True
@@ -269,7 +268,7 @@ class RunOrder:
             rival := next((operation for operation in held if not self._past.closing(operation.id)), None)
         ):
             self._has_warned_of_pending_head = True
-            _log.warning(_HELD_BY_PENDING_HEAD, self._run.job, self._run.service, rival.stored, head.stored)
+            _log.warning(_HELD_BY_PENDING_HEAD, self._run.label, rival.stored, head.stored)
 
     def _has_timed_out(self, event: RunEvent, wake_at: float = math.inf) -> bool:
         """Sets an alarm if there is time left."""
@@ -341,7 +340,7 @@ class RunOrder:
         message = (
             f"a replay has cancelled {operation.stored!r}, whose outcome an earlier run got: use the timeout of the step or wait itself"
         )
-        _log.warning("the handler of %r fails its attempt, since %s", self._run.service, message)
+        _log.warning("the handler of %s fails its attempt, since %s", self._run.label, message)
         self._fail(CallError("replay-diverged", message))
 
     def _release(self, operation: RunOperation) -> None:

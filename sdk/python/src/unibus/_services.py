@@ -20,6 +20,7 @@ from ._failures import chosen_error, describe, handler_task, is_cancelling, is_r
 from ._gateway import Gateway
 from ._handler_slot import Ending, HandlerSlot, current_slot
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
+from ._job_labels import job_label
 from ._slots import SlotWatch
 from ._step_threads import StepThreads
 from ._streams import Reader
@@ -223,14 +224,15 @@ class Service:
         if not self._gateway.awaits_outcome(slot.incoming):
             return
         if slot.job and not slot.incoming.error and (slot.has_caused_exit or exiting_handler() is slot):
-            _log.error("the handler of %r has stopped its worker, so this attempt of job %s fails", self.name, slot.job)
+            _log.error("the handler of %s has stopped its worker, so this attempt fails", slot.label)
             self._gateway.fail(slot.incoming, "the handler has stopped its worker")
         self._gateway.cancel(slot.incoming)
 
     def _on_item(self, item: Json) -> None:
         job = item["id"] if self._watch else None
         incoming = self._gateway.adopt(item["stream"], is_job=job is not None)
-        slot = HandlerSlot(self._gateway, self._exchange, incoming, job, self._threads)
+        label = job_label(job, self.name, item["attempt"]) if job else repr(self.name)
+        slot = HandlerSlot(self._gateway, self._exchange, incoming, job, label, self._threads)
         self._start(slot, self._serve(slot, item))
         incoming.on_error = lambda error: self._on_cancelled(slot, error)
         self._slots.add(slot)
@@ -316,9 +318,9 @@ class Service:
                 if isinstance(chosen, _typed.InvalidValueError):
                     if chosen.code == "invalid-value" and "caller" in item:  # a call needs no code that prevents a retry
                         raise
-                    _log.warning("the handler of %r has failed: %s", self.name, chosen)
+                    _log.warning("the handler of %s has failed: %s", slot.label, chosen)
                 if isinstance(chosen, PermanentError) and slot.advice:
-                    _log.warning("job %s of %r has failed for good. %s", slot.job, self.name, slot.advice)
+                    _log.warning("%s has failed for good. %s", slot.label, slot.advice)
                 await self._finish(slot, {"error": _handler_error(chosen, slot.advice)})
         except EXITS as error:
             if slot.job and is_orderly(error):
@@ -328,17 +330,18 @@ class Service:
             if isinstance(error, asyncio.CancelledError) and (incoming.error or slot.is_given_up or is_cancelling()):
                 raise
             if slot.job and self._exchange.cancelled and is_refused_at_exit(error):
-                _log.warning("job %s is handed back, since it needs a thread while Python exits: close the bus before the exit", slot.job)
+                _log.warning("%s is handed back, since it needs a thread while Python exits: close the bus before the exit", slot.label)
                 return
             try:
-                told = {"message": with_advice(describe(error, self._error_details), slot.advice), "permanent": is_wrong_argument(error)}
+                step = slot.failures.step_of(error) if slot.failures else None
+                remarks = "\n".join(filter(None, [step and f"The step '{step}' has thrown this error.", slot.advice]))
+                told = {"message": with_advice(describe(error, self._error_details), remarks), "permanent": is_wrong_argument(error)}
                 await self._finish(slot, {"error": told})
             except UnibusError:
                 pass  # the other side has gone
             finally:
                 if not (incoming.error and isinstance(error, UnibusError)):
-                    job = f" in attempt {item['attempt']} of job {item['id']}" if "attempt" in item else ""
-                    _log.error("the handler of %r has failed%s", self.name, job, exc_info=error)
+                    _log.error("the handler of %s has failed", slot.label, exc_info=error)
 
     async def _finish_with_result(self, slot: HandlerSlot, outcome: Json) -> None:
         try:

@@ -123,6 +123,7 @@ class StepWork:
             done = Ended(await call_work(step, self.work)) if timeout is None else await run.call_within(step, self.work, timeout)
         except Exception as error:
             if not self.options.keep_failure or failures.fatal or isinstance(chosen_error(error), RetryAfterError):
+                failures.note_thrower(error, step.stored)
                 raise
             self._check_wanted(step)
             return await self._store_failure(step, error)

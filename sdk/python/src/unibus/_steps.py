@@ -65,12 +65,14 @@ def _log_unused(service: str, name: str) -> None:
 class StepRun:
     """The operations of one run. It lives on the event loop."""
 
-    def __init__(self, service: str, job: str, host: RunHost, *, owner: HandlerSlot | None = None, advises: bool = True) -> None:
+    def __init__(self, service: str, label: str, host: RunHost, *, owner: HandlerSlot | None = None, advises: bool = True) -> None:
         self.service = service
-        self.job = job
+        self.label = label
         self.host = host
         self.names = StepNames()
-        self.failures = StepFailures(service)
+        self.failures = StepFailures(label)
+        if owner:
+            owner.failures = self.failures
         self.cut_pairs = CutPairs()
         self.is_blocking = False
         self.asks_in_turn = True
@@ -78,7 +80,7 @@ class StepRun:
         self._advises = advises
         self._clock = host.clock
         self._owner = owner  # the slot of the job, which a fake lacks
-        self._refusals = Refusals(service, job)
+        self._refusals = Refusals(label)
         self._slot = current_slot.get()
         self._start = self._clock.now()
         self._has_operations = False  # most handlers have none, and need no order
@@ -206,7 +208,8 @@ class StepRun:
             raise
         if task.done():
             if self._clock.now() > end + _BLOCKED_SECONDS:
-                _log.warning("the step %r has outlasted its timeout while the event loop was blocked: use asyncio.to_thread", step.stored)
+                message = "the step %r of %s has outlasted its timeout while the event loop was blocked: use asyncio.to_thread"
+                _log.warning(message, step.stored, self.label)
             if isinstance(outcome := task.result(), BaseException):
                 raise outcome
             return outcome
@@ -248,8 +251,8 @@ class StepRun:
         is_undo = not isinstance(sys.exc_info()[1], Exception | None)  # as in a `finally` that the parking has caused
         if not is_undo and self._clock.now() >= self._late_from and name not in self._late_names and (self._advises or not self._is_over):
             self._late_names.add(name)
-            message = "a job of %r already waits, so %r cannot begin: if the wait depends on it, await it before the wait"
-            _log.error(message, self.service, name)
+            message = "%s already waits, so %r cannot begin: if the wait depends on it, await it before the wait"
+            _log.error(message, self.label, name)
 
     async def finish(self, *, cancelled: bool) -> None:
         """Takes the end of the handler. It does not yield if no operation is open, since the next handler may hold the loop for long."""
@@ -368,8 +371,8 @@ class StepRun:
             _log_unused(self.service, name)
 
     def _stop_handler(self, handler: asyncio.Task[object]) -> None:
-        message = "a job of %r waits, but its handler has not ended, so it is cancelled: beside a wait, put slow work into steps"
-        _log.warning(message, self.service)
+        message = "%s waits, but its handler has not ended, so it is cancelled: beside a wait, put slow work into steps"
+        _log.warning(message, self.label)
         handler.cancel()
 
 

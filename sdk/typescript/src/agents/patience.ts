@@ -41,7 +41,7 @@ export async function patientStep<T>(context: TurnContext, name: string, work: (
       if (!retry) throw error;
       const pauseMs = backoff.next(retry.delayMs);
       if (pauseMs === undefined) throw policy.giveUp(retry);
-      if (++retries === 1) host.currentRun().warn(`tries '${name}' of job ${job.id} again for up to ten minutes: ${retry.message}`);
+      if (++retries === 1) host.currentRun().warn(`tries '${name}' again for up to ten minutes: ${retry.message}`);
       void job.progress(`${name} was delayed by ${retry.code}`);
       await host.pause(pauseMs);
       void job.progress('');

@@ -52,7 +52,7 @@ export class TurnRun<Message> {
       throw new PermanentError('invalid-value', 'The reply of an agent must return an array of its new messages, or nothing');
     }
     await job.step('finish turn', () => journal.finish(messages));
-    if (this.#models.wasSilent) host.currentRun().warn(`has an empty result for job ${job.id}, since no text of the model reached say()`);
+    if (this.#models.wasSilent) host.currentRun().warn(`has an empty result, since no text of the model reached say()`);
     return this.#models.lastText;
   }
 

@@ -1,27 +1,38 @@
 import type { RunOperation } from './operation.js';
 
+export interface JobAttempt {
+  readonly service: string;
+  readonly id: string;
+  readonly attempt: number;
+}
+
 const MAX_LOGGED = 1000;
 const logged = new Set<string>();
+
+/** Names one attempt in the log. */
+export function jobLabel({ service, id, attempt }: JobAttempt): string {
+  return `job ${id} (service ${service}, attempt ${attempt})`;
+}
 
 /** What a run logs about its handler. */
 export class RunWarnings {
   readonly #service: string;
-  readonly #jobId: string;
+  readonly #label: string;
   readonly #log: (line: string) => void;
   readonly #advises: boolean;
   /** The steps that threw and that a replay may run again, by their stored names. */
   readonly #failed = new Map<string, RunOperation>();
   #hasToldOfBlock = false;
 
-  constructor({ service, id }: { service: string; id: string }, log: (line: string) => void, { advises = true } = {}) {
-    this.#service = service;
-    this.#jobId = id;
+  constructor(job: JobAttempt, log: (line: string) => void, { advises = true } = {}) {
+    this.#service = job.service;
+    this.#label = jobLabel(job);
     this.#log = log;
     this.#advises = advises;
   }
 
   tell(clause: string): void {
-    this.#log(`The handler of '${this.#service}' ${clause}`);
+    this.#log(`The handler of ${this.#label} ${clause}`);
   }
 
   stepFailed(step: RunOperation): void {
@@ -58,7 +69,7 @@ export class RunWarnings {
     this.#hasToldOfBlock = true;
     const remedy = head.kind === 'question' ? 'answer that question again' : 'let that wait end again';
     this.tell(
-      `does not get the outcome of '${rival.stored}' in job ${this.#jobId} while '${head.stored}' is open again, ` +
+      `does not get the outcome of '${rival.stored}' while '${head.stored}' is open again, ` +
         `since the job has acted on its earlier outcome: ${remedy}, or cancel the job`,
     );
   }
@@ -72,7 +83,7 @@ export class RunWarnings {
   }
 
   lateOperation(name: string): void {
-    this.#log(`A job of '${this.#service}' already waits, so '${name}' cannot begin: if the wait depends on it, await it before the wait`);
+    this.#log(`The ${this.#label} already waits, so '${name}' cannot begin: if the wait depends on it, await it before the wait`);
   }
 
   lateResult(what: string): void {
@@ -82,13 +93,13 @@ export class RunWarnings {
 
   givenUp(refusals: number): void {
     this.tell(
-      `is given up in job ${this.#jobId}, since it has caught the errors of ${refusals} calls after its run was over: ` +
+      `is given up, since it has caught the errors of ${refusals} calls after its run was over: ` +
         'let a JobSleep pass, and likewise the error of a job that is cancelled or has ended',
     );
   }
 
   lostSteps(limitMs: number): void {
-    this.#log(`Steps of '${this.#service}' have not finished within ${limitMs / 1000} s, so their values are lost`);
+    this.#log(`Steps of ${this.#label} have not finished within ${limitMs / 1000} s, so their values are lost`);
   }
 
   #tellOnce(key: string, clause: string): void {

@@ -324,7 +324,7 @@ export class FakeJob implements WorkerJob {
       host,
       history,
       this.#store,
-      new RunWarnings({ service: 'test', id: this.id }, console.warn, { advises: false }),
+      new RunWarnings({ service: 'test', id: this.id, attempt: this.attempt }, console.warn, { advises: false }),
     );
   }
 }

@@ -11,6 +11,7 @@ from typing import Literal
 from .. import _wire
 from .._attempts import IncomingJob, JobHandler
 from .._conversations import turn_info
+from .._job_labels import label_of
 from .._turn_host import AGENT_MARK
 from ._notes import MAX_BYTES, TurnNotes
 from ._prompts import retell
@@ -79,7 +80,7 @@ def agent(
                 turn._require_intact()
                 await job.step("finish turn", lambda: notes.finish(messages))
                 if turn._model_calls and not notes.last_text:
-                    _log.warning("job %s has an empty result, since its model said nothing: pass the model's text to say()", job.id)
+                    _log.warning("%s has an empty result, since its model said nothing: pass the model's text to say()", label_of(job))
         return notes.last_text
 
     vars(handle)[AGENT_MARK] = True

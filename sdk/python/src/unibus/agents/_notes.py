@@ -10,6 +10,7 @@ from typing import get_args
 from .._contents import RECORD_BYTES
 from .._conversations import CallState, TurnInfo
 from .._data import json_content
+from .._job_labels import label_of
 from .._step_values import fits_record
 from .._typed import InvalidValueError
 from .._wire import Json
@@ -82,7 +83,7 @@ class TurnNotes:
     async def finish(self, messages: Sequence[object] | None) -> None:
         data = _encode(messages)
         if not (fits := len(data) <= MAX_BYTES):
-            _log.warning("a turn of %r has more than 8 MiB of messages, so it is remembered only by its notes", self._run.job.service)
+            _log.warning("the turn of %s has more than 8 MiB of messages, so it is remembered only by its notes", label_of(self._run.job))
         elif len(data) > RECORD_BYTES:  # a few turns with large results of tools would take the space of all conversations
             fits = all(fits_record(result) for result in self._results)
         await self.flush()

@@ -9,6 +9,7 @@ from collections.abc import Awaitable, Callable
 from typing import TypeVar
 
 from .._errors import RetryAfterError
+from .._job_labels import label_of
 from ._run import TurnRun
 
 _log = logging.getLogger("unibus")
@@ -50,7 +51,7 @@ class PatientStep:
         job, now = self._run.job, time.monotonic()
         if self._busy_since is None:
             self._busy_since = now
-            _log.warning("the step %r of job %s is tried again for up to ten minutes, after %s", self._name, job.id, reason)
+            _log.warning("the step %r of %s is tried again for up to ten minutes, after %s", self._name, label_of(job), reason)
         delay = max(least_delay, self._backoff * random.uniform(0.75, 1.25))
         if max(now - self._busy_since, self._paused) + delay > _PATIENCE_SECONDS:
             return

@@ -17,6 +17,7 @@ from .._cut_pairs import well_formed
 from .._data import JobAnswer
 from .._errors import CallError, PermanentError, RetryAfterError
 from .._failures import chosen_error
+from .._job_labels import label_of
 from ._notes import TurnNotes
 from ._retries import PatientStep
 from ._run import TurnRun
@@ -25,7 +26,7 @@ _log = logging.getLogger("unibus")
 
 ERROR_PREFIX = "Error: "
 _SENT_LENGTH = 1000  # of the arguments, which the gateway cuts further
-_SKIPPED_APPROVAL = "the tool %r of job %s has run without the approval that it had asked for: decide in a step whether it asks"
+_SKIPPED_APPROVAL = "the tool %r of %s has run without the approval that it had asked for: decide in a step whether it asks"
 
 _running_call: contextvars.ContextVar[ToolCall] = contextvars.ContextVar("running_call")
 
@@ -130,7 +131,7 @@ class ToolCall:
                 await self._on_error(error)
             raise
         if not self._questions and not self._run.has_parked and self._notes.state_of(self._key) == "asking":
-            _log.warning(_SKIPPED_APPROVAL, self._tool, self._run.job.id)
+            _log.warning(_SKIPPED_APPROVAL, self._tool, label_of(self._run.job))
         if self._lacks_approval or self._run.has_parked:  # the tool has caught the error that should have ended it
             self._run.require_running()
         else:
@@ -143,7 +144,7 @@ class ToolCall:
             await self._step.retry_if_patient(chosen.delay, chosen.code)
             raise CallError(chosen.code, chosen.message) from error
         if chosen is None:
-            _log.warning("the tool %r of job %s has failed, and the model gets its error", self._tool, self._run.job.id, exc_info=error)
+            _log.warning("the tool %r of %s has failed, and the model gets its error", self._tool, label_of(self._run.job), exc_info=error)
 
     def _note(self, state: CallState) -> None:
         self._notes.advance_call(self._key, self._tool, self._arguments, state)

@@ -253,7 +253,8 @@ class _ThreadHandler(ScopedHandler):
             cancellation.request()
             await _keep_slot(ended, incoming)
             if outcome.done() and isinstance(error := outcome.exception(), Exception) and not isinstance(error, UnibusError):
-                _log.error("the handler of %r has failed after its cancellation", given.service, exc_info=error)
+                label = slot.label if (slot := current_slot.get()) else repr(given.service)
+                _log.error("the handler of %s has failed after its cancellation", label, exc_info=error)
             raise
         finally:
             ended.cancel()

@@ -99,7 +99,7 @@ class _FakeAttempt:
         return own if isinstance(own, StepRun) and isinstance(own.host, FakeHost) and own.host.flows is self.flows else self._latest
 
     def begin_run(self, events: list[RunEvent]) -> None:
-        self._latest = StepRun("test", self.job, FakeHost(self.flows, events, self._pause, self.cancellation), advises=False)
+        self._latest = StepRun("test", f"job {self.job}", FakeHost(self.flows, events, self._pause, self.cancellation), advises=False)
 
     def cancellation(self) -> str | None:
         return self.code
