@@ -8,8 +8,9 @@ import io.unibus.protocol.chain.ChainMember;
 import java.util.Optional;
 
 /**
- * Receives the events of a client that no message handler sees. Called on the client's threads; must not block. What a
- * method throws is logged. Methods that are not overridden write to the log of the class {@link UnibusClient}.
+ * Receives the events of a client that no message handler sees, in their order, on a thread of its own. A method may block, use the
+ * client, or close it. The client waits for a second, and then goes on while later events wait. Beyond 10,000 waiting events, it logs
+ * further ones instead. What a method throws is logged. Methods that are not overridden write to the log of {@link UnibusClient}.
  */
 public interface ClientListener {
     /** Writes all events to the log. */
@@ -39,12 +40,12 @@ public interface ClientListener {
         ClientLog.warn("{0}", loss.detail());
     }
 
-    /** Handles a call to a service of this client that it has refused. The room's calls wait meanwhile, so it must not use the client. */
+    /** Handles a call to a service of this client that it has refused. */
     default void onCallRefused(RefusedCall call) {
         ClientLog.debug("refused a call of {1} in room {0} as {2}", call.room(), call.caller(), call.code());
     }
 
-    /** Handles what a message handler has thrown. It continues with the next message. */
+    /** Handles what the handler of a message, a call or a job has thrown. Without this method, the log names a failed job. */
     default void onHandlerFailed(RoomId room, Throwable failure) {
         ClientLog.warn("a handler of messages of room " + room + " has failed", failure);
     }
@@ -147,5 +148,13 @@ public interface ClientListener {
     /** Handles the loss of the connection to the bus; the client reconnects by itself. */
     default void onDisconnected(String reason) {
         ClientLog.info("lost the connection to the bus, reconnecting: {0}", reason);
+    }
+
+    /**
+     * Handles that the client ends for good, as when its user is revoked. It is not called after {@link UnibusClient#close}, or if {@link
+     * UnibusClient#run} throws the reason.
+     */
+    default void onEnded(ClientException reason) {
+        ClientLog.warn("the client has ended, and does not connect again: {0}", reason.getMessage());
     }
 }

@@ -21,13 +21,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /**
  * A peer on the bus: publishes and subscribes in the rooms of one identity, end-to-end encrypted. Finds all nodes of a
  * cluster through one, and switches to another when one is lost. Thread-safe. The creator closes it, which takes at most
- * 7 s.
+ * 7 s. Until then it keeps the JVM alive, also through an outage.
  *
  * <pre>{@code
  * try (UnibusClient bus = UnibusClient.connect()) {
@@ -110,6 +109,14 @@ public final class UnibusClient implements AutoCloseable {
     /** Returns the endpoint of this client. */
     public Endpoint endpoint() {
         return control.caller();
+    }
+
+    /**
+     * Returns whether the client has a connection to the bus now. It is false during an outage, after which the client connects again by
+     * itself, and for good once the client closes or has ended. It makes no request, so a health check may call it often.
+     */
+    public boolean isConnected() {
+        return engine.isConnected();
     }
 
     /** Creates an encrypted room without history, with this identity as its owner. */
@@ -226,12 +233,7 @@ public final class UnibusClient implements AutoCloseable {
         Thread closer = ElasticPool.named("unibus-client-end").newThread(this::close);
         Runtime.getRuntime().addShutdownHook(closer);
         try {
-            engine.ended().join();
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof ClientException failure) {
-                throw failure;
-            }
-            throw e;
+            engine.awaitEnd();
         } finally {
             try {
                 Runtime.getRuntime().removeShutdownHook(closer);
@@ -259,7 +261,7 @@ public final class UnibusClient implements AutoCloseable {
      * own end.
      */
     public void stop() {
-        engine.ended().complete(true);
+        engine.stop();
     }
 
     /**

@@ -182,7 +182,7 @@ public final class UnibusClientBuilder {
     }
 
     /**
-     * Sets the executor for handlers. It must accept each task without waiting, and run it on another thread than the
+     * Sets the executor for the handlers of messages. Those of calls and jobs always run on threads of the client. It must accept each task without waiting, and run it on another thread than the
      * one that calls it. The caller shuts it down after closing the client.
      */
     public UnibusClientBuilder executor(Executor executor) {
@@ -347,7 +347,7 @@ public final class UnibusClientBuilder {
                 bus,
                 runtime,
                 state.memory(),
-                new GuardedListener(listener),
+                new GuardedListener(listener, runtime),
                 outboxBytes,
                 overflow,
                 opensAll,

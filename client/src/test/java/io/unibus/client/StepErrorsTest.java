@@ -8,12 +8,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobResult;
+import io.unibus.client.job.JsonCodec;
 import io.unibus.client.job.LiveOutput;
 import io.unibus.client.job.OutputPart;
 import io.unibus.client.job.StepOption;
+import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -21,6 +29,10 @@ import org.junit.jupiter.api.Test;
 
 /** Tests in simulated time what follows when a handler meets a limit of unibus. */
 final class StepErrorsTest {
+    private static final JsonCodec<Double> NUMBER = JsonCodec.of(
+            number -> BigDecimal.valueOf(number).toString().getBytes(StandardCharsets.UTF_8),
+            json -> Double.valueOf(new String(json, StandardCharsets.UTF_8)));
+
     private final QueueScene scene = new QueueScene();
     private final AtomicInteger runs = new AtomicInteger();
 
@@ -33,9 +45,9 @@ final class StepErrorsTest {
         return "x".repeat(runs.incrementAndGet() == 1 ? (16 << 20) + 1 : 1);
     }
 
-    @SuppressWarnings("NullAway") // the mistake that a handler makes
-    private String nullAtFirst() {
-        return runs.incrementAndGet() == 1 ? null : "x";
+    private String unwritableAtFirst(IncomingJob job) throws Exception {
+        return job.jsonStep("notify", NUMBER, () -> runs.incrementAndGet() == 1 ? Double.NaN : 1.5)
+                .toString();
     }
 
     @Test
@@ -69,7 +81,7 @@ final class StepErrorsTest {
     @Test
     void handlerDoesWithoutAnInvalidValueInEachRun() {
         scene.work(scene.world.bob, job -> {
-            String code = assertThrows(JobFailureException.class, () -> job.step("notify", this::nullAtFirst))
+            String code = assertThrows(JobFailureException.class, () -> unwritableAtFirst(job))
                     .code();
             job.sleep("nap", MOMENT);
             job.reply(code + " " + job.step("ship", () -> "shipped"));
@@ -81,13 +93,68 @@ final class StepErrorsTest {
 
     @Test
     void uncaughtInvalidValueFailsTheJobAndOnlyARetryRunsTheStep() {
-        scene.work(scene.world.bob, job -> job.reply(job.step("notify", this::nullAtFirst)));
+        scene.work(scene.world.bob, job -> job.reply(unwritableAtFirst(job)));
         JobHandle job = scene.submit(JOB);
 
         assertFails("invalid-value", job);
         assertThat(runs).hasValue(1);
         assertThat(job.retry()).isTrue();
-        assertThat(job.await(LONG).text()).isEqualTo("x");
+        assertThat(job.await(LONG).text()).isEqualTo("1.5");
+    }
+
+    @Test
+    void typedAndEmptyStepsRunOnceAndComeBackInAReplay() {
+        scene.work(scene.world.bob, job -> {
+            double price = job.jsonStep("price", NUMBER, () -> job.json(NUMBER) * runs.incrementAndGet());
+            job.voidStep("mail", runs::incrementAndGet);
+            String nothing = job.step("post", MOMENT, () -> null);
+            double tax = job.jsonFirst("tax", NUMBER, List.of(() -> price / 10 + runs.getAndIncrement()));
+            job.sleep("nap", QueueScene.PARKED.multipliedBy(2));
+            job.replyJson(NUMBER, nothing == null ? price + tax : 0);
+        });
+
+        JobResult result = scene.submit(JOB.json(NUMBER, 20.0)).await(LONG);
+
+        assertThat(result.type()).isEqualTo(MessageType.JSON);
+        assertThat(result.json(NUMBER)).isEqualTo(24.0);
+        assertThat(runs).hasValue(3);
+    }
+
+    @Test
+    void inputThatDoesNotFitFailsItsJobAtOnce() {
+        scene.work(scene.world.bob, job -> job.replyJson(NUMBER, job.json(NUMBER) + runs.incrementAndGet()));
+        JobHandle job = scene.submit(JOB.text("twenty"));
+
+        assertFails("invalid-input", job);
+        assertThat(job.details().errors())
+                .singleElement()
+                .satisfies(error ->
+                        assertThat(error.text()).contains("the codec cannot read the value", "NumberFormatException"));
+    }
+
+    @Test
+    void errorOfAnAttemptNamesTheInnermostStepThatHasThrown() {
+        IOException thrown = new IOException("no route");
+        scene.work(scene.world.bob, job -> {
+            IOException caught = assertThrows(
+                    IOException.class,
+                    () -> job.voidStep(
+                            "order",
+                            () -> job.voidStep("charge", () -> {
+                                throw thrown;
+                            })));
+            assertThat(caught).isSameAs(thrown).hasNoSuppressedExceptions();
+            throw job.attempt() == 1 ? new IllegalStateException(caught) : new IllegalStateException();
+        });
+        JobHandle job = scene.submit(JOB.attempts(2));
+
+        assertFails("failed", job);
+        assertThat(job.details().errors())
+                .map(JobDetails.AttemptError::text)
+                .containsExactly(
+                        "the handler has failed with java.lang.IllegalStateException\nThe step 'charge' has thrown this error.",
+                        "the handler has failed with java.lang.IllegalStateException");
+        scene.world.bob.faults.clear();
     }
 
     private static Exception unprintable() {

@@ -31,7 +31,7 @@ final class DrillJobs implements AutoCloseable {
     private @Nullable Process worker;
     private @Nullable Process submitter;
 
-    /** What became of a confirmed job: whether the queue lists it as done, and how often the worker ran it. */
+    /** The fate of a confirmed job: whether the queue lists it as done, and how often the worker ran it. */
     record Fate(boolean isDone, int runs) {
         static final Fate DONE = new Fate(true, 1);
         static final Fate REPEATED = new Fate(true, 2);

@@ -6,6 +6,7 @@ import io.unibus.client.BusRoom;
 import io.unibus.client.Identity;
 import io.unibus.client.Profile;
 import io.unibus.client.UnibusClient;
+import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobPhase;
 import io.unibus.node.TestNode;
 import io.unibus.node.config.NodeOption;
@@ -15,6 +16,7 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.UserRole;
 import io.unibus.testsupport.HangLimit;
+import io.unibus.testsupport.Polling;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -103,6 +105,28 @@ final class ClientExamplesIT {
 
             assertThat(room.request("ask", "Why?").text()).isEqualTo("You asked: Why?");
             bot.end();
+        }
+    }
+
+    @Test
+    void theWorkerOfTheReadmePaysAnApprovedRefund() throws Exception {
+        var unused = user("bob");
+        Path seed = directory.resolve("bob.seed");
+        Path profile = directory.resolve("bob");
+        Profile.create(profile, Identity.load(seed), List.of(node.http()), List.of());
+        try (UnibusClient bob = UnibusClient.connect(node.http(), seed)) {
+            HistoryPolicy history = new HistoryPolicy(Duration.ofHours(1), HistoryPolicy.LEAST_BYTES);
+            BusRoom room = bob.createRoom(Optional.of(new Subject("team.jobs")), RoomPolicy.DEFAULT.withQueue(history));
+            room.upgrade();
+            Example worker = example("RefundWorker", Map.of("UNIBUS_PROFILE", profile.toString()), List.of());
+            JobHandle job = room.jobs().submit("refund", "4800");
+            Polling.everyMillis(50).await("the question", () -> job.question().isPresent());
+
+            job.answer("Yes");
+
+            assertThat(job.await(HangLimit.DURATION).text()).isEqualTo("4320");
+            assertThat(worker.output()).content().containsOnlyOnce("paid 4320");
+            worker.end();
         }
     }
 

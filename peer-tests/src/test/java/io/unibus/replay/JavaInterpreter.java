@@ -12,10 +12,12 @@ import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
 import io.unibus.client.job.JobSignal;
 import io.unibus.client.job.JobSleepException;
+import io.unibus.client.job.JsonCodec;
 import io.unibus.client.job.SignalWait;
 import io.unibus.client.job.StepOption;
 import io.unibus.protocol.Endpoint;
 import io.unibus.testing.FakeJob;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,6 +37,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs generated handlers with the Java client, in this process. */
 final class JavaInterpreter implements Interpreter {
+    /** Writes the texts of the scripts, which need no escapes. */
+    private static final JsonCodec<String> WORDS = JsonCodec.of(
+            text -> ('"' + Objects.requireNonNull(text) + '"').getBytes(StandardCharsets.UTF_8),
+            json -> new String(json, 1, json.length - 2, StandardCharsets.UTF_8));
+
     private final UnibusClient client;
     private final World world;
     private final ExecutorService branches = Executors.newCachedThreadPool();
@@ -220,7 +227,7 @@ final class JavaInterpreter implements Interpreter {
             return "-";
         }
 
-        @SuppressWarnings("NullAway") // null is the value that a step cannot store
+        @SuppressWarnings("NullAway") // null is the value that the codec refuses
         private String step(Op.Step step) throws Exception {
             Callable<String> work = () -> {
                 if (step.emits()) {
@@ -234,8 +241,8 @@ final class JavaInterpreter implements Interpreter {
                 return value;
             };
             return step.keepsFailure()
-                    ? job.step(step.name(), StepOption.KEEP_FAILURE, work)
-                    : job.step(step.name(), work);
+                    ? job.jsonStep(step.name(), WORDS, StepOption.KEEP_FAILURE, work)
+                    : job.jsonStep(step.name(), WORDS, work);
         }
 
         private List<ChildJob> spawn(Op.Spawn spawn) {

@@ -6,6 +6,7 @@ import io.unibus.client.Identity;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.run.RunSteps;
+import io.unibus.client.internal.run.StepValue;
 import io.unibus.client.job.ChildJob;
 import io.unibus.client.job.ChildOutcome;
 import io.unibus.client.job.IncomingJob;
@@ -17,6 +18,7 @@ import io.unibus.client.job.JobQuestion;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
 import io.unibus.client.job.JobSignal;
+import io.unibus.client.job.JsonCodec;
 import io.unibus.client.job.SignalWait;
 import io.unibus.client.job.StepOption;
 import io.unibus.protocol.Endpoint;
@@ -338,27 +340,53 @@ public final class FakeJob implements IncomingJob {
 
     @Override
     public String step(String name, Callable<String> work) throws Exception {
-        return stepRun.step(name, work);
+        return stepRun.step(name, StepValue.TEXT, Optional.empty(), Optional.empty(), work);
     }
 
     @Override
     public String step(String name, StepOption option, Callable<String> work) throws Exception {
-        return stepRun.step(name, option, work);
+        return stepRun.step(name, StepValue.TEXT, Optional.of(option), Optional.empty(), work);
     }
 
     @Override
     public String step(String name, Duration timeout, Callable<String> work) throws Exception {
-        return stepRun.step(name, Optional.empty(), timeout, work);
+        return stepRun.step(name, StepValue.TEXT, Optional.empty(), Optional.of(timeout), work);
     }
 
     @Override
     public String step(String name, StepOption option, Duration timeout, Callable<String> work) throws Exception {
-        return stepRun.step(name, Optional.of(option), timeout, work);
+        return stepRun.step(name, StepValue.TEXT, Optional.of(option), Optional.of(timeout), work);
+    }
+
+    @Override
+    public <T> T jsonStep(String name, JsonCodec<T> codec, Callable<T> work) throws Exception {
+        return stepRun.step(name, StepValue.of(codec), Optional.empty(), Optional.empty(), work);
+    }
+
+    @Override
+    public <T> T jsonStep(String name, JsonCodec<T> codec, StepOption option, Callable<T> work) throws Exception {
+        return stepRun.step(name, StepValue.of(codec), Optional.of(option), Optional.empty(), work);
+    }
+
+    @Override
+    public <T> T jsonStep(String name, JsonCodec<T> codec, Duration timeout, Callable<T> work) throws Exception {
+        return stepRun.step(name, StepValue.of(codec), Optional.empty(), Optional.of(timeout), work);
+    }
+
+    @Override
+    public <T> T jsonStep(String name, JsonCodec<T> codec, StepOption option, Duration timeout, Callable<T> work)
+            throws Exception {
+        return stepRun.step(name, StepValue.of(codec), Optional.of(option), Optional.of(timeout), work);
     }
 
     @Override
     public String first(String name, List<Callable<String>> branches) throws Exception {
-        return stepRun.first(name, branches);
+        return stepRun.first(name, StepValue.TEXT, branches);
+    }
+
+    @Override
+    public <T> T jsonFirst(String name, JsonCodec<T> codec, List<Callable<T>> branches) throws Exception {
+        return stepRun.first(name, StepValue.of(codec), branches);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.unibus.client.call.CallPart;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobQuestion;
+import io.unibus.client.job.JsonCodec;
 import io.unibus.client.job.StepRun;
 import java.io.IOException;
 import java.time.Duration;
@@ -65,13 +66,16 @@ final class StepRunTest {
     }
 
     @Test
-    void overlapAndNullFailPermanentlyAndLeaveTheNameFree() throws Exception {
+    void overlapAndInvalidValueFailPermanentlyAndLeaveTheNameFree() throws Exception {
         assertThatThrownBy(() -> fake.step("a", () -> fake.step("a", () -> "inner")))
                 .isInstanceOf(JobFailureException.class)
                 .hasMessageContaining("overlap");
-        assertThatThrownBy(() -> fake.step("a", () -> null))
+        JsonCodec<String> oneWay = JsonCodec.of(text -> new byte[] {'1'}, json -> {
+            throw new IllegalArgumentException("no text");
+        });
+        assertThatThrownBy(() -> fake.jsonStep("a", oneWay, () -> "x"))
                 .isInstanceOf(JobFailureException.class)
-                .hasMessageContaining("null");
+                .hasMessageContaining("cannot read the value: java.lang.IllegalArgumentException: no text");
 
         fake.step("a", () -> "at last");
 

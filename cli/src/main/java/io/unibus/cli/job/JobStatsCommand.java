@@ -3,11 +3,9 @@ package io.unibus.cli.job;
 import io.unibus.cli.job.stats.QueueMetrics;
 import io.unibus.cli.job.stats.StatsReport;
 import io.unibus.cli.options.JsonOption;
-import io.unibus.client.BusRoom;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.internal.inspect.QueueAdmin;
-import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.job.JobQueue;
 import java.time.Clock;
 import picocli.CommandLine.Command;
@@ -48,7 +46,8 @@ final class JobStatsCommand extends JobRoomCommand {
                 StatsReport report = StatsReport.read(jobs);
                 report.print(out(), roomName(), clock.instant());
                 if (Math.max(report.stats().fullness(), conversationFullness(jobs)) >= NEARLY_FULL) {
-                    adviseResize(room);
+                    out().println();
+                    out().println("To make more space, " + QueueAdmin.of(jobs).growthAdvice() + ".");
                 }
             }
         });
@@ -56,12 +55,5 @@ final class JobStatsCommand extends JobRoomCommand {
 
     private static double conversationFullness(JobQueue jobs) {
         return jobs.hasFlows() ? jobs.conversations().fullness() : 0;
-    }
-
-    private void adviseResize(BusRoom room) {
-        room.info().policy().history().ifPresent(limits -> {
-            out().println();
-            out().println("To make more space, " + QueueLimits.growthAdvice(room.subject(), limits) + ".");
-        });
     }
 }

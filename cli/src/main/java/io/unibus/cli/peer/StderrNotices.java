@@ -140,6 +140,10 @@ public final class StderrNotices implements ClientListener {
                 + member.name().map(name -> " (" + name.value() + ")").orElse("");
     }
 
+    /** Prints nothing, since the command fails with that reason. */
+    @Override
+    public void onEnded(ClientException reason) {}
+
     @Override
     public void onHandlerFailed(RoomId room, Throwable failure) {
         tell(

@@ -4,7 +4,9 @@ import io.unibus.client.CallException;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.run.StepNames;
+import io.unibus.client.internal.run.StepValue;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
 import java.io.InputStream;
@@ -16,7 +18,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/** One attempt at a job, as its handler sees it. Outside a queue, progress, steps and sleeps fail as {@code room-not-a-queue}. */
+/**
+ * One attempt at a job, as its handler sees it. Outside a queue, progress, steps and sleeps fail as {@code room-not-a-queue}.
+ *
+ * <p>A handler needs none of the methods that are marked <b>For implementers</b>. They serve programs that run the handlers of another
+ * language or process, and they do not order steps for a replay.
+ */
 public interface IncomingJob {
     /** Returns the job's id. It is the same in each attempt, so a handler can use it to make an effect happen once. */
     String id();
@@ -56,6 +63,19 @@ public interface IncomingJob {
         return new String(bytes(), StandardCharsets.UTF_8);
     }
 
+    /**
+     * Returns the value of the job's JSON, as {@link JobContent#json} does.
+     *
+     * @throws JobFailureException the permanent {@code invalid-input} when the codec refuses it
+     */
+    default <T> T json(JsonCodec<T> codec) {
+        try {
+            return content().json(codec);
+        } catch (MalformedException e) {
+            throw JobFailureException.permanent("invalid-input", "the input does not fit: " + e.getMessage());
+        }
+    }
+
     /** Returns whether the handler should stop: the job was cancelled, its time is over, or this worker has lost it. */
     boolean isCancelled();
 
@@ -78,6 +98,19 @@ public interface IncomingJob {
      * @throws CallException {@code too-large} when it has that size outside a queue
      */
     void reply(MessageType type, byte[] bytes);
+
+    /**
+     * Sets the result to a value as JSON, like {@link #reply(MessageType, byte[])}.
+     *
+     * @throws JobFailureException the permanent {@code invalid-value} when the codec refuses it
+     */
+    default <T> void replyJson(JsonCodec<T> codec, T value) {
+        try {
+            replyWith(JobContent.ofJson(codec, value));
+        } catch (MalformedException e) {
+            throw JobFailureException.permanent("invalid-value", "the result is refused: " + e.getMessage());
+        }
+    }
 
     /** Sets the result to the content of a local file, which may be deleted once this method has returned. */
     default void replyFile(MessageType type, Path file) {
@@ -118,14 +151,17 @@ public interface IncomingJob {
      * Returns the stored value of a step, or runs the work and stores its value. Each further use of a name in one run of the
      * handler is a new step, unless the last one has thrown. If the worker dies before the value is stored, the work runs again.
      *
-     * @throws JobFailureException {@code step-overlap} while another use of the name runs; {@code invalid-value} for null
+     * <p>If the work returns null, so does the step.
+     *
+     * @throws JobFailureException {@code step-overlap} while another use of the name runs
      */
     default String step(String name, Callable<String> work) throws Exception {
         Optional<CallPart> stored = findStep(name);
-        return stored.isPresent()
-                ? stored.get().text()
-                : storeStep(name, MessageType.TEXT, work.call().getBytes(StandardCharsets.UTF_8))
-                        .text();
+        if (stored.isPresent()) {
+            return StepValue.TEXT.read(stored.get());
+        }
+        CallPart value = StepValue.TEXT.write(work.call());
+        return StepValue.TEXT.read(storeStep(name, value.type(), value.bytes()));
     }
 
     /** Runs a step like {@link #step(String, Callable)}, with an option. */
@@ -156,8 +192,49 @@ public interface IncomingJob {
         throw QueueLimits.needsQueue("races");
     }
 
+    /** Runs a step like {@link #step(String, Callable)} whose work has no value. */
+    default void voidStep(String name, StepAction work) throws Exception {
+        var unused = step(name, () -> {
+            work.run();
+            return null;
+        });
+    }
+
+    /**
+     * Runs a step like {@link #step(String, Callable)} whose value is stored as JSON. Each run gets what the codec reads from that JSON,
+     * also the run that has done the work.
+     *
+     * @throws JobFailureException the permanent {@code invalid-value} when the codec cannot write the value, or read it again
+     */
+    default <T> T jsonStep(String name, JsonCodec<T> codec, Callable<T> work) throws Exception {
+        throw QueueLimits.needsQueue("steps");
+    }
+
+    /** Runs a step like {@link #jsonStep(String, JsonCodec, Callable)}, with an option. */
+    default <T> T jsonStep(String name, JsonCodec<T> codec, StepOption option, Callable<T> work) throws Exception {
+        throw QueueLimits.needsQueue("steps that keep their failure");
+    }
+
+    /** Runs a step like {@link #jsonStep(String, JsonCodec, Callable)}, with the time-out of {@link #step(String, Duration, Callable)}. */
+    default <T> T jsonStep(String name, JsonCodec<T> codec, Duration timeout, Callable<T> work) throws Exception {
+        throw QueueLimits.needsQueue("steps with a time-out");
+    }
+
+    /** Runs a step like {@link #jsonStep(String, JsonCodec, Duration, Callable)}, with an option. */
+    default <T> T jsonStep(String name, JsonCodec<T> codec, StepOption option, Duration timeout, Callable<T> work)
+            throws Exception {
+        throw QueueLimits.needsQueue("steps with a time-out");
+    }
+
+    /** Runs a race like {@link #first} whose value is stored as JSON. */
+    default <T> T jsonFirst(String name, JsonCodec<T> codec, List<Callable<T>> branches) throws Exception {
+        throw QueueLimits.needsQueue("races");
+    }
+
     /**
      * Returns the value that this attempt or an earlier one has stored for a step.
+     *
+     * <p><b>For implementers.</b>
      *
      * @throws CallException when this attempt was cancelled
      */
@@ -168,6 +245,8 @@ public interface IncomingJob {
     /**
      * Stores the value of a step unless it has one, and returns the one that counts. Waits until the queue has it, also through an
      * outage, or until this attempt is cancelled. A value of more than 896 KiB becomes a file.
+     *
+     * <p><b>For implementers.</b>
      *
      * @throws CallException {@code too-large} above 16 MiB, or if that file is refused; {@code queue-full} if no wait for space can help; {@code too-many-steps} after 1,000; or the {@link #cancellation}
      */
@@ -185,12 +264,20 @@ public interface IncomingJob {
         storeSleep(name, duration);
     }
 
-    /** Sleeps under exactly this name, as {@link #storeStep} stores a step. It ends the handler at once. */
+    /**
+     * Sleeps under exactly this name, as {@link #storeStep} stores a step. It ends the handler at once.
+     *
+     * <p><b>For implementers.</b>
+     */
     default void storeSleep(String name, Duration duration) {
         throw QueueLimits.needsQueue("sleeps");
     }
 
-    /** Runs a wait that does not count towards the job's time limit, such as for another process to start the real handler. */
+    /**
+     * Runs a wait that does not count towards the job's time limit, such as for another process to start the real handler.
+     *
+     * <p><b>For implementers.</b>
+     */
     default <T> T untimed(Callable<T> wait) throws Exception {
         return wait.call();
     }
@@ -207,6 +294,8 @@ public interface IncomingJob {
 
     /**
      * Emits for a step that you run yourself with {@link #storeStep}. Followers drop what its earlier tries have emitted.
+     *
+     * <p><b>For implementers.</b>
      *
      * @param step its stored name; empty outside steps
      * @param stepTry any number from 0 that differs between its tries in one run of the handler
@@ -240,7 +329,11 @@ public interface IncomingJob {
         return storeChildren(StepNames.keyed(name, requests));
     }
 
-    /** Starts children under exactly these names, in the map's order, as {@link #storeStep} stores a step. */
+    /**
+     * Starts children under exactly these names, in the map's order, as {@link #storeStep} stores a step.
+     *
+     * <p><b>For implementers.</b>
+     */
     default List<ChildJob> storeChildren(Map<String, JobRequest> children) {
         throw QueueLimits.needsQueue("child jobs");
     }
@@ -262,7 +355,11 @@ public interface IncomingJob {
         return storeJoin("join", children.stream().map(ChildJob::name).toList(), timeout);
     }
 
-    /** Joins the children with these names. Joins of the same children under the same name share their time-out and its decision. */
+    /**
+     * Joins the children with these names. Joins of the same children under the same name share their time-out and its decision.
+     *
+     * <p><b>For implementers.</b>
+     */
     default List<ChildOutcome> storeJoin(String name, List<String> children, Optional<Duration> timeout) {
         throw QueueLimits.needsQueue("child jobs");
     }
@@ -283,7 +380,11 @@ public interface IncomingJob {
         return storeSignalWait("signal " + wait.name(), wait);
     }
 
-    /** Waits for a signal, and stores the answer under exactly this name, as {@link #storeStep} stores a step. */
+    /**
+     * Waits for a signal, and stores the answer under exactly this name, as {@link #storeStep} stores a step.
+     *
+     * <p><b>For implementers.</b>
+     */
     default Optional<JobSignal> storeSignalWait(String name, SignalWait wait) {
         throw QueueLimits.needsQueue("signals");
     }
@@ -306,7 +407,11 @@ public interface IncomingJob {
         throw QueueLimits.needsQueue("questions");
     }
 
-    /** Asks a question under exactly this name, as {@link #storeStep} stores a step. */
+    /**
+     * Asks a question under exactly this name, as {@link #storeStep} stores a step.
+     *
+     * <p><b>For implementers.</b>
+     */
     default Optional<JobAnswer> storeQuestion(String name, JobQuestion question) {
         throw QueueLimits.needsQueue("questions");
     }

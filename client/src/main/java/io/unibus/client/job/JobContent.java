@@ -3,6 +3,7 @@ package io.unibus.client.job;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
 import io.unibus.client.internal.host.LocalFiles;
+import io.unibus.client.internal.run.JsonValues;
 import io.unibus.protocol.frame.MessageType;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -30,6 +31,15 @@ public final class JobContent {
     /** Returns a content in memory. The array is not copied. */
     public static JobContent of(MessageType type, byte[] bytes) {
         return of(type, bytes.length, () -> new ByteArrayInputStream(bytes));
+    }
+
+    /**
+     * Returns a value as JSON.
+     *
+     * @throws io.unibus.protocol.MalformedException when the codec refuses it
+     */
+    public static <T> JobContent ofJson(JsonCodec<T> codec, T value) {
+        return of(MessageType.JSON, JsonValues.encode(codec, value));
     }
 
     /**
@@ -90,6 +100,15 @@ public final class JobContent {
         } catch (IOException e) {
             throw e.getCause() instanceof ClientException cause ? cause : new UncheckedIOException(e);
         }
+    }
+
+    /**
+     * Returns the value of its JSON, whatever its type says. No bytes count as {@code null}.
+     *
+     * @throws io.unibus.protocol.MalformedException when the codec refuses it
+     */
+    public <T> T json(JsonCodec<T> codec) {
+        return JsonValues.decode(codec, bytes());
     }
 
     /** Returns the size, and never the bytes. */

@@ -90,6 +90,11 @@ public final class JobRequest {
         return bytes(MessageType.TEXT, text.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Returns this request with a value as its content, as {@link JobContent#ofJson} writes it. */
+    public <T> JobRequest json(JsonCodec<T> codec, T value) {
+        return content(JobContent.ofJson(codec, value));
+    }
+
     /** Sets the content to a copy. More than {@link #MAX_BYTES} need a queue. */
     public JobRequest bytes(MessageType type, byte[] bytes) {
         return content(JobContent.of(type, bytes.clone()));

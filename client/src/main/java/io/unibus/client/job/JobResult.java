@@ -55,6 +55,11 @@ public final class JobResult {
         return new String(bytes(), StandardCharsets.UTF_8);
     }
 
+    /** Returns the value of its JSON, as {@link JobContent#json} does. */
+    public <T> T json(JsonCodec<T> codec) {
+        return body.json(codec);
+    }
+
     /** Returns the worker, and never the content. */
     @Override
     public String toString() {

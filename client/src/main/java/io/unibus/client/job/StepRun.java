@@ -2,6 +2,7 @@ package io.unibus.client.job;
 
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.run.RunSteps;
+import io.unibus.client.internal.run.StepValue;
 import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
 import java.util.List;
@@ -31,12 +32,12 @@ public final class StepRun {
 
     /** Implements {@link IncomingJob#step(String, Callable)}. */
     public String step(String name, Callable<String> work) throws Exception {
-        return steps.step(name, work);
+        return steps.step(name, StepValue.TEXT, Optional.empty(), Optional.empty(), work);
     }
 
     /** Implements {@link IncomingJob#step(String, StepOption, Callable)}. */
     public String step(String name, StepOption option, Callable<String> work) throws Exception {
-        return steps.step(name, option, work);
+        return steps.step(name, StepValue.TEXT, Optional.of(option), Optional.empty(), work);
     }
 
     /** Runs a step whose value is bytes. */

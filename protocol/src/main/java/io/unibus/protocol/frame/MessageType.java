@@ -11,6 +11,9 @@ public record MessageType(String value) {
     /** The type of text in UTF-8. */
     public static final MessageType TEXT = new MessageType("text/plain");
 
+    /** The type of a JSON value in UTF-8. */
+    public static final MessageType JSON = new MessageType("application/json");
+
     /** The type of bytes of an unspecified format. */
     public static final MessageType BYTES = new MessageType("application/octet-stream");
 

@@ -92,6 +92,10 @@ public final class BusSession implements AutoCloseable {
 
     // Guarded by this session.
     private State state = State.STARTING;
+
+    /** True while the listener is told of a connection that has not been entered yet. */
+    private volatile boolean isAnnouncing;
+
     private volatile OptionalLong reconnectedAt = OptionalLong.empty();
     private Optional<BusLink> link = Optional.empty();
     private Optional<ClientException> startFailure = Optional.empty();
@@ -162,6 +166,10 @@ public final class BusSession implements AutoCloseable {
 
     private synchronized boolean isStartOver() {
         return state != State.STARTING || refusedLogins >= MAX_REFUSED_LOGINS;
+    }
+
+    public boolean isConnected() {
+        return isAnnouncing || link().isPresent();
     }
 
     /** Returns the link if the server has answered its first subscriptions, so that no later hint is missed on it. */
@@ -345,8 +353,10 @@ public final class BusSession implements AutoCloseable {
             return;
         }
         if (isConnecting()) {
+            isAnnouncing = true;
             listener.onConnected(current.server()); // first, since the new state ends awaitStart
             enterConnected();
+            isAnnouncing = false;
         }
         for (String subject : unanswered) {
             Subscribed answered = subscribed.get(subject);

@@ -36,6 +36,9 @@ public interface QueueAdmin {
     /** Returns what holds the space, the largest share first. */
     List<SpaceUse> spaceUses();
 
+    /** Returns the advice to enlarge the queue, as a clause with the command. */
+    String growthAdvice();
+
     JobStories stories();
 
     /** Finds the jobs to which a change would apply, and changes nothing. Phases that the change does not take match no job. */

@@ -5,6 +5,7 @@ import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
 import io.unibus.client.internal.call.HandlerErrors;
 import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.client.internal.run.JobLabel;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
@@ -18,7 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,17 @@ public final class HandlerRun {
     public record Replied(QueueContent result) implements Outcome {}
 
     /** A failure, with the code and the text that other members see. */
-    public record Threw(String code, String text, Throwable thrown) implements Outcome {}
+    public record Threw(String code, String text, Throwable thrown) implements Outcome {
+        /** Adds the step that has thrown. A text that the handler has chosen stays as it is, since a caller may compare it. */
+        public Threw inStep(String step) {
+            if (isChosen(thrown)) {
+                return this;
+            }
+            String line = "\nThe step '" + step + "' has thrown this error.";
+            int length = Math.min(text.length(), MessageLimits.MAX_TEXT_LENGTH - line.length());
+            return new Threw(code, text.substring(0, length) + line, thrown);
+        }
+    }
 
     /** The classes that are on the stack of a handler, or of a step on another thread. */
     private static final List<String> HANDLER_FRAMES =
@@ -49,7 +60,7 @@ public final class HandlerRun {
 
     /** Runs the handler on the calling thread, and returns its outcome; empty when it was cancelled. */
     public Optional<Outcome> run(
-            JobHandler handler, IncomingJob job, boolean withDetails, Consumer<Throwable> onHandlerFailed) {
+            JobHandler handler, IncomingJob job, boolean withDetails, BiConsumer<String, Throwable> onFailed) {
         synchronized (this) {
             if (cancellation.isPresent()) {
                 return Optional.empty();
@@ -67,10 +78,14 @@ public final class HandlerRun {
                 return Optional.of(new Replied(result));
             }
         }
-        if (!(thrown instanceof JobFailureException) && !HandlerErrors.isChosen(thrown)) {
-            onHandlerFailed.accept(thrown);
+        if (!isChosen(thrown)) {
+            onFailed.accept(JobLabel.of(job).toString(), thrown);
         }
         return Optional.of(failureOf(thrown, withDetails));
+    }
+
+    private static boolean isChosen(Throwable thrown) {
+        return thrown instanceof JobFailureException || HandlerErrors.isChosen(thrown);
     }
 
     /** Returns the outcome of a handler that has thrown this. */
@@ -162,8 +177,7 @@ public final class HandlerRun {
     }
 
     /** Names a job whose outcome the client no longer tries to store. */
-    public static void warnOfUnstored(String job, String service) {
-        ClientLog.warnEvenAtExit(
-                "no node has confirmed the outcome of job " + job + " of " + service + ", so it may run again");
+    public static void warnOfUnstored(JobLabel job) {
+        ClientLog.warnEvenAtExit("no node has confirmed the outcome of job " + job + ", so it may run again");
     }
 }

@@ -43,6 +43,11 @@ final class LedgerAdmin implements QueueAdmin {
     }
 
     @Override
+    public String growthAdvice() {
+        return log.host().growthAdvice();
+    }
+
+    @Override
     public JobStories stories() {
         return stories;
     }

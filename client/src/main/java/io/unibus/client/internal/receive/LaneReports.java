@@ -4,6 +4,8 @@ import io.unibus.client.ClientListener;
 import io.unibus.client.MessageLoss;
 import io.unibus.client.RefusedFrame;
 import io.unibus.client.call.RefusedCall;
+import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.internal.runtime.GuardedListener;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.frame.FrameRefusal;
@@ -43,6 +45,15 @@ public final class LaneReports {
 
     public void handlerFailed(Throwable failure) {
         listener.onHandlerFailed(room, failure);
+    }
+
+    /** Tells the listener, or else the log, which also gets the name of the job. */
+    public void jobFailed(String job, Throwable failure) {
+        if (GuardedListener.handlesFailures(listener)) {
+            handlerFailed(failure);
+        } else {
+            ClientLog.warn("job " + job + " has failed", failure);
+        }
     }
 
     /** Returns how many frames were refused so far, by reason. */

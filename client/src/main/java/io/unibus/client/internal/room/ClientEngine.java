@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -47,6 +48,9 @@ public final class ClientEngine {
 
     /** The time after that in which a queue takes back the jobs that still run. */
     private static final Duration HAND_BACK_LIMIT = Duration.ofSeconds(3);
+
+    /** The time for which the start waits for a listener that is slow with the first events. */
+    private static final Duration LISTENER_LIMIT = Duration.ofSeconds(10);
 
     /** The time for the last task of each room, and again for the end of the threads. */
     private static final Duration END_LIMIT = Duration.ofSeconds(1);
@@ -86,6 +90,10 @@ public final class ClientEngine {
     private final RoomPatrol patrol;
     private final Map<String, JoinedRoom> firstRoom = new ConcurrentHashMap<>();
     private final AtomicBoolean closing = new AtomicBoolean();
+
+    /** The threads that will throw the reason of the client's end. The start is the first. */
+    private final AtomicInteger watchers = new AtomicInteger(1);
+
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
@@ -138,6 +146,9 @@ public final class ClientEngine {
             }
             directory.start();
             patrol.start();
+            runtime.awaitListener(LISTENER_LIMIT);
+            runtime.keepProcessUntil(closed);
+            watchers.decrementAndGet();
             requireNoFault();
         } catch (RuntimeException | Error e) {
             close();
@@ -207,17 +218,43 @@ public final class ClientEngine {
         return directory;
     }
 
-    /** Returns the event of the client's end, which fails if a fault has ended it. Completing it only wakes those who wait. */
-    public CompletableFuture<Boolean> ended() {
+    /** Returns the event of the client's end, which fails if a fault has ended it. */
+    CompletableFuture<Boolean> ended() {
         return ended;
     }
 
+    /** Waits until the client is closed or {@linkplain #stop stopped}, and throws the reason if it has ended by itself. */
+    public void awaitEnd() {
+        watchers.incrementAndGet();
+        try {
+            ended.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof ClientException failure ? failure : e;
+        } finally {
+            watchers.decrementAndGet();
+        }
+    }
+
+    /** Wakes those who wait for the end. */
+    public void stop() {
+        ended.complete(true);
+    }
+
+    public boolean isConnected() {
+        return session.isConnected() && !closing.get();
+    }
+
     private void failed(Throwable failure) {
+        boolean isThrown = watchers.get() > 0;
         if (ended.completeExceptionally(failure)) {
-            if (!(failure instanceof ClientException)) {
-                ClientLog.warn("the client ends after a fault", failure);
-            }
-            runtime.runApart(this::close);
+            runtime.runApart(() -> {
+                if (!(failure instanceof ClientException reason)) {
+                    ClientLog.warn("the client ends after a fault", failure);
+                } else if (!isThrown) {
+                    setup.listener().onEnded(reason);
+                }
+                close();
+            });
         }
     }
 
@@ -233,7 +270,9 @@ public final class ClientEngine {
     /** Closes like {@link #close()}, with another time for running handlers and unsent messages. */
     public void close(Duration drainLimit) {
         if (!closing.compareAndSet(false, true)) {
-            waitQuietly(closed::isDone, drainLimit.plus(HAND_BACK_LIMIT).plus(END_LIMIT.multipliedBy(2)));
+            waitQuietly(
+                    () -> closed.isDone() || runtime.isListenerThread(), // that thread waits for the listener
+                    drainLimit.plus(HAND_BACK_LIMIT).plus(END_LIMIT.multipliedBy(2)));
             return;
         }
         boolean interrupted = Thread.interrupted(); // an interrupt must not keep the client from closing everything
@@ -241,7 +280,11 @@ public final class ClientEngine {
             List<JoinedRoom> rooms = directory.stop();
             callsOf(rooms).forEach(RoomCalls::leave);
             jobsOf(rooms).forEach(JobEngine::leave);
-            waitQuietly(() -> ended.isCompletedExceptionally() || isDrained(rooms), drainLimit);
+            long drainBegan = runtime.nanoTime();
+            runtime.awaitListener(drainLimit); // first, since it may still publish
+            waitQuietly(
+                    () -> ended.isCompletedExceptionally() || isDrained(rooms),
+                    drainLimit.minusNanos(runtime.nanoTime() - drainBegan));
             interrupted |= Thread.interrupted();
             jobsOf(rooms).forEach(JobEngine::handBack);
             interrupted |= Thread.interrupted(); // this thread may be a handler

@@ -245,7 +245,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
                 reader -> messages.newFollower(reader, this::failed),
                 messages::publish,
                 this::calls,
-                messages.reports()::handlerFailed,
+                messages.reports()::jobFailed,
                 this::failed));
     }
 

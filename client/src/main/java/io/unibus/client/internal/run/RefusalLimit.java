@@ -43,7 +43,7 @@ final class RefusalLimit {
     void count(RuntimeException refusal, Runnable onSurvival) {
         long excess = refusals.incrementAndGet() - MAX_REFUSALS;
         if (excess == 1) {
-            StepLog.endlessLoop(job.id(), job.service());
+            StepLog.endlessLoop(job);
         } else if (excess > 1) {
             onSurvival.run();
             pause();

@@ -163,7 +163,7 @@ final class RunOrder {
                 return operation;
             }
             if (sleepers.add(Thread.currentThread())) {
-                StepLog.late(job.id(), name);
+                StepLog.late(job, name);
             }
         }
         awaitParked();
@@ -378,7 +378,7 @@ final class RunOrder {
     private boolean hold(RunOperation head, List<RunEvent> missed) {
         RunHolds.Verdict verdict = holds.judge(head, missed);
         if (verdict == RunHolds.Verdict.TIMED_OUT) {
-            StepLog.changed(job.id(), RunEvent.nameIn(missed.get(0).operation()));
+            StepLog.changed(job, RunEvent.nameIn(missed.get(0).operation()));
             missed.stream().map(RunEvent::operation).distinct().forEach(this::skip);
         }
         isHeld = verdict == RunHolds.Verdict.HOLD;
@@ -403,7 +403,7 @@ final class RunOrder {
                     .findFirst();
             if (held.isPresent() && !hasWarnedOfChangedWait) {
                 hasWarnedOfChangedWait = true;
-                StepLog.heldByChangedWait(job.id(), held.get().name, head.name);
+                StepLog.heldByChangedWait(job, held.get().name, head.name);
             }
         }
         rest();
@@ -657,7 +657,7 @@ final class RunOrder {
         if (hasParked) {
             awaitParked();
         } else if (!job.isCancelled() && !awaitQuietly(finished, FINISH_TIME)) {
-            StepLog.unfinished(job.id(), FINISH_TIME.toSeconds());
+            StepLog.unfinished(job, FINISH_TIME.toSeconds());
         }
     }
 

@@ -17,7 +17,6 @@ import io.unibus.client.job.SignalWait;
 import io.unibus.client.job.StepOption;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.frame.MessageType;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The steps, spawns and waits of one run of a handler. It finds or stores their values when the {@link RunOrder} lets it. Thread-safe. */
 public final class RunSteps {
@@ -44,9 +42,13 @@ public final class RunSteps {
     private final StepFailures failures;
     private final boolean interruptsCancel;
 
-    /** Leaves the work of a step that has returned null. */
-    private static final class NoValueException extends Exception {
+    /** Leaves the work of a step whose value its codec has refused. */
+    private static final class InvalidValueException extends Exception {
         private static final long serialVersionUID = 1L;
+
+        InvalidValueException(MalformedException refusal) {
+            super(refusal.getMessage());
+        }
     }
 
     /** Leaves the work of a step that has passed its own time-out. */
@@ -111,14 +113,36 @@ public final class RunSteps {
         }
     }
 
-    /** Implements {@link IncomingJob#step(String, Callable)}. */
-    public String step(String name, Callable<String> work) throws Exception {
-        return step(name, MessageType.TEXT, () -> bytesOf(work.call())).text();
+    /** Implements {@link IncomingJob#step(String, Callable)} and its variants. */
+    public <T> T step(
+            String name, StepValue<T> form, Optional<StepOption> option, Optional<Duration> timeout, Callable<T> work)
+            throws Exception {
+        timeout.ifPresent(QueueLimits::requireDelay);
+        Callable<CallPart> writing = () -> written(form, work.call());
+        CallPart stored = runStep(
+                name,
+                option.isPresent(),
+                timeout.isEmpty()
+                        ? writing
+                        : () -> branches.within(timeout.get(), writing).orElseThrow(TimeOutException::new));
+        try {
+            return form.read(stored);
+        } catch (MalformedException e) {
+            throw invalidValue(name, e);
+        }
     }
 
-    /** Implements {@link IncomingJob#step(String, StepOption, Callable)}. */
-    public String step(String name, StepOption option, Callable<String> work) throws Exception {
-        return step(name, option, MessageType.TEXT, () -> bytesOf(work.call())).text();
+    private static <T> CallPart written(StepValue<T> form, T value) throws InvalidValueException {
+        try {
+            return form.write(value);
+        } catch (MalformedException e) {
+            throw new InvalidValueException(e);
+        }
+    }
+
+    private static JobFailureException invalidValue(String step, Exception reason) {
+        return JobFailureException.permanent(
+                INVALID_VALUE, "the value of the step '" + step + "' does not fit: " + reason.getMessage());
     }
 
     /** Runs a step whose value is bytes. */
@@ -131,29 +155,17 @@ public final class RunSteps {
         return runStep(name, option == StepOption.KEEP_FAILURE, () -> new CallPart(type, work.call()));
     }
 
-    /** Runs a step with a time-out of its own. */
-    public String step(String name, Optional<StepOption> option, Duration timeout, Callable<String> work)
-            throws Exception {
-        QueueLimits.requireDelay(timeout);
-        Callable<CallPart> timed = () -> new CallPart(
-                MessageType.TEXT,
-                branches.within(timeout, () -> bytesOf(work.call())).orElseThrow(TimeOutException::new));
-        return runStep(name, option.isPresent(), timed).text();
-    }
-
     /** Implements {@link IncomingJob#first}. */
-    public String first(String name, List<Callable<String>> rivals) throws Exception {
+    public <T> T first(String name, StepValue<T> form, List<Callable<T>> rivals) throws Exception {
         if (rivals.isEmpty()) {
             throw new MalformedException("branches", "the race '" + name + "' could never end: give it at least one");
         }
-        return step(name, () -> branches.first(rivals));
+        return step(name, form, Optional.empty(), Optional.empty(), () -> branches.first(rivals));
     }
 
-    private static byte[] bytesOf(@Nullable String text) throws NoValueException {
-        if (text == null) {
-            throw new NoValueException();
-        }
-        return text.getBytes(StandardCharsets.UTF_8);
+    /** Returns the step whose work has thrown an error or one of its causes. */
+    public Optional<String> stepOf(Throwable thrown) {
+        return failures.stepOf(thrown);
     }
 
     private CallPart runStep(String name, boolean keepsFailure, Callable<CallPart> work) throws Exception {
@@ -164,6 +176,7 @@ public final class RunSteps {
         try {
             outcome = outcomeOf(operation, work);
         } catch (Exception | Error e) {
+            failures.noteThrower(e, operation.stored);
             awaitTurnToThrow(operation, e);
             throw e;
         }
@@ -231,9 +244,8 @@ public final class RunSteps {
         CallPart value;
         try {
             value = branches.inside(operation, work);
-        } catch (NoValueException e) {
-            JobFailureException invalid = JobFailureException.permanent(
-                    INVALID_VALUE, "the step '" + operation.name + "' has returned null: return a text");
+        } catch (InvalidValueException e) {
+            JobFailureException invalid = invalidValue(operation.name, e);
             if (!hasHandler) {
                 throw invalid;
             }
@@ -279,7 +291,7 @@ public final class RunSteps {
     }
 
     private StepOutcome refused(RunOperation operation, Exception refusal) {
-        StepLog.notStored(job.id(), operation.stored, refusal);
+        StepLog.notStored(job, operation.stored, refusal);
         return thrown(operation, failures.add(operation, refusal, innerCounts(operation), /* isOfValue= */ true));
     }
 

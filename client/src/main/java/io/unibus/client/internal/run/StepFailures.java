@@ -9,15 +9,19 @@ import io.unibus.protocol.frame.MessageType;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 
 /**
  * The kept failures of one run. The refusal of a value is stored only when the handler goes on without that value. Otherwise it ends
@@ -32,6 +36,9 @@ final class StepFailures {
     private final IncomingJob job;
     private final Queue<Unstored> unstored = new ConcurrentLinkedQueue<>();
     private final Set<CallException> given = ConcurrentHashMap.newKeySet();
+
+    /** The innermost step that has thrown each error. */
+    private final Map<Throwable, String> throwers = Collections.synchronizedMap(new WeakHashMap<>());
 
     StepFailures(IncomingJob job) {
         this.job = job;
@@ -71,6 +78,19 @@ final class StepFailures {
             causes.add(next);
         }
         return causes;
+    }
+
+    void noteThrower(Throwable thrown, String step) {
+        if (stepOf(thrown).isEmpty()) {
+            throwers.put(thrown, step);
+        }
+    }
+
+    /** Returns the step whose work has thrown an error or one of its causes. */
+    Optional<String> stepOf(Throwable thrown) {
+        return causesOf(thrown).stream()
+                .flatMap(cause -> Stream.ofNullable(throwers.get(cause)))
+                .findFirst();
     }
 
     /** Returns whether an interrupt of this thread has caused an error. */
@@ -125,7 +145,7 @@ final class StepFailures {
                 if (!isRefusal(e)) {
                     throw e;
                 }
-                StepLog.notStored(job.id(), next.name(), e);
+                StepLog.notStored(job, next.name(), e);
             }
             unstored.remove(next); // not sooner, or another thread would go on before it is stored
         }

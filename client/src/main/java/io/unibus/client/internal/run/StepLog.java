@@ -1,5 +1,6 @@
 package io.unibus.client.internal.run;
 
+import io.unibus.client.job.IncomingJob;
 import java.lang.System.Logger.Level;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,37 +42,36 @@ final class StepLog {
                 name);
     }
 
-    static void late(String job, String name) {
+    static void late(IncomingJob job, String name) {
         log.log(
                 Level.ERROR,
                 "job {0} already waits, so \"{1}\" cannot begin: put the slow code before it into a step",
-                job,
+                JobLabel.of(job),
                 name);
     }
 
-    static void changed(String job, String name) {
+    static void changed(IncomingJob job, String name) {
         log.log(
                 Level.WARNING,
                 "job {0} does not use \"{1}\" as its earlier run did, so a race may get another winner: keep the branches of open jobs as they are",
-                job,
+                JobLabel.of(job),
                 name);
     }
 
-    static void endlessLoop(String job, String service) {
+    static void endlessLoop(IncomingJob job) {
         log.log(
                 Level.WARNING,
-                "the handler of {0} goes on calling steps and waits after its run of job {1} has ended, so they now throw an Error:"
+                "the handler of job {0} goes on calling steps and waits after its run has ended, so they now throw an Error:"
                         + " let JobSleepException pass, and leave the loop when isCancelled() is true",
-                service,
-                job);
+                JobLabel.of(job));
     }
 
-    static void heldByChangedWait(String job, String name, String head) {
+    static void heldByChangedWait(IncomingJob job, String name, String head) {
         log.log(
                 Level.WARNING,
                 "job {0} gets the outcome of \"{1}\" only when \"{2}\" has ended again, since it has acted on the earlier outcome of"
                         + " that: answer the question again, or cancel the job",
-                job,
+                JobLabel.of(job),
                 name,
                 head);
     }
@@ -84,20 +84,20 @@ final class StepLog {
                 name);
     }
 
-    static void notStored(String job, String name, Exception refusal) {
+    static void notStored(IncomingJob job, String name, Exception refusal) {
         log.log(
                 Level.WARNING,
                 "job {0} has done the work of \"{1}\", but cannot store it: {2}",
-                job,
+                JobLabel.of(job),
                 name,
                 refusal.getMessage());
     }
 
-    static void unfinished(String job, long seconds) {
+    static void unfinished(IncomingJob job, long seconds) {
         log.log(
                 Level.WARNING,
                 "steps of job {0} have not finished within {1} s, so their values may be lost",
-                job,
+                JobLabel.of(job),
                 seconds);
     }
 

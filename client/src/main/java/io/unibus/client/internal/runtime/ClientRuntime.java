@@ -45,6 +45,22 @@ public interface ClientRuntime extends InstantSource {
         return false;
     }
 
+    /** Runs an event of the program's listener after the earlier ones, and returns false if too many wait. The event must not throw. */
+    default boolean tell(Runnable event) {
+        event.run();
+        return true;
+    }
+
+    /** Waits until the listener has handled the events so far, unless the listener itself calls this. */
+    default void awaitListener(Duration limit) {}
+
+    default boolean isListenerThread() {
+        return false;
+    }
+
+    /** Keeps the process from ending until an event. */
+    default void keepProcessUntil(CompletableFuture<?> event) {}
+
     /** Runs a task on a thread that {@link #shutDown} does not end, so that the task may call it. */
     void runApart(Runnable task);
 

@@ -10,111 +10,139 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainMember;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
-/** Passes events to a program's listener, and logs what that throws, so that it does not end a room or the client. */
+/**
+ * Passes events to a program's listener through {@link ClientRuntime#tell}, and logs what that throws. So the listener can neither end
+ * nor stall a room or the client.
+ */
 public final class GuardedListener implements ClientListener {
     private final ClientListener listener;
+    private final ClientRuntime runtime;
+    private final AtomicBoolean hasOverflowed = new AtomicBoolean();
 
-    public GuardedListener(ClientListener listener) {
+    public GuardedListener(ClientListener listener, ClientRuntime runtime) {
         this.listener = listener;
+        this.runtime = runtime;
     }
 
     /** Returns whether a listener has an {@link #onInvitation} of its own, for which invitations must be verified. */
     public static boolean handlesInvitations(ClientListener listener) {
+        return overrides(listener, "onInvitation", RoomInvitation.class);
+    }
+
+    /** Returns whether a listener has an {@link #onHandlerFailed} of its own, which replaces the line in the log. */
+    public static boolean handlesFailures(ClientListener listener) {
+        return overrides(listener, "onHandlerFailed", RoomId.class, Throwable.class);
+    }
+
+    private static boolean overrides(ClientListener listener, String method, Class<?>... parameters) {
         if (listener instanceof GuardedListener guarded) {
-            return handlesInvitations(guarded.listener);
+            return overrides(guarded.listener, method, parameters);
         }
         try {
-            return listener.getClass()
-                            .getMethod("onInvitation", RoomInvitation.class)
-                            .getDeclaringClass()
-                    != ClientListener.class;
+            return listener.getClass().getMethod(method, parameters).getDeclaringClass() != ClientListener.class;
         } catch (NoSuchMethodException e) { // as in a native image without that entry
             return true;
         }
     }
 
-    private static void tell(Runnable event) {
-        ClientFailures.thrownBy(event).ifPresent(failure -> ClientLog.warn("the listener has failed", failure));
+    private void tell(Consumer<ClientListener> event) {
+        boolean isTold = runtime.tell(() -> ClientFailures.thrownBy(() -> event.accept(listener))
+                .ifPresent(failure -> ClientLog.warn("the listener has failed", failure)));
+        if (!isTold) {
+            if (!hasOverflowed.getAndSet(true)) {
+                ClientLog.warn(
+                        "the listener is {0} events behind, so further ones are only logged until it returns: bound its waits",
+                        ListenerThread.MAX_EVENTS);
+            }
+            event.accept(LOGGING);
+        }
     }
 
     @Override
     public void onRefused(RefusedFrame frame) {
-        tell(() -> listener.onRefused(frame));
+        tell(told -> told.onRefused(frame));
     }
 
     @Override
     public void onCallRefused(RefusedCall call) {
-        tell(() -> listener.onCallRefused(call));
+        tell(told -> told.onCallRefused(call));
     }
 
     @Override
     public void onMissing(RoomId room, Endpoint sender, long frames) {
-        tell(() -> listener.onMissing(room, sender, frames));
+        tell(told -> told.onMissing(room, sender, frames));
     }
 
     @Override
     public void onLoss(MessageLoss loss) {
-        tell(() -> listener.onLoss(loss));
+        tell(told -> told.onLoss(loss));
     }
 
     @Override
     public void onHandlerFailed(RoomId room, Throwable failure) {
-        tell(() -> listener.onHandlerFailed(room, failure));
+        tell(told -> told.onHandlerFailed(room, failure));
     }
 
     @Override
     public void onRoomBroken(RoomId room, ClientException reason) {
-        tell(() -> listener.onRoomBroken(room, reason));
+        tell(told -> told.onRoomBroken(room, reason));
     }
 
     @Override
     public void onRoomDenied(RoomId room) {
-        tell(() -> listener.onRoomDenied(room));
+        tell(told -> told.onRoomDenied(room));
     }
 
     @Override
     public void onRoomLeft(RoomId room) {
-        tell(() -> listener.onRoomLeft(room));
+        tell(told -> told.onRoomLeft(room));
     }
 
     @Override
     public void onMemberJoined(RoomId room, ChainMember member) {
-        tell(() -> listener.onMemberJoined(room, member));
+        tell(told -> told.onMemberJoined(room, member));
     }
 
     @Override
     public void onMemberRemoved(RoomId room, Endpoint member, Endpoint author) {
-        tell(() -> listener.onMemberRemoved(room, member, author));
+        tell(told -> told.onMemberRemoved(room, member, author));
     }
 
     @Override
     public void onMemberRevoked(RoomId room, ChainMember member) {
-        tell(() -> listener.onMemberRevoked(room, member));
+        tell(told -> told.onMemberRevoked(room, member));
     }
 
     @Override
     public void onRekeyDue(RoomId room) {
-        tell(() -> listener.onRekeyDue(room));
+        tell(told -> told.onRekeyDue(room));
     }
 
     @Override
     public void onFalseCheckpoint(RoomId room, Optional<Endpoint> author) {
-        tell(() -> listener.onFalseCheckpoint(room, author));
+        tell(told -> told.onFalseCheckpoint(room, author));
     }
 
     @Override
     public void onInvitation(RoomInvitation invitation) {
-        tell(() -> listener.onInvitation(invitation));
+        tell(told -> told.onInvitation(invitation));
     }
 
     @Override
     public void onConnected(String server) {
-        tell(() -> listener.onConnected(server));
+        tell(told -> told.onConnected(server));
     }
 
     @Override
     public void onDisconnected(String reason) {
-        tell(() -> listener.onDisconnected(reason));
+        tell(told -> told.onDisconnected(reason));
+    }
+
+    @Override
+    public void onEnded(ClientException reason) {
+        tell(told -> told.onEnded(reason));
     }
 }

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a client on daemon threads of its own, by the clocks of the system. Thread-safe. */
+/** Runs a client on threads of its own, by the clocks of the system. Thread-safe. */
 public final class ThreadRuntime implements ClientRuntime {
     private static final int HANDLER_THREADS = 12;
     private static final int MAX_BLOCKED_HANDLERS = 256;
@@ -29,6 +29,7 @@ public final class ThreadRuntime implements ClientRuntime {
 
     private final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(1, ElasticPool.named("unibus-timer"), (task, ended) -> {});
+    private final ListenerThread listener = new ListenerThread();
     private final RetryCauses retries = new RetryCauses();
     private final Map<Work, ElasticPool> pools = new EnumMap<>(Work.class);
     private final Optional<Executor> handlers;
@@ -97,6 +98,29 @@ public final class ThreadRuntime implements ClientRuntime {
     }
 
     @Override
+    public boolean tell(Runnable event) {
+        return listener.tell(event);
+    }
+
+    @Override
+    public void awaitListener(Duration limit) {
+        listener.await(limit);
+    }
+
+    @Override
+    public boolean isListenerThread() {
+        return listener.isCurrent();
+    }
+
+    /** {@inheritDoc} The threads of a connection do that too, but they end with it. */
+    @Override
+    public void keepProcessUntil(CompletableFuture<?> event) {
+        Thread keeper = ElasticPool.named("unibus-client").newThread(event::join);
+        keeper.setDaemon(false);
+        keeper.start();
+    }
+
+    @Override
     public void runApart(Runnable task) {
         ElasticPool.named("unibus-client-end").newThread(task).start();
     }
@@ -161,9 +185,12 @@ public final class ThreadRuntime implements ClientRuntime {
             awaitPools(end - limit.toNanos() / 2);
             pools.values().forEach(pool -> pool.shutDown(true));
             awaitPools(end);
+            listener.await(Duration.ofNanos(end - nanoTime()));
         } catch (InterruptedException e) {
             pools.values().forEach(pool -> pool.shutDown(true));
             Thread.currentThread().interrupt();
+        } finally {
+            listener.shutDown();
         }
     }
 

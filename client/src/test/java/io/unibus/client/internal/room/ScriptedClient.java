@@ -72,7 +72,7 @@ final class ScriptedClient {
                 nodes,
                 runtime,
                 new HookedMemory(),
-                new GuardedListener(listener),
+                new GuardedListener(listener, runtime),
                 1 << 20,
                 OverflowPolicy.FAIL,
                 opensAll,

@@ -10,6 +10,7 @@ import io.unibus.protocol.Subject;
 import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.frame.KnownChain;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -30,5 +31,5 @@ public record JobContext(
         Function<HistoryFollower.Reader, HistoryFollower> follower,
         Function<FrameMessage, CompletableFuture<Receipt>> publisher,
         Supplier<RoomCalls> presence,
-        Consumer<Throwable> onHandlerFailed,
+        BiConsumer<String, Throwable> onJobFailed,
         Consumer<Throwable> onFailure) {}

@@ -9,6 +9,7 @@ import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.presence.JobPresence;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.receive.HistoryFollower;
+import io.unibus.client.internal.run.JobLabel;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.SerialTask;
 import io.unibus.client.internal.runtime.TaskQueue;
@@ -292,7 +293,7 @@ final class JobWorkers {
                                                 handler,
                                                 new ClaimedJob(origin, job, number, run),
                                                 withDetails,
-                                                room.onHandlerFailed())
+                                                room.onJobFailed())
                                         : Optional.empty()),
                         room.runtime().executor(ClientRuntime.Work.CALLS));
     }
@@ -337,7 +338,8 @@ final class JobWorkers {
             services.clear();
             for (Attempt attempt : attempts.values()) {
                 if (attempt.lease.state() == JobLease.State.FINISHING) {
-                    HandlerRun.warnOfUnstored(attempt.job.origin().id(), attempt.job.service);
+                    HandlerRun.warnOfUnstored(
+                            new JobLabel(attempt.job.origin().id(), attempt.job.service, attempt.job.attempts()));
                 }
                 attempt.stop();
             }

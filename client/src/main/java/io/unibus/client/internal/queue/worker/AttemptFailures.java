@@ -4,6 +4,7 @@ import io.unibus.client.CallException;
 import io.unibus.client.internal.job.HandlerRun;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.run.JobLabel;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.JobFailureException;
@@ -18,6 +19,7 @@ final class AttemptFailures {
 
     private final ClientRuntime runtime;
     private final LedgerJob job;
+    private final JobLabel label;
     private final long token;
 
     /** The failed attempts since the job was submitted or retried by hand. */
@@ -28,7 +30,8 @@ final class AttemptFailures {
     /** The first step whose native time-out the run has replayed. */
     private Optional<String> timedOutStep = Optional.empty();
 
-    AttemptFailures(ClientRuntime runtime, LedgerJob job) {
+    AttemptFailures(ClientRuntime runtime, LedgerJob job, JobLabel label) {
+        this.label = label;
         this.runtime = runtime;
         this.job = job;
         this.token = job.token();
@@ -79,7 +82,7 @@ final class AttemptFailures {
         String advice = "A native time-out of an earlier run counts as the outcome of the step '" + timedOutStep.get()
                 + "'. Put the time-out inside the step's work, where it is an ordinary failure that each attempt tries again.";
         if (isPermanent) {
-            ClientLog.warn("job {0} has failed. {1}", job.id(), advice);
+            ClientLog.warn("job {0} has failed. {1}", label, advice);
             return text;
         }
         int length = Math.min(text.length(), MessageLimits.MAX_TEXT_LENGTH - advice.length() - 1);

@@ -9,6 +9,7 @@ import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.run.JobLabel;
 import io.unibus.client.internal.run.RunThreads;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientRuntime;
@@ -159,5 +160,9 @@ final class AttemptWaits implements RunThreads {
         if (reason.isPresent() || attempt.decided().isDone()) {
             throw reason.orElseGet(() -> new CallException(CallException.ENDED, "the handler of the job has returned"));
         }
+    }
+
+    JobLabel label() {
+        return attempt.label;
     }
 }

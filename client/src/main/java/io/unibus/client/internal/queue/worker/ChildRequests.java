@@ -4,7 +4,6 @@ import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.queue.ledger.LedgerChild;
-import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.RecordNote;
@@ -123,7 +122,7 @@ final class ChildRequests {
                 .findFirst()
                 .ifPresent(name -> warnings.warn(
                         "job {0} asks for other content or headers under the name of its child \"{1}\", and keeps the first child: make the request in a step",
-                        waits.query(LedgerJob::id), name));
+                        waits.label(), name));
         return asked;
     }
 

@@ -12,6 +12,7 @@ import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueShares;
 import io.unibus.client.internal.queue.record.RecordNote;
+import io.unibus.client.internal.run.JobLabel;
 import io.unibus.client.internal.run.RunEvent;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
@@ -208,7 +209,7 @@ final class JobDecisions {
     private void warnOfOrder() {
         warnings.warn(
                 "job {0} has no space to note the order of its branches, so a replay may give a race another winner: use fewer steps, or {1}",
-                steps.id(), log.host().growthAdvice());
+                JobLabel.of(steps), log.host().growthAdvice());
     }
 
     /** Stores an empty step if there is something to make final. A child cannot show that, since a retry may drop its entry. */
@@ -235,7 +236,7 @@ final class JobDecisions {
         warnings.warn(
                 "job {0} has no space to note a failure that its handler has acted on, so a retry by hand may run that child or wait"
                         + " again: use fewer steps, or {1}",
-                steps.id(), log.host().growthAdvice());
+                JobLabel.of(steps), log.host().growthAdvice());
     }
 
     /** Fails this job as before, if a retry has reopened it although its failure, or that of an ancestor, is final. */

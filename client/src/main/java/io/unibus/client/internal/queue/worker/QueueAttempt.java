@@ -12,6 +12,7 @@ import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.RecordNote;
+import io.unibus.client.internal.run.JobLabel;
 import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientLog;
@@ -43,6 +44,7 @@ final class QueueAttempt {
 
     final long token;
     final int number;
+    final JobLabel label;
     final HandlerRun run = new HandlerRun();
     final AttemptSpace space;
     final AttemptWatch watch;
@@ -135,7 +137,8 @@ final class QueueAttempt {
         this.hasPast = job.stepCount() > 0;
         this.offer = () -> ServiceOffer.named(job.terms().service());
         this.number = job.attempts();
-        this.failures = new AttemptFailures(log.host().runtime(), job);
+        this.label = new JobLabel(job.id().toString(), job.terms().service(), number);
+        this.failures = new AttemptFailures(log.host().runtime(), job, label);
     }
 
     /** Returns the job in the present ledger, if this attempt holds it. */
@@ -312,12 +315,10 @@ final class QueueAttempt {
                 .orElseGet(() -> CompletableFuture.completedFuture(List.of()))
                 .whenComplete((effects, failure) -> {
                     if (failure != null) {
-                        HandlerRun.warnOfUnstored(
-                                job.id().toString(), job.terms().service());
+                        HandlerRun.warnOfUnstored(label);
                     } else if (effects.isEmpty() || effects.get(0).verdict().kind() != RecordVerdict.Kind.APPLIED) {
                         ClientLog.warn(
-                                "the result of job {0} is dropped, since this worker had lost the job by then",
-                                job.id());
+                                "the result of job {0} is dropped, since this worker had lost the job by then", label);
                     }
                 });
     }
@@ -428,7 +429,7 @@ final class QueueAttempt {
                     .isPresent();
             handBack();
             if (run.settled().complete(true) && hasEnded && held().isPresent()) {
-                HandlerRun.warnOfUnstored(job.id().toString(), job.terms().service());
+                HandlerRun.warnOfUnstored(label);
             }
         }
     }

@@ -168,7 +168,7 @@ final class QueueRunHost implements RunHost {
             if (watch.state == State.BUSY && watch.askedToParkAt != LeaseClock.NEVER) {
                 ClientLog.warn(
                         "job {0} has had a step at work beside a wait for too long, so that step runs again after the wait",
-                        now.id());
+                        attempt.label);
             }
             List<PendingWait> pending = names.stream()
                     .map(watch.pending::get)

@@ -16,6 +16,7 @@ import io.unibus.client.internal.relay.SettlingJob;
 import io.unibus.client.internal.run.LargeSteps;
 import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.internal.run.RunSteps;
+import io.unibus.client.internal.run.StepValue;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.ChildJob;
@@ -27,6 +28,7 @@ import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobQuestion;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSignal;
+import io.unibus.client.job.JsonCodec;
 import io.unibus.client.job.SignalWait;
 import io.unibus.client.job.StepOption;
 import io.unibus.protocol.Endpoint;
@@ -101,7 +103,7 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
         }
         if (record == null) {
             CallException missing = AttemptWaits.missing("the signed record of job " + attempt.job.id());
-            log.host().reports().handlerFailed(missing);
+            log.host().reports().jobFailed(attempt.label.toString(), missing);
             return Optional.of(new HandlerRun.Threw(missing.code(), missing.getMessage(), missing));
         }
         if (attempt.job.schedule().isEmpty()
@@ -114,11 +116,15 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
         if (offer.parksAtOnce()) {
             job.host.keepSlot(Duration.ZERO);
         }
-        return attempt.run.run(
-                same -> job.steps.run(again -> job.handleWith(handler)),
-                job,
-                offer.hasErrorDetails(),
-                log.host().reports()::handlerFailed);
+        return attempt.run
+                .run(
+                        same -> job.steps.run(again -> job.handleWith(handler)),
+                        job,
+                        offer.hasErrorDetails(),
+                        log.host().reports()::jobFailed)
+                .map(outcome -> outcome instanceof HandlerRun.Threw threw
+                        ? job.steps.stepOf(threw.thrown()).map(threw::inStep).orElse(threw)
+                        : outcome);
     }
 
     private void handleWith(JobHandler handler) throws Exception {
@@ -354,27 +360,53 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
 
     @Override
     public String step(String name, Callable<String> work) throws Exception {
-        return steps.step(name, work);
+        return steps.step(name, StepValue.TEXT, Optional.empty(), Optional.empty(), work);
     }
 
     @Override
     public String step(String name, StepOption option, Callable<String> work) throws Exception {
-        return steps.step(name, option, work);
+        return steps.step(name, StepValue.TEXT, Optional.of(option), Optional.empty(), work);
     }
 
     @Override
     public String step(String name, Duration timeout, Callable<String> work) throws Exception {
-        return steps.step(name, Optional.empty(), timeout, work);
+        return steps.step(name, StepValue.TEXT, Optional.empty(), Optional.of(timeout), work);
     }
 
     @Override
     public String step(String name, StepOption option, Duration timeout, Callable<String> work) throws Exception {
-        return steps.step(name, Optional.of(option), timeout, work);
+        return steps.step(name, StepValue.TEXT, Optional.of(option), Optional.of(timeout), work);
+    }
+
+    @Override
+    public <T> T jsonStep(String name, JsonCodec<T> codec, Callable<T> work) throws Exception {
+        return steps.step(name, StepValue.of(codec), Optional.empty(), Optional.empty(), work);
+    }
+
+    @Override
+    public <T> T jsonStep(String name, JsonCodec<T> codec, StepOption option, Callable<T> work) throws Exception {
+        return steps.step(name, StepValue.of(codec), Optional.of(option), Optional.empty(), work);
+    }
+
+    @Override
+    public <T> T jsonStep(String name, JsonCodec<T> codec, Duration timeout, Callable<T> work) throws Exception {
+        return steps.step(name, StepValue.of(codec), Optional.empty(), Optional.of(timeout), work);
+    }
+
+    @Override
+    public <T> T jsonStep(String name, JsonCodec<T> codec, StepOption option, Duration timeout, Callable<T> work)
+            throws Exception {
+        return steps.step(name, StepValue.of(codec), Optional.of(option), Optional.of(timeout), work);
     }
 
     @Override
     public String first(String name, List<Callable<String>> branches) throws Exception {
-        return steps.first(name, branches);
+        return steps.first(name, StepValue.TEXT, branches);
+    }
+
+    @Override
+    public <T> T jsonFirst(String name, JsonCodec<T> codec, List<Callable<T>> branches) throws Exception {
+        return steps.first(name, StepValue.of(codec), branches);
     }
 
     @Override

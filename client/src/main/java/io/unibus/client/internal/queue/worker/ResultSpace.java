@@ -134,7 +134,7 @@ final class ResultSpace {
                 hasWaited = true;
                 attempt.space.beginWait("its result (" + refusal.code()
                         + "): delete files that `unibus file list --all` shows, or raise the limit");
-                ClientLog.warn("job {0} waits for space for its result. {1}", attempt.job.id(), refusal.detail());
+                ClientLog.warn("job {0} waits for space for its result. {1}", attempt.label, refusal.detail());
             }
             hasTurn = false;
             uploads.release();

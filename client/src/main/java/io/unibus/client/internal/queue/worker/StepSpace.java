@@ -284,7 +284,7 @@ final class StepSpace {
                 warnAt = live.clock().now() + LEADER_TIMEOUT;
                 ClientLog.warn(
                         "job {0} waits for space for {1}, or {2}",
-                        one.step.job(), REASON, log.host().growthAdvice());
+                        one.attempt.label, REASON, log.host().growthAdvice());
             }
         }
         return false;
