@@ -1,16 +1,13 @@
 package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.unibus.client.BrowserScript;
 import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,7 +46,7 @@ final class BundlesIT {
     @Test
     void pipAndNpmInstallAllThatABotNeeds(@TempDir Path directory) throws Exception {
         Path project = Files.createDirectory(directory.resolve("my project"));
-        Path jdk = newestJdk();
+        Path jdk = tools.newestJdk();
         tools.buildBundles(project, jdk.toString());
         Files.writeString(project.resolve("bot.py"), PYTHON_BOT);
 
@@ -63,7 +60,7 @@ final class BundlesIT {
         assertThat(withoutJava(project, smoke + " --npm .")).contains("ok file", "ok port");
         assertThat(project.resolve("node_modules/unibus/bundle/runtime/legal/java.sql"))
                 .isNotEmptyDirectory();
-        String source = featureOf(jdk) >= FIRST_JDK_WITH_CACHE ? "shared objects file" : "file:";
+        String source = tools.featureOf(jdk) >= FIRST_JDK_WITH_CACHE ? "shared objects file" : "file:";
         for (String command : new String[] {"site/bin/unibus", "node_modules/.bin/unibus"}) {
             assertThat(withoutJava(
                             project, "UNIBUS_JAVA_OPTS=-Xlog:class+load " + command + " version | grep cli.Main"))
@@ -124,20 +121,5 @@ final class BundlesIT {
                 "sh",
                 "-c",
                 script);
-    }
-
-    private Path newestJdk() throws IOException {
-        Path own = Path.of(System.getProperty("java.home"));
-        assumeTrue(Files.isExecutable(own.resolve("bin/jlink")), "this test needs jlink");
-        try (Stream<Path> homes = Files.list(own.resolve(".."))) {
-            return homes.filter(home -> Files.isExecutable(home.resolve("bin/jlink")))
-                    .max(Comparator.comparingInt(this::featureOf))
-                    .orElse(own);
-        }
-    }
-
-    private int featureOf(Path jdk) {
-        return Runtime.Version.parse(tools.run(jdk, "bin/jlink", "--version").strip())
-                .feature();
     }
 }

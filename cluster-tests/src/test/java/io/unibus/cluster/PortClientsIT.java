@@ -9,8 +9,6 @@ import io.unibus.client.UnibusClient;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.MemberName;
-import io.unibus.testsupport.HangLimit;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +30,7 @@ final class PortClientsIT {
     @Test
     void agentsStayInTheRoomAndNoConnectionBreaksWithTheNode() throws Exception {
         assumeTrue(Command.problemOf(List.of("git", "--version")).isEmpty(), "this test needs git");
-        String postgres = postgresPrograms();
+        String postgres = PostgresServer.programs(scenario).toString();
         BrowserScript script = BrowserScript.install(
                 SCRIPTS.resolve("port-clients.mjs"),
                 SCRIPTS,
@@ -68,15 +66,4 @@ final class PortClientsIT {
     }
 
     /** Returns the directory of PostgreSQL's programs, which Debian keeps off the PATH, or skips the test. */
-    private String postgresPrograms() throws IOException {
-        ProcessBuilder search =
-                new ProcessBuilder("sh", "-c", "command -v initdb || ls /usr/lib/postgresql/*/bin/initdb");
-        Optional<String> initdb = scenario.unibus()
-                .run(search, HangLimit.DURATION)
-                .output()
-                .lines()
-                .findFirst();
-        assumeTrue(initdb.isPresent(), "this test needs a PostgreSQL server");
-        return Path.of(initdb.orElseThrow()).toRealPath().toString().replaceFirst("/initdb$", "");
-    }
 }

@@ -10,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Runs the machine's Python and Node.js with the libraries in {@code sdk} and the {@code unibus} of this build. */
 final class SdkTools {
@@ -83,6 +85,21 @@ final class SdkTools {
         bundle.command().addAll(List.of(jdk));
         bundle.command().addAll(List.of(BuiltPackages.tarball().toString(), "small.tgz", "."));
         run(bundle.directory(directory.toFile()));
+    }
+
+    /** Returns the newest JDK beside that of the tests, or skips the test. */
+    Path newestJdk() throws IOException {
+        Path own = Path.of(System.getProperty("java.home"));
+        assumeTrue(Files.isExecutable(own.resolve("bin/jlink")), "this test needs jlink");
+        try (Stream<Path> homes = Files.list(own.resolve(".."))) {
+            return homes.filter(home -> Files.isExecutable(home.resolve("bin/jlink")))
+                    .max(Comparator.comparingInt(this::featureOf))
+                    .orElse(own);
+        }
+    }
+
+    int featureOf(Path jdk) {
+        return Runtime.Version.parse(run(jdk, "bin/jlink", "--version").strip()).feature();
     }
 
     /** Runs a command to its end, requires its success, and returns all that it printed. */
