@@ -20,9 +20,8 @@ function manifest() {
     description,
     license: 'SEE LICENSE IN NOTICE',
     engines,
-    exports: JSON.parse(JSON.stringify(library.exports).replaceAll('"./dist/', `"./${OUTPUT}/dist/`)),
     bin: { unibus: `${OUTPUT}/bundle/bin/unibus` },
-    files: [OUTPUT, 'NOTICE'],
+    files: [OUTPUT, 'docs', 'NOTICE'],
     sideEffects,
     scripts: { prepare: 'node packaging/src/bundle/git-package.mjs' },
   };
@@ -45,6 +44,9 @@ function build() {
   run('npm', 'run', 'prepare', '--', '--outDir', join(output, 'dist'));
   // At the root, this type would apply to all scripts of the repository.
   writeFileSync(join(output, 'package.json'), JSON.stringify({ type: library.type, sideEffects: library.sideEffects }));
+  // With exports in a checkout, each script below it would import "unibus" from here, and not from its own node_modules.
+  const exports = JSON.parse(JSON.stringify(library.exports).replaceAll('"./dist/', `"./${OUTPUT}/dist/`));
+  writeFileSync(join(ROOT, 'package.json'), `${JSON.stringify({ ...manifest(), exports }, null, 2)}\n`);
 }
 
 if (process.argv.includes('--manifest')) console.log(JSON.stringify(manifest(), null, 2));

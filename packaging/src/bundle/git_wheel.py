@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from layout import COMMAND_ENTRY, POSIX_COMMAND, PYTHON_SOURCE, add_python_command, copy_files
+from manual import copy_manual
 
 if sys.version_info >= (3, 11):
     import tomllib
@@ -29,6 +30,7 @@ def build_wheel(wheel_directory: str, config_settings: object = None, metadata_d
         home, root = Path(directory, "home"), Path(directory, "wheel")
         _stage(home)
         copy_files(PYTHON_SOURCE / "src", ["unibus"], root)
+        copy_manual(PYTHON_SOURCE.parents[1], root / "unibus")
         add_python_command(home, [file.name for file in home.iterdir()], POSIX_COMMAND, root)
         info = root / f"{name}.dist-info"
         copy_files(home, ["LICENSE", "NOTICE"], info)

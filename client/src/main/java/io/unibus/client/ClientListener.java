@@ -45,7 +45,7 @@ public interface ClientListener {
         ClientLog.debug("refused a call of {1} in room {0} as {2}", call.room(), call.caller(), call.code());
     }
 
-    /** Handles what the handler of a message, a call or a job has thrown. Without this method, the log names a failed job. */
+    /** Handles what the handler of a message, a call or a job has thrown. The log names a failed job in any case. */
     default void onHandlerFailed(RoomId room, Throwable failure) {
         ClientLog.warn("a handler of messages of room " + room + " has failed", failure);
     }

@@ -60,11 +60,7 @@ final class ClientLifeIT {
             bus.createRoom(Optional.of(new Subject("chat")), RoomPolicy.DEFAULT).invite(identity.endpoint());
             BusRoom queue = bus.createRoom(Optional.of(new Subject("jobs")), QueueTraffic.POLICY);
             queue.invite(identity.endpoint());
-            Process worker = new ProcessBuilder(JavaCommand.of(BareWorker.class, url.toString(), seed.toString()))
-                    .redirectErrorStream(true)
-                    .redirectOutput(log.toFile())
-                    .start();
-            scenario.closeAfterwards(() -> worker.destroyForcibly().waitFor(HangLimit.SECONDS, TimeUnit.SECONDS));
+            Process worker = startProgram(BareWorker.class, seed, log);
             String bad = queue.jobs()
                     .submit(JobRequest.to("echo").text("bad").attempts(1))
                     .id();
@@ -142,6 +138,29 @@ final class ClientLifeIT {
 
         assertThat(closed.get(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
         bus.join().run();
+    }
+
+    @Test
+    void listenerThatEndsTheProcessIsNotAwaitedByTheDrain() throws Exception {
+        Path seed = scenario.directory("peer.seed");
+        scenario.addAdmin(Identity.create(seed).endpoint());
+        Path log = scenario.logs().resolve("peer.txt");
+        Process peer = startProgram(ExitingPeer.class, seed, log);
+        awaitLine(log, "ready");
+
+        node.stop();
+
+        assertThat(peer.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
+        assertThat(peer.exitValue()).isEqualTo(ExitingPeer.EXIT_CODE);
+    }
+
+    private Process startProgram(Class<?> program, Path seed, Path log) throws IOException {
+        Process process = new ProcessBuilder(JavaCommand.of(program, url.toString(), seed.toString()))
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        scenario.closeAfterwards(() -> process.destroyForcibly().waitFor(HangLimit.SECONDS, TimeUnit.SECONDS));
+        return process;
     }
 
     private UnibusClientBuilder client() {

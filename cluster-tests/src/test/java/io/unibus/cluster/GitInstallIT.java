@@ -50,6 +50,7 @@ final class GitInstallIT {
                         + " && mypy --strict --python-executable venv/bin/python typed.py"))
                 .contains("Revealed type is", "str");
         assertThat(run("venv/bin/pip show --verbose unibus")).contains("[pytest11]", "Typing :: Typed");
+        assertThat(run("ls venv/lib/*/site-packages/unibus/docs")).contains("README.md");
         assertThat(project.resolve("alone/unibus/py.typed")).exists();
         assertThat(project.resolve("alone/unibus_bundle")).doesNotExist();
     }
@@ -75,6 +76,7 @@ final class GitInstallIT {
                         "'%1$s/.bin/tsc' --strict --module nodenext --typeRoots '%1$s/@types' --types node typed.mts && node typed.mjs"
                                 .formatted(modules)))
                 .contains("function object function");
+        assertThat(project.resolve("node_modules/unibus/docs/README.md")).exists();
     }
 
     @Test

@@ -64,6 +64,4 @@ final class PortClientsIT {
         System.out.print(printed);
         assertThat(printed).contains("requests came through the room", "no connection broke");
     }
-
-    /** Returns the directory of PostgreSQL's programs, which Debian keeps off the PATH, or skips the test. */
 }

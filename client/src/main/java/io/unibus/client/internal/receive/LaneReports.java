@@ -47,9 +47,10 @@ public final class LaneReports {
         listener.onHandlerFailed(room, failure);
     }
 
-    /** Tells the listener, or else the log, which also gets the name of the job. */
+    /** Logs the name of the job. The failure goes to the listener, or else to the log. */
     public void jobFailed(String job, Throwable failure) {
         if (GuardedListener.handlesFailures(listener)) {
+            ClientLog.info("job {0} has failed", job);
             handlerFailed(failure);
         } else {
             ClientLog.warn("job " + job + " has failed", failure);

@@ -90,6 +90,7 @@ public final class ClientEngine {
     private final RoomPatrol patrol;
     private final Map<String, JoinedRoom> firstRoom = new ConcurrentHashMap<>();
     private final AtomicBoolean closing = new AtomicBoolean();
+    private final AtomicBoolean hasFailed = new AtomicBoolean();
 
     /** The threads that will throw the reason of the client's end. The start is the first. */
     private final AtomicInteger watchers = new AtomicInteger(1);
@@ -246,16 +247,27 @@ public final class ClientEngine {
 
     private void failed(Throwable failure) {
         boolean isThrown = watchers.get() > 0;
-        if (ended.completeExceptionally(failure)) {
+        boolean isFirst = !closing.get() && hasFailed.compareAndSet(false, true);
+        boolean isRecorded = ended.completeExceptionally(failure); // not after stop()
+        if (isFirst) {
             runtime.runApart(() -> {
-                if (!(failure instanceof ClientException reason)) {
-                    ClientLog.warn("the client ends after a fault", failure);
-                } else if (!isThrown) {
+                ClientException reason = reasonOf(failure);
+                if (!isThrown || !isRecorded) {
                     setup.listener().onEnded(reason);
                 }
                 close();
             });
         }
+    }
+
+    private static ClientException reasonOf(Throwable failure) {
+        if (failure instanceof ClientException reason) {
+            return reason;
+        }
+        ClientLog.warn("the client ends after a fault", failure);
+        ClientException reason = new ClientClosedException("a fault has ended the client: " + failure);
+        reason.addSuppressed(failure);
+        return reason;
     }
 
     public void setSuspended(boolean suspended) {
@@ -306,13 +318,20 @@ public final class ClientEngine {
             interrupted |= Thread.interrupted();
             rooms.forEach(JoinedRoom::finishIfIdle);
         } finally {
-            setup.release().run();
-            closed.complete(true);
-            ended.complete(true);
-            runtime.signal();
+            finish();
             if (interrupted) {
                 Thread.currentThread().interrupt();
             }
+        }
+    }
+
+    private void finish() {
+        try {
+            setup.release().run();
+        } finally {
+            closed.complete(true);
+            ended.complete(true);
+            runtime.signal();
         }
     }
 

@@ -12,17 +12,13 @@ public final class JsonValues {
 
     private JsonValues() {}
 
-    public static byte[] nothing() {
-        return "null".getBytes(StandardCharsets.UTF_8);
-    }
-
     public static <T> byte[] encode(JsonCodec<T> codec, T value) {
         return apply(() -> codec.encode(value), "write");
     }
 
     /** Takes no bytes as null, since a handler without a result and TypeScript's {@code undefined} store none. */
     public static <T> T decode(JsonCodec<T> codec, byte[] json) {
-        return apply(() -> codec.decode(json.length == 0 ? nothing() : json), "read");
+        return apply(() -> codec.decode(json.length == 0 ? "null".getBytes(StandardCharsets.UTF_8) : json), "read");
     }
 
     private static <T> T apply(Callable<T> codec, String verb) {

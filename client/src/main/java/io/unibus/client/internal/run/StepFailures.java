@@ -9,19 +9,17 @@ import io.unibus.protocol.frame.MessageType;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Stream;
 
 /**
  * The kept failures of one run. The refusal of a value is stored only when the handler goes on without that value. Otherwise it ends
@@ -30,6 +28,9 @@ import java.util.stream.Stream;
 final class StepFailures {
     private static final Set<String> REFUSALS = Set.of(CallException.TOO_LARGE, "too-many-steps", "queue-full");
     private static final int MAX_LENGTH = 2_000;
+    private static final int MAX_THROWERS = 64;
+
+    private record Thrower(Throwable error, String step) {}
 
     private record Unstored(String name, CallPart failure, String innerCounts, boolean isOfValue) {}
 
@@ -37,8 +38,8 @@ final class StepFailures {
     private final Queue<Unstored> unstored = new ConcurrentLinkedQueue<>();
     private final Set<CallException> given = ConcurrentHashMap.newKeySet();
 
-    /** The innermost step that has thrown each error. */
-    private final Map<Throwable, String> throwers = Collections.synchronizedMap(new WeakHashMap<>());
+    /** The latest errors, each with the innermost step that has thrown it. */
+    private final Deque<Thrower> throwers = new ConcurrentLinkedDeque<>();
 
     StepFailures(IncomingJob job) {
         this.job = job;
@@ -82,14 +83,19 @@ final class StepFailures {
 
     void noteThrower(Throwable thrown, String step) {
         if (stepOf(thrown).isEmpty()) {
-            throwers.put(thrown, step);
+            throwers.add(new Thrower(thrown, step));
+            if (throwers.size() > MAX_THROWERS) {
+                throwers.poll();
+            }
         }
     }
 
     /** Returns the step whose work has thrown an error or one of its causes. */
+    @SuppressWarnings("ReferenceEquality") // an error of a program may have any equals
     Optional<String> stepOf(Throwable thrown) {
         return causesOf(thrown).stream()
-                .flatMap(cause -> Stream.ofNullable(throwers.get(cause)))
+                .flatMap(cause -> throwers.stream().filter(thrower -> thrower.error() == cause))
+                .map(Thrower::step)
                 .findFirst();
     }
 

@@ -10,21 +10,24 @@ import org.jspecify.annotations.Nullable;
 
 /** The way in which the values of one kind of step are stored. Both methods throw a {@link MalformedException} for what does not fit. */
 public interface StepValue<T> {
-    /** Stores text as it is, and null as the JSON that Python stores for {@code None}. */
+    /** Stores text as it is, and null as JSON. A line end tells it from the null of other languages, which is the text "null" here. */
     StepValue<String> TEXT = new StepValue<>() {
         @Override
         public CallPart write(@Nullable String text) {
             return text == null
-                    ? new CallPart(MessageType.JSON, JsonValues.nothing())
+                    ? new CallPart(MessageType.JSON, nothing())
                     : new CallPart(MessageType.TEXT, text.getBytes(StandardCharsets.UTF_8));
         }
 
         @Override
         @SuppressWarnings("NullAway") // only for a handler whose own work has returned null
         public String read(CallPart stored) {
-            boolean isNull =
-                    stored.type().equals(MessageType.JSON) && Arrays.equals(stored.bytes(), JsonValues.nothing());
+            boolean isNull = stored.type().equals(MessageType.JSON) && Arrays.equals(stored.bytes(), nothing());
             return isNull ? null : stored.text();
+        }
+
+        private byte[] nothing() {
+            return "null\n".getBytes(StandardCharsets.UTF_8);
         }
     };
 

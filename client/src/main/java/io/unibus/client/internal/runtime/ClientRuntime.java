@@ -45,8 +45,12 @@ public interface ClientRuntime extends InstantSource {
         return false;
     }
 
-    /** Runs an event of the program's listener after the earlier ones, and returns false if too many wait. The event must not throw. */
-    default boolean tell(Runnable event) {
+    /**
+     * Runs an event of the program's listener after the earlier ones, and returns false if too many wait. The event must not throw.
+     *
+     * @param fallback runs instead if the client ends while the event still waits
+     */
+    default boolean tell(Runnable event, Runnable fallback) {
         event.run();
         return true;
     }

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Passes events to a program's listener through {@link ClientRuntime#tell}, and logs what that throws. So the listener can neither end
- * nor stall a room or the client.
+ * Passes events to a program's listener through {@link ClientRuntime#tell}, and logs what that throws. So the listener cannot end
+ * a room or the client, and holds them up for a second at most.
  */
 public final class GuardedListener implements ClientListener {
     private final ClientListener listener;
@@ -32,7 +32,7 @@ public final class GuardedListener implements ClientListener {
         return overrides(listener, "onInvitation", RoomInvitation.class);
     }
 
-    /** Returns whether a listener has an {@link #onHandlerFailed} of its own, which replaces the line in the log. */
+    /** Returns whether a listener has an {@link #onHandlerFailed} of its own, which replaces the stack trace in the log. */
     public static boolean handlesFailures(ClientListener listener) {
         return overrides(listener, "onHandlerFailed", RoomId.class, Throwable.class);
     }
@@ -49,9 +49,9 @@ public final class GuardedListener implements ClientListener {
     }
 
     private void tell(Consumer<ClientListener> event) {
-        boolean isTold = runtime.tell(() -> ClientFailures.thrownBy(() -> event.accept(listener))
-                .ifPresent(failure -> ClientLog.warn("the listener has failed", failure)));
-        if (!isTold) {
+        Runnable call = () -> ClientFailures.thrownBy(() -> event.accept(listener))
+                .ifPresent(failure -> ClientLog.warn("the listener has failed", failure));
+        if (!runtime.tell(call, () -> event.accept(LOGGING))) {
             if (!hasOverflowed.getAndSet(true)) {
                 ClientLog.warn(
                         "the listener is {0} events behind, so further ones are only logged until it returns: bound its waits",

@@ -3,6 +3,7 @@ package io.unibus.client.internal.runtime;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class ListenerThread {
     static final int MAX_EVENTS = 10_000;
     private static final long MAX_LAG = Duration.ofSeconds(1).toNanos();
+    private static final long EXIT_CHECK_INTERVAL = Duration.ofMillis(100).toNanos();
 
-    private record Event(Runnable call, long since) {}
+    /** @param fallback runs in place of a call that the listener misses */
+    private record Event(Runnable call, Runnable fallback, long since) {}
 
     /** The first one is running. */
     @GuardedBy("this")
@@ -31,11 +34,11 @@ final class ListenerThread {
     private boolean isShutDown;
 
     /** Returns false if too many events wait already. The event must not throw. */
-    synchronized boolean tell(Runnable event) {
+    synchronized boolean tell(Runnable event, Runnable fallback) {
         if (events.size() >= MAX_EVENTS) {
             return false;
         }
-        events.add(new Event(event, System.nanoTime()));
+        events.add(new Event(event, fallback, System.nanoTime()));
         if (thread == null) {
             thread = ElasticPool.named("unibus-listener").newThread(this::work);
             thread.start();
@@ -55,11 +58,24 @@ final class ListenerThread {
         long wanted = ended + events.size();
         try {
             while (!isCurrent() && ended < wanted && deadline - System.nanoTime() > 0) {
-                TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+                long before = ended;
+                TimeUnit.NANOSECONDS.timedWait(this, Math.min(EXIT_CHECK_INTERVAL, deadline - System.nanoTime()));
+                if (ended == before && isExiting()) {
+                    return;
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Returns whether the listener has called {@link System#exit}, which waits for the hook that closes the client. */
+    @GuardedBy("this")
+    private boolean isExiting() {
+        return thread != null
+                && Arrays.stream(thread.getStackTrace())
+                        .anyMatch(frame -> frame.getClassName().equals(Runtime.class.getName())
+                                && frame.getMethodName().equals("exit"));
     }
 
     synchronized boolean isCurrent() {
@@ -70,6 +86,7 @@ final class ListenerThread {
     synchronized void shutDown() {
         isShutDown = true;
         if (thread != null && !events.isEmpty() && !isCurrent()) {
+            events.stream().skip(1).forEach(missed -> missed.fallback().run());
             while (events.size() > 1) {
                 events.removeLast();
             }

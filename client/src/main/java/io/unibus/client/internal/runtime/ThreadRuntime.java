@@ -98,8 +98,8 @@ public final class ThreadRuntime implements ClientRuntime {
     }
 
     @Override
-    public boolean tell(Runnable event) {
-        return listener.tell(event);
+    public boolean tell(Runnable event, Runnable fallback) {
+        return listener.tell(event, fallback);
     }
 
     @Override

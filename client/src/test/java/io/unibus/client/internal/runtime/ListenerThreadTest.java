@@ -25,10 +25,10 @@ final class ListenerThreadTest {
     @Test
     void blockedListenerHoldsUpNobodyAndGetsABoundedNumberOfEventsInOrder() {
         CompletableFuture<Boolean> released = new CompletableFuture<>();
-        listener.tell(released::join);
+        tell(released::join);
 
         List<Integer> accepted = IntStream.range(0, ListenerThread.MAX_EVENTS + 5)
-                .filter(number -> listener.tell(() -> heard.add(number)))
+                .filter(number -> tell(() -> heard.add(number)))
                 .boxed()
                 .toList();
         released.complete(true);
@@ -40,9 +40,9 @@ final class ListenerThreadTest {
     @Test
     void eventThatTheListenerCausesFollowsItsPresentOneEvenAfterItsOwnShutdown() throws InterruptedException {
         CountDownLatch ended = new CountDownLatch(1);
-        listener.tell(() -> {
-            listener.tell(() -> heard.add(2));
-            listener.tell(ended::countDown);
+        tell(() -> {
+            tell(() -> heard.add(2));
+            tell(ended::countDown);
             listener.await(HangLimit.DURATION);
             listener.shutDown();
             heard.add(1);
@@ -53,18 +53,24 @@ final class ListenerThreadTest {
     }
 
     @Test
-    void shutdownInterruptsABlockedListener() throws InterruptedException {
+    void shutdownInterruptsABlockedListenerAndPassesOnWhatItMisses() throws InterruptedException {
         CountDownLatch interrupted = new CountDownLatch(1);
-        listener.tell(() -> {
+        tell(() -> {
             try {
                 new CountDownLatch(1).await();
             } catch (InterruptedException e) {
                 interrupted.countDown();
             }
         });
+        listener.tell(() -> heard.add(1), () -> heard.add(-1));
 
         listener.shutDown();
 
+        assertThat(heard).containsExactly(-1);
         assertThat(interrupted.await(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
+    }
+
+    private boolean tell(Runnable event) {
+        return listener.tell(event, () -> {});
     }
 }
