@@ -17,7 +17,8 @@ PROTOCOLS = {f"__{name}__" for name in ("aenter", "aexit", "aiter", "anext", "aw
 
 def function_facts(name: str, function: Callable[..., object]) -> Facts:
     signature = inspect.signature(function)
-    yield name, f"{'async, ' if inspect.iscoroutinefunction(function) else ''}returns {signature.return_annotation}"
+    is_async = inspect.iscoroutinefunction(function) or hasattr(function, "_is_coroutine")  # the mark before Python 3.12
+    yield name, f"{'async, ' if is_async else ''}returns {signature.return_annotation}"
     parameters = [parameter for parameter in signature.parameters.values() if parameter.name != "self"]
     for position, parameter in enumerate(parameters, 1):
         stars = {"VAR_POSITIONAL": "*", "VAR_KEYWORD": "**"}.get(parameter.kind.name, "")
@@ -92,11 +93,13 @@ def package_facts() -> Facts:
 
 def integration_facts() -> Facts:
     """Yields the names of the modules that cannot be imported without their frameworks."""
-    for path in sorted(ROOT.glob("src/unibus/agents/[a-z]*.py")):
+    for path in sorted(ROOT.glob("src/unibus/agents/[a-z]*/__init__.py")):
         for node in ast.parse(path.read_bytes()).body:
-            if isinstance(node, ast.FunctionDef | ast.ClassDef) and not node.name.startswith("_"):
-                fact = "is a class" if isinstance(node, ast.ClassDef) else f"takes {ast.unparse(node.args)}"
-                yield f"unibus.agents.{path.stem}.{node.name}", fact
+            name = f"unibus.agents.{path.parent.name}.{getattr(node, 'name', '')}"
+            if isinstance(node, ast.ClassDef) and not node.name.startswith("_"):
+                yield name, "is a class"
+            elif isinstance(node, ast.FunctionDef) and not node.name.startswith("_"):
+                yield from ((name, f"takes {ast.unparse(each)}") for each in (*node.args.args, *node.args.kwonlyargs))
 
 
 if __name__ == "__main__":

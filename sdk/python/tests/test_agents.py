@@ -140,8 +140,14 @@ class ModelTest(FakeTest):
     async def test_calls_that_a_replay_could_number_otherwise_are_refused(self) -> None:
         with self.fails("agent-unsupported", "at once"):
             await FakeJob("Go").run(agent(lambda turn: asyncio.gather(echo(turn), echo(turn), return_exceptions=True)))
-        with self.fails("agent-unsupported", "inside a tool"):
-            await FakeJob("Go").run(using(lambda: echo(current_turn())))
+        with self.fails("agent-unsupported", "inside a step"):
+            await FakeJob("Go").run(agent(lambda turn: turn.job.step("think", lambda: echo(turn))))
+
+    @asynchronous
+    async def test_request_above_the_rate_of_tokens_is_too_long_and_not_waited_out(self) -> None:
+        with self.fails("context-too-long"):
+            await self.job.run(asking(model := mock.AsyncMock(side_effect=StatusError(429, "Request too large for gpt"))))
+        model.assert_awaited_once()
 
 
 class ToolTest(FakeTest):
@@ -289,7 +295,109 @@ class ToolTest(FakeTest):
         work.assert_not_called()
 
 
+class InnerAgentTest(FakeTest):
+    @asynchronous
+    async def test_each_inner_call_runs_once_with_its_own_key(self) -> None:
+        async def refund() -> None:
+            await approve("Refund?")
+            keys.append(idempotency_key())
+
+        async def billing() -> None:
+            for _ in range(2):
+                await current_turn().model(model)
+                await current_turn().tool("refund", "{}", refund)
+
+        keys: list[str] = []
+        model = mock.AsyncMock(side_effect=lambda say: None)
+        for _ in range(4):
+            self.job.answer("refund", "Approve")
+        with self.assertNoLogs():
+            self.assertEqual((await self.job.run(using(billing, billing))).text, "None | None")
+        self.assertEqual((len(keys), len(set(keys)), model.await_count, await self.states()), (4, 4, 4, ["done"] * 6))
+
+
+class ApprovalTest(FakeTest):
+    @asynchronous
+    async def test_thread_waits_for_the_answer_in_each_way(self) -> None:
+        loop = asyncio.get_running_loop()
+        ways = {
+            "plain": lambda: approve("Pay?").text,
+            "returned": lambda: approve("Pay?"),
+            "threadsafe": lambda: asyncio.run_coroutine_threadsafe(approve("Pay?"), loop).result().text,
+            "run": lambda: asyncio.run(approve("Pay?")).text,
+            "loop": lambda: asyncio.run(pay()) and "Approve",
+        }
+        for name, way in ways.items():
+            for answer, result in ("Approve", "Approve"), ("Decline", "Error: Declined."):
+                with self.subTest(name, answer=answer):
+                    (job := FakeJob("Go")).answer("_lambda_", answer)
+                    self.assertIn(result, (await job.run(using(lambda way=way: asyncio.to_thread(way)))).text)
+
+    @asynchronous
+    async def test_tool_that_does_not_await_its_approval_fails_the_job(self) -> None:
+        async def forgets() -> None:
+            approve("Pay?")
+
+        async def detaches() -> None:
+            tasks.append(asyncio.create_task(approve("Pay?")))
+
+        tasks: list[asyncio.Task[object]] = []
+        for tool in forgets, detaches:
+            with self.subTest(tool.__name__), self.assertLogs("unibus"), self.fails("approval-not-awaited", tool.__name__):
+                await FakeJob("Go", conversation=self.anna).run(using(tool))
+        self.assertEqual(await self.states(), ["done"] * 2)
+
+    @asynchronous
+    async def test_approval_may_be_a_task_or_lose_a_race(self) -> None:
+        async def task() -> str:
+            return (await asyncio.create_task(approve("Pay?"))).text
+
+        async def race() -> str:
+            rivals = [asyncio.create_task(approve("Pay?")), asyncio.create_task(current_turn().job.sleep("patience", 60))]
+            await asyncio.wait(rivals, return_when=asyncio.FIRST_COMPLETED)
+            rivals[1].result()
+            return "Too late."
+
+        self.job.answer("task", "Approve")
+        self.assertEqual((await self.job.run(using(task))).text, "Approve")
+        self.assertEqual((await FakeJob("Go").run(using(race))).text, "Too late.")
+
+    def test_approve_is_still_patched_as_a_coroutine_function(self) -> None:
+        with mock.patch(f"{__name__}.approve") as patched:
+            self.assertIsInstance(patched, mock.AsyncMock)
+
+
 class MemoryTest(FakeTest):
+    @asynchronous
+    async def test_refused_input_is_not_told_again_but_its_effects_are(self) -> None:
+        async def guarded(turn: Turn) -> None:
+            if "paid" in turn.prompt:
+                await turn.tool("pay", "{}", int)
+            raise ValueError("a card")
+
+        for text in "4111 paid", "4111":
+            with self.assertRaises(ValueError):
+                await FakeJob(text, conversation=self.anna).run(agent(guarded))
+        told = await self.tell("Well?")
+        self.assertEqual(told, "(This message is left out.)\n[Your reply to this was interrupted. pay({}) was completed.]\n\nWell?")
+
+    @asynchronous
+    async def test_only_the_default_recall_keeps_the_beginning_of_a_full_history(self) -> None:
+        async def reply(turn: Turn) -> list[str]:
+            beginnings.update(message[:2] for message in turn.history[:1])
+            return [turn.prompt.ljust(10_000)]
+
+        for options, expected in ({}, 4), ({"recall": 200_000}, 21):
+            beginnings, conversation = set(), FakeConversation()
+            for number in range(40):
+                await FakeJob(str(number), conversation=conversation).run(agent(reply, **options))
+            self.assertEqual(len(beginnings), expected)
+
+    @asynchronous
+    async def test_file_is_no_text_and_bytes_inside_a_result_are_base64(self) -> None:
+        self.assertEqual((await FakeJob(unibus.Content(b"\x89PNG", "image/png")).run(agent(echo))).text, "[A file of the type image/png.]")
+        self.assertEqual((await FakeJob("Go").run(using(lambda: {"data": [b"\xff"]}))).text, "{'data': ['/w==']}")
+
     @asynchronous
     async def test_history_has_the_latest_whole_turns_and_notes_on_a_larger_one(self) -> None:
         for text in "one", "two", "six":

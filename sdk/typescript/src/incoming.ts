@@ -219,7 +219,7 @@ export class IncomingStream implements RunningJob {
     await ownTurn();
     job.signal.throwIfAborted(); // a handler that begins later would miss the event
     this.#request('started', {}, 'answer').catch(ignore); // not awaited, since another handler could come in between
-    const result = resultOf(await steps.around(() => handler(loaded)));
+    const result = resultOf(loaded, await steps.around(() => handler(loaded)));
     if (contents.isInline(result)) return result;
     await withCopies(async (copies) => this.#request('reply', await contents.encode(snapshotBody(result), copies)));
   }

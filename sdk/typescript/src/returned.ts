@@ -4,6 +4,8 @@ import { JSON_TYPE } from './json.js';
 import type { Body, JobBody } from './types.js';
 import { isObject } from './wire.js';
 
+const jsonResults = new WeakMap<object, string>();
+
 /** Returns what a handler has returned or yielded, as JSON unless it is a body. */
 export function replyOf(value: unknown): Body {
   if (typeof value === 'string' || value instanceof Uint8Array) return value;
@@ -18,8 +20,15 @@ function isBody(value: unknown): value is Body {
   return typeof value.text === 'string' && (hasNoMore || value.type.includes('/'));
 }
 
-export function resultOf(value: unknown): JobBody | undefined {
+/** Gives a text the type of JSON if the job's handler returns it. So the result of an agent's handler is always a string. */
+export function markAsJson(job: object, text: string): string {
+  jsonResults.set(job, text);
+  return text;
+}
+
+export function resultOf(job: object, value: unknown): JobBody | undefined {
   if (value === undefined || value === null) return undefined;
+  if (typeof value === 'string' && value === jsonResults.get(job)) return { type: JSON_TYPE, text: value };
   return value instanceof URL ? value : replyOf(value);
 }
 

@@ -229,11 +229,47 @@ test('a tool has no effect unless its note is stored', async () => {
   assert.deepEqual([payments, job.steps], [0, {}]);
 });
 
+test('each call of an agent inside a tool runs once, with its own key', async () => {
+  const keys: string[] = [];
+  let thoughts = 0;
+  const billing = async () => {
+    for (const _ of [1, 2]) {
+      await currentTurn().model(() => ++thoughts);
+      await currentTurn().tool('refund', '{}', () => approve('Refund?').then(() => keys.push(idempotencyKey())));
+    }
+  };
+  const job = new FakeJob('');
+  for (const _ of [1, 2, 3, 4]) job.answer('refund', 'Approve');
+
+  await resultsOf(job, billing, billing);
+
+  assert.deepEqual([keys.length, new Set(keys).size, thoughts], [4, 4, 4]);
+});
+
+test('a tool that does not await its approval fails the job, but an approval may lose a race', async () => {
+  const race = () => Promise.race([approve('Pay?'), currentTurn().job.sleep('patience', 60_000)]).then(() => 'Too late');
+
+  await assert.rejects(
+    resultsOf(new FakeJob(''), () => void approve('Pay?')),
+    { code: 'approval-not-awaited' },
+  );
+  assert.deepEqual(await resultsOf(new FakeJob(''), race), ['Too late']);
+});
+
+test('a refused input is not told again, and a request above the rate of tokens is not waited out', async () => {
+  const conversation = new FakeConversation();
+  const refused = agent((turn) => turn.model(() => refusal(429, 'Request too large for gpt')));
+
+  await assert.rejects(new FakeJob('4111', { conversation }).run(refused), { code: 'context-too-long' });
+
+  assert.equal(await recited(conversation, 'Well?'), 'Well?');
+});
+
 test('an agent refuses what a replay would mix up, and wrong options', async () => {
   const think = () => currentTurn().model(() => 1);
 
   await assert.rejects(new FakeJob('').run(agent(() => Promise.allSettled([think(), think()]))), /two calls of turn.model/);
-  await assert.rejects(resultsOf(new FakeJob(''), think), /turn.model inside a tool/);
+  await assert.rejects(new FakeJob('').run(agent((turn) => turn.job.step('think', think).then(() => []))), /turn.model inside a step/);
   assert.throws(idempotencyKey, /only inside a tool/);
   for (const options of [{ keep: 1 }, { keepMs: Number.NaN }, { recallBytes: 9 << 20 }, { whenFull: 'drop' }]) {
     assert.throws(() => agent(recite, options as AgentOptions), /option/);

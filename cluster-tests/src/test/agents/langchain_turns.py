@@ -1,25 +1,37 @@
 """Tests what the module for LangChain supports and refuses, with the fakes."""
 
+import contextlib
+import time
 import unittest
 from collections.abc import AsyncIterator
+from dataclasses import dataclass
 from typing import Any
 
 import unibus
 from langchain.agents import create_agent
 from langchain.agents.middleware import (
+    ExtendedModelResponse,
     HumanInTheLoopMiddleware,
+    LLMToolSelectorMiddleware,
     ModelCallLimitMiddleware,
     ModelFallbackMiddleware,
     ModelRetryMiddleware,
     PIIMiddleware,
     SummarizationMiddleware,
+    TodoListMiddleware,
+    ToolRetryMiddleware,
+    after_agent,
+    wrap_model_call,
+    wrap_tool_call,
 )
 from langchain_core.callbacks import BaseCallbackHandler
-from langchain_core.language_models import GenericFakeChatModel
-from langchain_core.messages import AIMessage
+from langchain_core.language_models import BaseChatModel, GenericFakeChatModel
+from langchain_core.messages import AIMessage, AIMessageChunk
+from langchain_core.output_parsers import JsonOutputParser
+from langchain_core.outputs import ChatGenerationChunk
 from langchain_core.tools import tool
 from langgraph.checkpoint.memory import InMemorySaver
-from langgraph.types import Command, interrupt
+from langgraph.types import Command, Send, interrupt
 from unibus.agents import agent, approve, current_turn, idempotency_key
 from unibus.agents.langchain import Durable, replies
 from unibus.testing import FakeConversation, FakeJob
@@ -39,8 +51,41 @@ def calling(*names: str) -> AIMessage:
     return AIMessage("", tool_calls=[{"name": name, "args": {}, "id": name} for name in names])
 
 
-def handler(model: FakeModel, *tools: object, before: tuple[object, ...] = (), **options: Any) -> unibus.JobHandler:
-    return agent(replies(create_agent(model, tools, middleware=[*before, Durable()], **options)))
+def handler(model: FakeModel, *tools: object, before: tuple[object, ...] = (), after: tuple[object, ...] = (), **options: Any) -> Any:
+    return agent(replies(create_agent(model, tools, middleware=[*before, Durable(), *after], **options)))
+
+
+class Refusal(Exception):
+    status_code = 400
+
+
+class ActingModel(BaseChatModel):
+    """Streams the pieces that a function makes of the messages. An exception is raised, and a dict ends the answer as its metadata."""
+
+    act: Any
+    _llm_type = "acting"
+
+    def bind_tools(self, tools: object, **_: object) -> "ActingModel":
+        return self
+
+    def _generate(self, *_: object, **__: object) -> Any:
+        raise NotImplementedError
+
+    async def _astream(self, messages: list[Any], *_: object, **__: object) -> AsyncIterator[ChatGenerationChunk]:
+        for piece in self.act(messages):
+            if isinstance(piece, Exception):
+                raise piece
+            yield ChatGenerationChunk(
+                message=AIMessageChunk("", response_metadata=piece) if isinstance(piece, dict) else AIMessageChunk(piece)
+            )
+
+
+STOP = {"finish_reason": "stop"}
+
+
+def acting(*answers: list[object]) -> ActingModel:
+    left = iter(answers)
+    return ActingModel(act=lambda _: next(left))
 
 
 async def nap() -> str:
@@ -134,6 +179,138 @@ class SupportTest(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(tracer.calls, 1)
 
 
+class MiddlewareTest(unittest.IsolatedAsyncioTestCase):
+    async def test_text_of_a_failed_model_or_of_the_selector_is_no_part_of_the_answer(self) -> None:
+        class Selecting(ActingModel):
+            def with_structured_output(self, schema: object, **_: object) -> Any:
+                return self.bind(ls_structured_output_format={"kwargs": {}, "schema": {"title": "Tools"}}) | JsonOutputParser()
+
+        selector = LLMToolSelectorMiddleware(model=Selecting(act=lambda _: ['{"tools": ["nap"]}', STOP]))
+        fallback = ModelFallbackMiddleware(acting(["Whole.", STOP]))
+        job = FakeJob("Go")
+        result = await job.run(handler(acting(["Half", Refusal()]), nap, after=(selector, fallback)))
+        self.assertEqual((result.text, [part.text for part in job.emitted]), ("Whole.", ["Half", "", "Whole."]))
+
+    async def test_retry_of_a_tool_asks_only_once(self) -> None:
+        async def pay() -> str:
+            """Fails once."""
+            await approve("Pay?")
+            keys.append(idempotency_key())
+            return str(1 / (len(keys) - 1))
+
+        @wrap_tool_call
+        async def gate(request: Any, handler: Any) -> Any:
+            await approve("Call?")
+            return await handler(request)
+
+        retry = ToolRetryMiddleware(initial_delay=0)
+        for after, answers, result in (
+            ((retry,), ["Approve"], "1.0"),
+            ((retry,), ["Decline"], "Error: Declined."),
+            ((retry, gate), ["Approve", "Approve"], "1.0"),
+            ((retry, gate), ["Decline"], "Error: Declined."),
+        ):
+            keys, job = [], FakeJob("Go")
+            for answer in answers:
+                job.answer("pay", answer)
+            told = await job.run(handler(model(calling("pay")), tool(pay, return_direct=True), after=after))
+            self.assertEqual((told.text, len(job.asked), len(set(keys))), (result, len(answers), result == "1.0"))
+
+    async def test_tool_that_asks_the_same_again_gets_a_new_answer(self) -> None:
+        async def insist() -> str:
+            """Asks twice."""
+            with contextlib.suppress(unibus.PermanentError):
+                await approve("Pay?")
+            return (await approve("Pay?")).text
+
+        job = FakeJob("Go")
+        job.answer("insist", "Decline")
+        job.answer("insist", "Approve")
+        self.assertEqual((await job.run(handler(model(calling("insist")), tool(insist, return_direct=True)))).text, "Approve")
+
+    def test_last_place_names_the_middleware_that_it_blinds(self) -> None:
+        with self.assertLogs("unibus") as logs:
+            handler(model(), nap, before=(ModelFallbackMiddleware(model()), TodoListMiddleware(), ToolRetryMiddleware()))
+        self.assertRegex(" ".join(sorted(logs.output)), "ModelFallbackMiddleware stands before.*open turns end.*ToolRetryMiddleware stands")
+        with self.assertNoLogs():
+            handler(model(), nap, after=(ModelFallbackMiddleware(model()), ToolRetryMiddleware()))
+
+    async def test_update_that_a_replay_would_lose_is_reported(self) -> None:
+        @wrap_model_call
+        async def update(request: Any, handler: Any) -> Any:
+            return ExtendedModelResponse(await handler(request), Command(update={"messages": []}))
+
+        with self.assertLogs("unibus") as logs:
+            await FakeJob("Go").run(handler(model("Done."), after=(update,)))
+        self.assertIn("put it before Durable()", logs.output[0])
+
+
+class MessageTest(unittest.IsolatedAsyncioTestCase):
+    async def test_aborted_answer_is_asked_again_and_a_blocked_prompt_is_not(self) -> None:
+        halves = (["Half", {"finish_reason": reason}] for reason in ("error", "abort", "insufficient_system_resource"))
+        with self.assertLogs("unibus"):
+            self.assertEqual((await FakeJob("Go").run(handler(acting(*halves, ["Whole.", STOP])))).text, "Whole.")
+        with self.assertRaisesRegex(unibus.PermanentError, "model-refused"):
+            await FakeJob("Go").run(handler(acting([{"prompt_feedback": {"block_reason": "SAFETY"}}])))
+
+    async def test_model_that_refuses_a_file_gets_a_note_also_behind_a_retry(self) -> None:
+        blind = ActingModel(act=lambda messages: [messages[-1].text or Refusal(), STOP])
+        for after in (), (ModelRetryMiddleware(max_retries=0),):
+            with self.assertLogs("unibus"):
+                result = await FakeJob(unibus.Content(b"PNG", "image/png")).run(handler(blind, after=after))
+            self.assertIn("the model has refused it", result.text)
+
+    async def test_large_result_or_file_leaves_the_history_whole(self) -> None:
+        def read() -> str:
+            """Reads much."""
+            return "x" * 190_000
+
+        anna = FakeConversation()
+        for content in "a" * 20_000, "Read", unibus.Content(bytes(2_000_000), "application/pdf"):
+            await FakeJob(content, conversation=anna).run(handler(model(calling("read"), "Done."), read))
+        sizes = ActingModel(act=lambda messages: [f"{len(messages)} {sum(len(str(each.content)) for each in messages) // 10_000}", STOP])
+        self.assertEqual((await FakeJob("Well?", conversation=anna).run(handler(sizes))).text, "13 2")
+
+    async def test_structured_answer_has_its_class_in_a_replay_and_is_json_in_each_run(self) -> None:
+        @dataclass
+        class Verdict:
+            refunded: bool
+
+        @after_agent
+        async def check(state: Any, runtime: object) -> None:
+            await current_turn().job.sleep("replay", 60)
+            self.assertEqual(state["structured_response"], Verdict(True))
+
+        answer = AIMessage("", tool_calls=[{"name": "Verdict", "args": {"refunded": True}, "id": "v"}])
+        job, structured = FakeJob("Go"), handler(model(answer), after=(check,), response_format=Verdict)
+        for result in await job.run(structured), await job.run(structured):
+            self.assertEqual((result.type, result.json()), ("application/json", {"refunded": True}))
+
+    async def test_more_plain_functions_ask_than_the_pool_has_threads(self) -> None:
+        def pay(order: int) -> str:
+            """Blocks."""
+            return approve(f"Pay {order}?").text
+
+        job = FakeJob("Go")
+        for _ in range(40):
+            job.answer("pay", "Approve")
+        calls = AIMessage("", tool_calls=[{"name": "pay", "args": {"order": n}, "id": str(n)} for n in range(40)])
+        self.assertEqual(((await job.run(handler(model(calls, "Done."), pay))).text, len(job.asked)), ("Done.", 40))
+
+    async def test_inner_agent_keeps_its_calls_although_its_input_changes(self) -> None:
+        async def pay() -> str:
+            """Asks."""
+            return (await approve("Pay?")).text
+
+        async def billing() -> str:
+            """Tells the inner agent the time."""
+            return (await inner.ainvoke({"messages": [str(time.monotonic())]}))["messages"][-1].text
+
+        inner, job = create_agent(model(calling("pay"), "Paid."), [pay], middleware=[Durable()]), FakeJob("Go")
+        job.answer("pay", "Approve")
+        self.assertEqual((await job.run(handler(model(calling("billing")), tool(billing, return_direct=True)))).text, "Paid.")
+
+
 class RefusalTest(unittest.IsolatedAsyncioTestCase):
     def refuses(self, name: str) -> Any:
         return self.assertRaisesRegex(unibus.PermanentError, f"{name}.*agent-unsupported")
@@ -157,7 +334,7 @@ class RefusalTest(unittest.IsolatedAsyncioTestCase):
 
         async def jump() -> Command:
             """Changes the graph's path."""
-            return Command(update={"messages": [{"role": "tool", "content": "", "tool_call_id": "jump"}]})
+            return Command(update={"messages": [{"role": "tool", "content": "", "tool_call_id": "jump"}]}, goto=Send("model", {}))
 
         with self.refuses("interrupt"):
             await FakeJob("Go").run(handler(model(calling("pause")), pause))
@@ -165,8 +342,6 @@ class RefusalTest(unittest.IsolatedAsyncioTestCase):
             await FakeJob("Go").run(handler(model(calling("jump")), jump))
         with self.refuses("rewrites"):
             await FakeJob("Go").run(handler(model("Ask bob@example.com"), before=(PIIMiddleware("email", apply_to_output=True),)))
-        with self.refuses("response_format"):
-            await FakeJob("Go").run(handler(model(), response_format={"title": "Answer", "type": "object"}))
 
 
 if __name__ == "__main__":

@@ -3,6 +3,7 @@
 import asyncio
 
 from langchain.agents import create_agent
+from langchain.chat_models import init_chat_model
 from shop import lookup, refund
 
 import unibus
@@ -10,7 +11,7 @@ from unibus.agents import agent
 from unibus.agents.langchain import Durable, replies
 
 support = create_agent(
-    "openai:gpt-4.1",
+    init_chat_model("openai:gpt-4.1", timeout=60),
     tools=[lookup, refund],
     system_prompt="You settle complaints.",
     middleware=[Durable()],

@@ -8,6 +8,7 @@ const support = replies({
   model: openai.chat('gpt-4.1'),
   instructions: 'You settle complaints.',
   tools: { lookup, refund },
+  timeout: { firstChunkMs: 60_000, chunkMs: 60_000 },
 });
 
 const bus = await connect();

@@ -7,12 +7,21 @@ import type { StepRun } from '../run/run.js';
 import type { Fields } from '../wire.js';
 
 export const MAX_MESSAGES_BYTES = 8 << 20;
+/** The step whose value, if there is one, is the job's result as JSON. */
+export const STRUCTURED_STEP = 'structured answer of the turn';
 
 /** The refusals that each further attempt would get too. */
 const PERMANENT = /^(conversations?-|turn-superseded$|too-large$|right-missing$|not-allowed$|queue-not-upgraded$|room-not-a-queue$)/;
 const STATES: readonly (ToolCallInfo['state'] | undefined)[] = [undefined, 'begun', 'asking', 'approved', 'failed', 'done'];
 
-export type TurnRequest = { input: string; format: string; keepMs: number; recallBytes: number; dropOldest: boolean };
+export type TurnRequest = {
+  input: string;
+  format: string;
+  keepMs: number;
+  recallBytes: number;
+  keepBeginning: boolean;
+  dropOldest: boolean;
+};
 export type TurnNote = { said?: TurnNotes['said'][number]; call?: Omit<ToolCallInfo, 'after'>; recallBytes?: number };
 
 export interface TurnStart {

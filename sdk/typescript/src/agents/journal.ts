@@ -8,14 +8,18 @@ const ARGUMENTS_LENGTH = 1000;
 
 /** Writes what one run of a turn says and does, unless an earlier run has. It keeps the error that must end the run, whoever catches it. */
 export class TurnJournal {
+  readonly isReplay: boolean;
   readonly #host: TurnHost;
   readonly #signal: AbortSignal;
   readonly #said: ReadonlySet<number>;
   readonly #states: Map<string, ToolCallInfo['state']>;
   readonly #results: unknown[] = [];
   #fatal: unknown;
+  #openQuestions = 0;
+  #answeredMs = Number.NEGATIVE_INFINITY;
 
   constructor(host: TurnHost, signal: AbortSignal, { said, calls }: TurnNotes) {
+    this.isReplay = said.length + calls.length > 0;
     this.#host = host;
     this.#signal = signal;
     this.#said = new Set(said.map(({ number }) => number));
@@ -24,6 +28,21 @@ export class TurnJournal {
 
   get hasEnded(): boolean {
     return this.#signal.aborted || this.#fatal !== undefined;
+  }
+
+  /** Is 0 while a tool waits for an approval. */
+  get msSinceQuestion(): number {
+    return this.#openQuestions > 0 ? 0 : performance.now() - this.#answeredMs;
+  }
+
+  async whileAsking<T>(question: Promise<T>): Promise<T> {
+    this.#openQuestions++;
+    try {
+      return await question;
+    } finally {
+      this.#openQuestions--;
+      this.#answeredMs = performance.now();
+    }
   }
 
   /** Throws if the job has stopped or waits, or if the run has failed. */
@@ -49,7 +68,7 @@ export class TurnJournal {
   async noteCall(call: Omit<ToolCallInfo, 'after'>): Promise<void> {
     if (!advances(this.#states.get(call.key), call.state)) return;
     await this.#note({ call: { ...call, arguments: wellFormed(call.arguments.slice(0, ARGUMENTS_LENGTH)) } });
-    this.#states.set(call.key, call.state);
+    if (advances(this.#states.get(call.key), call.state)) this.#states.set(call.key, call.state);
   }
 
   addResult(result: unknown): void {

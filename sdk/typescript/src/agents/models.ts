@@ -15,18 +15,19 @@ const POLICY: RetryPolicy = {
     new PermanentError('model-unavailable', `${message}, and a turn waits only ten minutes: retry the job when the model is back`),
 };
 
-/** The calls of the model in one run of a turn. A failed call leaves its number to the next, so a replay finds the fallback's value. */
+/** The calls of the model in one scope. A failed call leaves its number to the next, so a replay finds the fallback's value. */
 export class ModelCalls {
   lastText = '';
   readonly #context: TurnContext;
-  readonly #lowerRecall: number | undefined;
+  /** Names a scope inside a tool, whose text is not shown. It is empty for the turn's own. */
+  readonly #inner: string;
   #number = 1;
   #isCalling = false;
   #failure: { error: unknown } | undefined;
 
-  constructor(context: TurnContext, lowerRecall: number | undefined) {
+  constructor(context: TurnContext, inner: string) {
     this.#context = context;
-    this.#lowerRecall = lowerRecall;
+    this.#inner = inner;
   }
 
   get wasSilent(): boolean {
@@ -35,11 +36,13 @@ export class ModelCalls {
 
   async call<T>(work: (say: Say) => T | PromiseLike<T>): Promise<T> {
     const { journal } = this.#context;
-    if (this.#isCalling) throw journal.fail(unsupported('two calls of turn.model at once', 'await the first, or use job.step'));
+    if (this.#isCalling)
+      throw journal.fail(unsupported('two calls of turn.model at once', 'await the first, or run the others inside tools'));
     this.#isCalling = true;
     this.#failure = undefined;
     try {
-      const { value, said } = await patientStep(this.#context, `model ${this.#number}`, () => this.#listenTo(work), POLICY);
+      const name = this.#inner ? `inner model ${this.#inner} ${this.#number}` : `model ${this.#number}`;
+      const { value, said } = await patientStep(this.#context, name, () => this.#listenTo(work), POLICY);
       if (said) await journal.noteText(this.#number, said);
       this.lastText = said || this.lastText;
       this.#number++;
@@ -61,7 +64,7 @@ export class ModelCalls {
     const type = `text/plain;said=${this.#number}`;
     let said = '';
     const say = async (text: string) => {
-      const pieces: string[] = text?.match(PIECE) ?? []; // the delta of a stream may be null
+      const pieces: string[] = (!this.#inner && text?.match(PIECE)) || []; // the delta of a stream may be null
       said += pieces.join('');
       await Promise.all(pieces.map((piece) => this.#context.job.emit({ type, text: piece })));
     };
@@ -71,12 +74,12 @@ export class ModelCalls {
 
   /** Halves the history of the next attempt, and returns the error that ends this one. */
   async #recallLess(cause: unknown): Promise<unknown> {
-    const { journal } = this.#context;
-    if (this.#lowerRecall === undefined) {
+    const { journal, lowerRecall } = this.#context;
+    if (this.#inner || lowerRecall === undefined) {
       const message = 'This turn alone is too long for the model: shorten the message, or the results of the tools';
       return new PermanentError('context-too-long', message, { cause });
     }
-    await journal.lowerRecall(this.#lowerRecall);
+    await journal.lowerRecall(lowerRecall);
     const message = 'The history is too long for the model, so the next attempt gets half of it: lower recallBytes to avoid this';
     return journal.fail(new RetryAfterError('context-too-long', message, 0, { cause }));
   }

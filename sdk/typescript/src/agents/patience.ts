@@ -12,6 +12,11 @@ export interface TurnContext {
   job: WorkerJob;
   host: TurnHost;
   journal: TurnJournal;
+  /** Its calls of models and tools so far. */
+  calls: Promise<unknown>[];
+  recallBytes: number;
+  /** A recall with which the turn remembers less, if there is one. */
+  lowerRecall: number | undefined;
 }
 
 export interface RetryPolicy {

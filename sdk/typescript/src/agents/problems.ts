@@ -3,6 +3,9 @@ import { PermanentError, RetryAfterError } from '../errors.js';
 import { causesOf } from '../run/retries.js';
 
 const LOST_CONNECTION = /^(E(CONN|TIMEDOUT|PIPE|AI_AGAIN|NOTFOUND|\w+UNREACH)|UND_ERR_(SOCKET|\w+_TIMEOUT)|APIConnection|TimeoutError)/;
+/** Comes with 429, although the request alone exceeds the tokens of a minute. */
+const ABOVE_RATE = /Request too large/;
+const NO_FILES = /(image|vision|multimodal).{0,60}support|support.{0,60}(image|vision|multimodal)|UnsupportedFunctionality/i;
 const LONG_CONTEXT = /context[ _](length|window|size|limit)|(context|prompt|input) is too long|input token count.*exceeds/i;
 
 export function unsupported(what: string, advice: string): PermanentError {
@@ -12,7 +15,7 @@ export function unsupported(what: string, advice: string): PermanentError {
 /** Returns the retry that a transient error calls for. It has none of a provider's text, which may hold secrets. */
 export function retryAfter(error: unknown): RetryAfterError | undefined {
   for (const cause of causesOf(error)) {
-    if (cause instanceof PermanentError || isOutOfCredit(cause)) return undefined;
+    if (cause instanceof PermanentError || isOutOfCredit(cause) || ABOVE_RATE.test(Object(cause).message)) return undefined;
     if (cause instanceof RetryAfterError) return cause;
     const status = statusOf(cause);
     if (status === 408 || status === 429 || status >= 500) {
@@ -26,8 +29,19 @@ export function retryAfter(error: unknown): RetryAfterError | undefined {
 
 export function isContextTooLong(error: unknown): boolean {
   return [...causesOf(error)].some(
-    (cause) => statusOf(cause) === 413 || LONG_CONTEXT.test(`${Object(cause).code} ${Object(cause).message}`),
+    (cause) => statusOf(cause) === 413 || [LONG_CONTEXT, ABOVE_RATE].some((words) => words.test(wordsOf(cause))),
   );
+}
+
+/** Returns whether the same request might pass without its images and documents. */
+export function mayRefuseFiles(error: unknown): boolean {
+  const refuses = (cause: unknown) => [400, 415, 422].includes(statusOf(cause)) || NO_FILES.test(wordsOf(cause));
+  return isContextTooLong(error) || [...causesOf(error)].some(refuses);
+}
+
+function wordsOf(error: unknown): string {
+  const { name, code, message } = Object(error);
+  return `${name} ${code} ${message}`;
 }
 
 function isOutOfCredit(error: unknown): boolean {

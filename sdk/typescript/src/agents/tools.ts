@@ -7,7 +7,7 @@ import { LOADED_BYTES } from '../contents.js';
 import type { ToolCallInfo } from '../conversations.js';
 import { CallError, JobSleep, PermanentError, RetryAfterError } from '../errors.js';
 import type { JobAnswer } from '../types.js';
-import { handled } from '../waiting.js';
+import { handled, ignore } from '../waiting.js';
 import { patientStep, type RetryPolicy, type TurnContext } from './patience.js';
 import type { ApproveOptions } from './types.js';
 
@@ -19,14 +19,41 @@ const POLICY: RetryPolicy = {
 
 type CallName = Pick<ToolCallInfo, 'key' | 'tool' | 'arguments'>;
 
+const NOT_AWAITED = 'has ended without awaiting approve(), so it has run without an approval: write `await approve(...)`';
+const REPEATED_MODEL =
+  'after it has called a model outside a step, so a replay repeats that call, and the tools of an inner agent run again and share one key: ' +
+  'make that agent with subagent(), or call the model inside currentTurn().job.step';
+
 const running = new AsyncLocalStorage<ToolRun>();
+
+/** Has the error of each work that has failed. Its text alone could also be a tool's result. */
+export const failedWorks = new WeakMap<object, PermanentError>();
+
+/** Notices whether anybody waits for it. `await` calls `then` of a promise whose class is not the built-in one. */
+class Approval extends Promise<JobAnswer> {
+  static override readonly [Symbol.species] = Promise;
+  isAwaited = false;
+
+  // biome-ignore lint/suspicious/noThenProperty: it is a promise
+  override then<A, B>(
+    onAnswer?: ((answer: JobAnswer) => A | PromiseLike<A>) | null,
+    onError?: ((error: unknown) => B | PromiseLike<B>) | null,
+  ) {
+    this.isAwaited = true;
+    return super.then(onAnswer, onError);
+  }
+}
 
 /**
  * Asks a person inside a tool, with a text in Markdown, and resolves once they approve. Otherwise it rejects with a `PermanentError`
  * of the code `declined`, which the model learns. The job needs no worker while it waits, so the tool's code before this call runs again.
+ * A tool that ends without having awaited it fails its job as `approval-not-awaited`.
  */
-export async function approve(text: string, options?: ApproveOptions): Promise<JobAnswer> {
-  return await currentRun('approve').approve(text, options);
+export function approve(text: string, options?: ApproveOptions): Promise<JobAnswer> {
+  const ask = async () => await currentRun('approve').approve(text, options);
+  const approval = new Approval((resolve, reject) => ask().then(resolve, reject));
+  running.getStore()?.watch(approval);
+  return approval;
 }
 
 /** Returns 32 characters that only this call of a tool has. They stay the same when a crash repeats the call. */
@@ -46,8 +73,10 @@ export function digest(text: string): string {
 
 export class ToolRun {
   readonly idempotencyKey: string;
+  hasRepeatableModel = false;
   readonly #call: CallName;
   readonly #context: TurnContext;
+  #approvals: Approval[] = [];
   #questions = 0;
   #lacksApproval = false;
   /** The note that the work has returned. The step does not wait for it, since a crash in that time would repeat the work. */
@@ -59,28 +88,40 @@ export class ToolRun {
     this.#call = call;
   }
 
-  /** Gives the result of the work, or the text of its error. */
-  async perform(work: () => unknown): Promise<unknown> {
+  get key(): string {
+    return this.#call.key;
+  }
+
+  /** Gives the result of the work, or the text of its error. `around` encloses each try. */
+  async perform(work: () => unknown, around: (inTry: () => Promise<unknown>) => Promise<unknown>): Promise<unknown> {
     const { journal } = this.#context;
     try {
-      const result = await patientStep(this.#context, this.#call.key, () => this.#try(work), POLICY).finally(() => this.#returned);
+      const tryOnce = () => around(() => this.#try(work));
+      const result = await patientStep(this.#context, this.#call.key, tryOnce, POLICY).finally(() => this.#returned);
       if (journal.stateOf(this.#call.key) !== 'failed') await this.#note('done'); // a crash may have lost the first note
       journal.addResult(result);
       return result;
     } catch (error) {
       if (journal.hasEnded || !(error instanceof PermanentError)) throw journal.fail(error);
-      if (journal.stateOf(this.#call.key) === 'done') return lostResult(error);
+      if (journal.stateOf(this.#call.key) === 'done') return lostResult(this.#context, this.#call.tool, error);
       await this.#note('failed');
+      failedWorks.set(work, error);
       return `Error: ${error.message.replace(/^Error: /, '')}`;
     }
   }
 
+  watch(approval: Approval): void {
+    this.#approvals.push(approval);
+    Promise.prototype.then.call(approval, undefined, ignore); // the job reports one that nobody awaits, and the process goes on
+  }
+
   async approve(text: string, options: ApproveOptions | undefined): Promise<JobAnswer> {
-    const { job, journal } = this.#context;
+    const { job, host, journal } = this.#context;
+    if (this.hasRepeatableModel && this.#questions === 0) host.currentRun().warn(`asks in the tool '${this.#call.tool}' ${REPEATED_MODEL}`);
     const name = ++this.#questions === 1 ? this.#call.key : `${this.#call.key} question ${this.#questions}`;
     this.#lacksApproval = true;
     await this.#announce('asking');
-    const answer = await job.ask(name, text, { ...options, choices: ['Approve', 'Decline'] }).catch((error) => {
+    const answer = await journal.whileAsking(job.ask(name, text, { ...options, choices: ['Approve', 'Decline'] })).catch((error) => {
       throw journal.fail(error); // the model cannot mend a question that cannot be asked
     });
     if (answer?.text !== 'Approve') {
@@ -93,15 +134,29 @@ export class ToolRun {
   }
 
   async #try(work: () => unknown): Promise<unknown> {
+    this.#approvals = [];
     this.#questions = 0;
     this.#lacksApproval = false;
     await this.#announce('begun');
     const result = await this.#work(work);
+    if (this.#approvals.some(({ isAwaited }) => !isAwaited)) await this.#failWithoutApproval();
     this.#warnOfSkippedApproval();
     // A tool that catches all errors also returns when it was declined, and when its job begins to wait.
     if (this.#lacksApproval || this.#context.job.signal.reason instanceof JobSleep) this.#context.journal.check();
     else this.#returned = handled(this.#note('done'));
-    return asJson(result);
+    try {
+      return asJson(result);
+    } catch (error) {
+      return lostResult(this.#context, this.#call.tool, error);
+    }
+  }
+
+  async #failWithoutApproval(): Promise<never> {
+    const { host, journal } = this.#context;
+    const error = journal.fail(new PermanentError('approval-not-awaited', `The tool '${this.#call.tool}' ${NOT_AWAITED}`));
+    host.currentRun().warn(`fails, since its tool '${this.#call.tool}' ${NOT_AWAITED}`);
+    await this.#note('done');
+    throw error;
   }
 
   #warnOfSkippedApproval(): void {
@@ -143,17 +198,16 @@ export async function runToEnd(result: unknown): Promise<unknown> {
 }
 
 /** Words a failure that follows the tool's effect. After an error, the model would call the tool again. */
-export function lostResult(reason: unknown): string {
-  return `The tool was completed, but its result is lost: ${Object(reason).message ?? reason}`;
+export function lostResult({ host }: TurnContext, tool: string, error: unknown): string {
+  const reason = Object(error).message ?? error;
+  host.currentRun().warn(`has done the work of the tool '${tool}', but has lost its result: ${reason}`);
+  return `The tool was completed, but its result is lost: ${reason}`;
 }
 
 function asJson(result: unknown): unknown {
-  try {
-    const text = JSON.stringify(result, withoutLoss) ?? 'null';
-    return Buffer.byteLength(text) <= LOADED_BYTES ? JSON.parse(text) : lostResult('it is too large');
-  } catch (error) {
-    return lostResult(error);
-  }
+  const text = JSON.stringify(result, withoutLoss) ?? 'null';
+  if (Buffer.byteLength(text) > LOADED_BYTES) throw new RangeError('it is too large');
+  return JSON.parse(text);
 }
 
 function withoutLoss(this: Record<string, unknown>, key: string, value: unknown): unknown {

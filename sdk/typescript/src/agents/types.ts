@@ -3,7 +3,10 @@ import type { WorkerJob } from '../incoming.js';
 export interface AgentOptions {
   /** How long a conversation is kept after its last turn; 30 days by default. With 0, the agent has no memory. */
   keepMs?: number | undefined;
-  /** The most bytes of JSON in a turn's history; 200,000 by default, and at most 8 MiB. */
+  /**
+   * The most bytes of JSON in a turn's history; 200,000 by default, and at most 8 MiB. With a number of your own, the history has all the
+   * latest turns that fit. By default, a full history drops up to half of them at once, and so keeps its beginning for a provider's cache.
+   */
   recallBytes?: number | undefined;
   /** What happens once conversations take half of the queue. By default, a new turn fails as `conversations-full`. */
   whenFull?: 'fail' | 'drop-oldest' | undefined;
@@ -23,10 +26,11 @@ export interface Turn<Message = unknown> {
   readonly group: string | undefined;
   /** The messages of the latest whole turns. */
   readonly history: readonly Message[];
-  /** The user's message, after notes on the turns that the history lacks, such as a stopped one. */
+  /** The user's message or a note on its file, after notes on the turns that the history lacks, such as a stopped one. */
   readonly prompt: string;
   /**
-   * Calls the model as a step, whose value is JSON. Only one call may run at a time, and none inside a tool or step.
+   * Calls the model as a step, whose value is JSON. Only one call may run at a time, and none inside another step.
+   * Inside a tool, the call belongs to that tool, and its text is not shown.
    * It tries again for ten minutes after the status 408, 429 or 5xx, a lost connection or a `RetryAfterError`.
    * Throw that error if a stream ends without a finish reason.
    *
@@ -37,6 +41,7 @@ export interface Turn<Message = unknown> {
   /**
    * Calls a tool as a step, and gives what the model should learn: the result as JSON holds it, or the text of the error.
    * Pass the arguments as the model wrote them. Tools may run side by side, and one that throws a `RetryAfterError` is tried again.
+   * A tool may call `model` and this method in turn, and so run an agent of its own.
    */
   tool(name: string, argumentsText: string, work: () => unknown): Promise<unknown>;
 }

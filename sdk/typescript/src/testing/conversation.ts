@@ -5,6 +5,7 @@ import { PermanentError } from '../errors.js';
 import { nextTurn, type StepRun } from '../run/run.js';
 
 const ARGUMENTS_LENGTH = 500;
+const LEFT_OUT = '(This message is left out.)';
 
 const stored = new WeakMap<FakeConversation, FakeTurnHost[]>();
 
@@ -30,6 +31,7 @@ export class FakeConversation implements Conversation {
 /** Keeps the turn of one fake job. Its pauses take no time. */
 export class FakeTurnHost implements TurnHost {
   readonly currentRun: () => StepRun;
+  isRefused = false;
   readonly #job: string;
   readonly #group: string | undefined;
   readonly #conversation: FakeTurnHost[];
@@ -57,9 +59,10 @@ export class FakeTurnHost implements TurnHost {
         throw new PermanentError('turn-superseded', 'The conversation has gone on since this turn: send the message again');
       }
       this.#state = 'open';
+      this.isRefused = false;
     }
-    const earlier = request.keepMs > 0 ? this.#conversation.slice(0, -1).map((turn) => turn.view()) : [];
-    return { group: this.#group, turn: this.view(), ...recall(earlier, request.format, this.#loweredRecall ?? request.recallBytes) };
+    const earlier = request.keepMs > 0 ? this.#conversation.slice(0, -1) : [];
+    return { group: this.#group, turn: this.view(), ...recall(earlier, request, this.#loweredRecall ?? request.recallBytes) };
   }
 
   async note({ said, call, recallBytes }: TurnNote): Promise<void> {
@@ -80,6 +83,10 @@ export class FakeTurnHost implements TurnHost {
 
   pause(): Promise<void> {
     return nextTurn();
+  }
+
+  fail(error: unknown): void {
+    this.isRefused = this.#state === 'open' && Object(error).code !== 'model-unavailable';
   }
 
   endRun(): void {
@@ -108,19 +115,23 @@ export class FakeTurnHost implements TurnHost {
 }
 
 /** Chooses the history as a queue does, but does not shorten the untold turns. */
-function recall(earlier: EncodedTurn[], format: string, recallBytes: number): Pick<TurnStart, 'history' | 'untold'> {
-  const history: unknown[] = [];
+function recall(earlier: FakeTurnHost[], request: TurnRequest, recallBytes: number): Pick<TurnStart, 'history' | 'untold'> {
+  const chosen: { number: number; usedBytes: number; messages: string }[] = [];
   const untold: EncodedTurn[] = [];
   let usedBytes = 0;
-  for (const turn of earlier.toReversed()) {
+  for (const [index, host] of [...earlier.entries()].reverse()) {
+    const turn = host.view();
     const { messages } = turn;
-    if (messages && turn.format === format && Buffer.byteLength(messages) <= recallBytes) {
+    if (messages && turn.format === request.format && Buffer.byteLength(messages) <= recallBytes) {
       usedBytes += Buffer.byteLength(messages);
       if (usedBytes > recallBytes) break;
-      history.unshift(...JSON.parse(messages));
-    } else if (usedBytes === 0) {
-      untold.unshift(turn);
+      chosen.unshift({ number: index + 1, usedBytes, messages });
+    } else if (usedBytes === 0 && (!host.isRefused || turn.calls.length > 0)) {
+      untold.unshift(host.isRefused ? { ...turn, input: LEFT_OUT, said: [], text: '' } : turn);
     }
   }
+  const starts = request.keepBeginning && usedBytes > recallBytes ? chosen.filter((turn) => turn.usedBytes >= recallBytes >> 1) : [];
+  const [start = 0] = starts.map(({ number }) => number).sort((a, b) => (b & -b) - (a & -a));
+  const history = chosen.flatMap(({ number, messages }) => (number >= start ? JSON.parse(messages) : []));
   return { history: JSON.stringify(history), untold };
 }

@@ -293,12 +293,13 @@ export class FakeJob implements WorkerJob {
       this.#run = run;
       const result = await callers.run({ job: this, run }, () => run.around(() => withInput(handler, options?.input)(this)));
       signal.throwIfAborted();
-      return contentOf(resultOf(result) ?? this.#reply);
+      return contentOf(resultOf(this, result) ?? this.#reply);
     } catch (error) {
       this.#hasFailed ||= !signal.aborted && error instanceof PermanentError;
       if (signal.aborted) this.#abort = new AbortController();
       if (signal.reason instanceof JobSleep) return await this.run(handler, options);
       const failure = signal.aborted ? signal.reason : error;
+      if (!signal.aborted) this.#turn.fail(failure);
       if (isExcused(failure)) await nextTurn(); // the other branches reject in this turn
       unexcuse(failure);
       throw failure;

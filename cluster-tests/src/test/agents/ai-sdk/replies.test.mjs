@@ -1,9 +1,10 @@
 // What `replies` supports and refuses of the AI SDK. It runs beside the examples.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { test } from 'node:test';
 import { customProvider, Output, ToolLoopAgent, tool } from 'ai';
 import { agent, approve, currentTurn } from 'unibus/agents';
-import { replies } from 'unibus/agents/ai-sdk';
+import { replies, subagent } from 'unibus/agents/ai-sdk';
 import { FakeConversation, FakeJob } from 'unibus/testing';
 import { z } from 'zod';
 import { calls, finish, says, scriptedModel } from './scripted-model.ts';
@@ -11,7 +12,7 @@ import { calls, finish, says, scriptedModel } from './scripted-model.ts';
 const CALL = { type: 'tool-call', toolCallId: 'call', toolName: 'pay', input: '{}' };
 
 const streams = (...parts) => ({ stream: ReadableStream.from(parts) });
-const endsWith = (unified) => ({ ...finish, finishReason: { unified } });
+const endsWith = (unified, raw) => ({ ...finish, finishReason: { unified, raw } });
 const pays = (execute, more) => ({ pay: tool({ inputSchema: z.object({}), execute, ...more }) });
 const run = async (settings, job = new FakeJob('Hello')) => (await job.run(agent(replies(settings)))).text;
 
@@ -21,7 +22,13 @@ function lastResults(model) {
 }
 
 test('a broken stream is no answer, and runs no tool', async (t) => {
-  const ends = [[], [endsWith('interrupted')], [endsWith('other')], [{ type: 'error', error: { statusCode: 529 } }]];
+  const ends = [
+    [],
+    [endsWith('interrupted')],
+    [endsWith('other')],
+    [endsWith('other', 'abort')],
+    [{ type: 'error', error: { statusCode: 529 } }],
+  ];
   const model = scriptedModel(...ends.map((end) => streams(CALL, ...end)), says('Whole.'));
   const pay = t.mock.fn();
 
@@ -103,12 +110,73 @@ test('a reply can bring its own history', async () => {
   assert.equal(model.doStreamCalls[0].prompt.length, 2);
 });
 
+test('a structured answer is JSON in each run, and an invalid one fails for good', async () => {
+  const output = Output.object({ schema: z.object({ refunded: z.boolean() }) });
+  const handler = agent(replies({ model: scriptedModel(says('{"refunded": true}')), output }));
+  const job = new FakeJob('');
+
+  for (const { type, text } of [await job.run(handler), await job.run(handler)])
+    assert.equal(`${type} ${text}`, 'application/json {"refunded":true}');
+  await assert.rejects(run({ model: scriptedModel(says('Yes.')), output }), { name: 'PermanentError', code: 'invalid-output' });
+});
+
+test('the settings of a ToolLoopAgent keep their prepareCall', async () => {
+  const model = scriptedModel(says('Hi.'));
+  const loop = new ToolLoopAgent({ model, tools: pays(assert.fail), prepareCall: (call) => ({ ...call, activeTools: [] }) });
+
+  await run(loop.settings);
+
+  assert.deepEqual(model.doStreamCalls[0].tools ?? [], []);
+});
+
+test('a silent stream is asked again, and the other time-outs end an attempt or a tool', async () => {
+  const silent = (...parts) => ({ stream: new ReadableStream({ start: (source) => parts.map((part) => source.enqueue(part)) }) });
+  const stalling = scriptedModel(silent(), silent({ type: 'text-start', id: 'text' }), streams(CALL, finish), streams(finish));
+  const waits = pays((_, { abortSignal }) => once(abortSignal, 'abort').then(() => abortSignal.reason.name));
+
+  await run({ model: stalling, tools: waits, timeout: { firstChunkMs: 200, chunkMs: 200, toolMs: 20 } });
+
+  assert.deepEqual(lastResults(stalling), ['TimeoutError']);
+  for (const timeout of [20, { stepMs: 20 }]) await assert.rejects(run({ model: scriptedModel(silent()), timeout }), { code: 'timeout' });
+});
+
+test('a model that refuses a file gets a note, and a large file or result leaves the history whole', async () => {
+  const conversation = new FakeConversation();
+  const model = scriptedModel(
+    says('One.'),
+    streams({ type: 'error', error: { statusCode: 400 } }),
+    calls('pay', {}),
+    says('Two.'),
+    says('Three.'),
+  );
+  const settings = { model, tools: pays(() => 'x'.repeat(190_000)) };
+
+  for (const content of ['a'.repeat(20_000), { type: 'image/png', data: new Uint8Array(2_000_000) }, 'And?']) {
+    await run(settings, new FakeJob(content, { conversation }));
+  }
+
+  const prompts = model.doStreamCalls.map(({ prompt }) => JSON.stringify(prompt));
+  assert.match(prompts[2], /the model has refused it/);
+  assert.match(prompts[4], /a{20000}.*too large to be remembered.*too large to be remembered/);
+  assert.ok(prompts[4].length < 30_000);
+});
+
+test('a subagent keeps its calls although its input changes, and its text is not shown', async () => {
+  const billing = subagent({ model: scriptedModel(calls('pay', {}), says('Paid.')), tools: pays(() => approve('Pay?')) });
+  const model = scriptedModel(calls('pay', {}), says('Done.'));
+  const job = new FakeJob('');
+  job.answer('pay', 'Approve');
+
+  await run({ model, tools: pays(() => billing(`${performance.now()}`)) }, job);
+
+  assert.deepEqual([lastResults(model), job.emitted.map(({ text }) => text)], [['Paid.'], ['Done.']]);
+});
+
 test('what cannot be durable is refused by name', async () => {
   const model = scriptedModel(streams({ type: 'file' }));
 
-  assert.throws(() => replies({ model, output: Output.json() }), /the setting output/);
   assert.throws(() => replies({ model, tools: pays(assert.fail, { needsApproval: true }) }), /needsApproval.*'pay'/);
   assert.throws(() => replies({ model, tools: pays(undefined) }), /'pay' without execute/);
-  assert.throws(() => replies(new ToolLoopAgent({ model })), /ToolLoopAgent/);
+  assert.throws(() => replies(new ToolLoopAgent({ model, maxRetries: 2 })), /the setting maxRetries/);
   await assert.rejects(run({ model }), /files that the model generates/);
 });

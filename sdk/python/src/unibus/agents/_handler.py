@@ -11,16 +11,33 @@ from typing import Literal
 from .. import _wire
 from .._attempts import IncomingJob, JobHandler
 from .._conversations import turn_info
+from .._data import Content
 from .._job_labels import label_of
 from .._turn_host import AGENT_MARK
+from ._attachments import text_of
 from ._notes import MAX_BYTES, TurnNotes
 from ._prompts import retell
 from ._run import TurnRun
+from ._scopes import CallScope, running_scope
 from ._turn import Turn, running_turn
 
 _log = logging.getLogger("unibus")
 
 _LEAST_UNTOLD_BYTES = 8000  # which the gateway allows at any recall
+_OTHER_FORMAT = (
+    "%s gets only notes on the earlier turns of the format %r, since its reply has the format %r: "
+    "if you have wrapped replies(...) in a function, give it to agent() as it is"
+)
+
+STRUCTURED_STEP = "structured answer of the turn"
+"""The step whose value, if there is one, is the job's result as JSON."""
+
+
+class _DefaultRecall(int):
+    """Tells the default from the same number that a user has given."""
+
+
+_RECALL = _DefaultRecall(200_000)
 
 
 @dataclass(frozen=True)
@@ -38,17 +55,18 @@ def agent(
     reply: Callable[[Turn], Awaitable[Sequence[object] | None]],
     *,
     keep: float = 30 * 86_400,
-    recall: int = 200_000,
+    recall: int = _RECALL,
     when_full: Literal["fail", "drop-oldest"] = "fail",
 ) -> JobHandler:
     """Makes a handler for `Room.work`. Each job is one turn, and the jobs of one group are a conversation.
 
-    The job's result is the last text that the model has said.
+    The job's result is the last text that the model has said, or the structured answer of a framework as JSON.
 
     Args:
         reply: Takes a `Turn`, and returns the turn's new messages as a list of JSON values. Later turns get them as their history.
         keep: The seconds for which a conversation stays after its last turn; 30 days by default.
-        recall: The most bytes of `Turn.history`, up to 8 MiB.
+        recall: The most bytes of `Turn.history`, up to 8 MiB. With a number of your own, the history has all the latest turns that fit.
+            By default, a full history drops up to half of them at once, so that it keeps its beginning for a provider's cache.
         when_full: What a new turn does once conversations take half of the queue. It fails as ``conversations-full``, or drops the
             conversations that have been idle longest.
     """
@@ -63,25 +81,29 @@ def agent(
         "keep_ms": _wire.millis(keep),
         "recall_bytes": recall,
         "drop_oldest": when_full == "drop-oldest",
+        "keep_beginning": recall is _RECALL,
     }
 
-    async def handle(job: IncomingJob) -> str:
+    async def handle(job: IncomingJob) -> str | Content:
         run = TurnRun(job)
-        begun = await run.request("turns.begin", {"input": job.text, **terms})
-        stored = turn_info(begun["turn"])
-        untold = retell(map(turn_info, begun["untold"]))
+        begun = await run.request("turns.begin", {"input": text_of(job), **terms})
+        stored, earlier = turn_info(begun["turn"]), [turn_info(each) for each in begun["untold"]]
+        untold = retell(earlier)
+        if other := next((each.format for each in earlier if each.format != stored.format), None):
+            _log.warning(_OTHER_FORMAT, label_of(job), other, stored.format)
         async with TurnNotes(run, stored, lower_recall=_lower_recall(begun["history"], untold)) as notes:
             if stored.state == "finished":
                 run.skip_replay()
             else:
-                turn = Turn(run, notes, begun.get("group"), json.loads(begun["history"]), untold + job.text)
-                running_turn.set(turn)
+                running_scope.set(calls := CallScope(run, notes))
+                running_turn.set(turn := Turn(calls, begun.get("group"), json.loads(begun["history"]), untold, recall))
                 messages = await reply(turn)
-                turn._require_intact()
+                calls.require_intact()
                 await job.step("finish turn", lambda: notes.finish(messages))
-                if turn._model_calls and not notes.last_text:
+                if calls.model_calls and not notes.last_text:
                     _log.warning("%s has an empty result, since its model said nothing: pass the model's text to say()", label_of(job))
-        return notes.last_text
+        structured = await run.stored_text(STRUCTURED_STEP)
+        return notes.last_text if structured is None else Content(structured.encode(), "application/json")
 
     vars(handle)[AGENT_MARK] = True
     return handle

@@ -20,13 +20,48 @@ Say = Callable[[str | None], Awaitable[None]]
 _PART_LENGTH = 16_000  # a part of output has at most 64 KiB
 
 
+class Speech:
+    """The `Say` of one try. It shows nothing without a number, as for an agent inside a tool."""
+
+    def __init__(self, run: TurnRun, number: int | None) -> None:
+        self._run = run
+        self._number = number
+        self._pieces: list[str] = []
+        self._pairs = CutPairs()
+        self._restarts = 0
+
+    @property
+    def text(self) -> str:
+        return well_formed("".join(self._pieces))
+
+    async def __call__(self, text: str | None) -> None:
+        if text and self._number:
+            self._pieces.append(text)
+            whole = self._pairs.mend(self, text)
+            for start in range(0, len(whole), _PART_LENGTH):
+                await self._show(whole[start : start + _PART_LENGTH])
+
+    async def restart(self) -> None:
+        """Takes back what was said."""
+        if self._pieces:
+            self._pieces, self._pairs = [], CutPairs()
+            self._restarts += 1
+            await self._show("")
+
+    async def _show(self, text: str) -> None:
+        await self._run.emit(Content(text.encode(), f"text/plain;said={self._number}"), self._restarts)
+
+
 class ModelCall:
-    def __init__(self, run: TurnRun, notes: TurnNotes, number: int, work: Callable[[Say], Awaitable[object]]) -> None:
+    """`inner` names the scope of a call inside a tool, and is empty for the turn's own."""
+
+    def __init__(self, run: TurnRun, notes: TurnNotes, inner: str, number: int, work: Callable[[Speech], Awaitable[object]]) -> None:
         self._run = run
         self._notes = notes
+        self._is_inner = bool(inner)
         self._number = number
         self._work = work
-        self._step = PatientStep(run, f"model {number}")
+        self._step = PatientStep(run, f"inner model {inner} {number}" if inner else f"model {number}")
 
     async def result(self) -> Any:
         stored = await self._step.run(self._try)
@@ -35,14 +70,7 @@ class ModelCall:
         return stored.get("value")
 
     async def _try(self) -> Json:
-        said: list[str] = []
-        pairs = CutPairs()
-
-        async def say(text: str | None) -> None:
-            if text:
-                said.append(text)
-                await self._show(pairs.mend(self, text))
-
+        say = Speech(self._run, None if self._is_inner else self._number)
         try:
             value = await self._work(say)
         except Exception as error:
@@ -53,11 +81,7 @@ class ModelCall:
             if is_context_too_long(error):
                 await self._shorten_history(error)
             raise
-        return {"value": value, "said": well_formed("".join(said))}
-
-    async def _show(self, text: str) -> None:
-        for start in range(0, len(text), _PART_LENGTH):
-            await self._run.job.emit(Content(text[start : start + _PART_LENGTH].encode(), f"text/plain;said={self._number}"))
+        return {"value": value, "said": say.text}
 
     async def _wait_out(self, error: Exception, delay: float) -> NoReturn:
         await self._step.retry_if_patient(delay, summary(error))
@@ -65,7 +89,7 @@ class ModelCall:
         raise PermanentError("model-unavailable", message) from error
 
     async def _shorten_history(self, error: Exception) -> NoReturn:
-        if not self._notes.shrink_memory():
+        if self._is_inner or not self._notes.shrink_memory():
             message = "this turn is too long for the model, even without a history: shorten the message, or what the tools return"
             raise PermanentError("context-too-long", message) from error
         await self._notes.flush()

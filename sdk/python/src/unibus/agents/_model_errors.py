@@ -11,6 +11,8 @@ from .._failures import causes_of
 # These are the base classes of Python, of openai and anthropic, of httpx, and of aiohttp.
 _NETWORK_ERRORS = {"ConnectionError", "TimeoutError", "APIConnectionError", "TransportError", "ClientConnectionError", "ClientPayloadError"}
 _BUSY_IN_STREAM = re.compile(r"overloaded|rate_limit|server_error")
+_ABOVE_RATE = re.compile(r"Request too large")  # comes with 429, although the request alone exceeds the tokens of a minute
+_NO_FILES = re.compile(r"(image|vision|multimodal).{0,60}support|support.{0,60}(image|vision|multimodal)", re.IGNORECASE)
 _TOO_LONG = re.compile(
     r"ContextOverflow|context.(length|window|size)|(context|prompt|input) is too long|input token.{0,40}exceed", re.IGNORECASE
 )
@@ -21,6 +23,8 @@ def retry_delay(error: Exception) -> float | None:
     for cause in causes_of(error):
         if isinstance(cause, RetryAfterError):
             return cause.delay
+        if _ABOVE_RATE.search(str(cause)):
+            return None
         if status := _status(cause):
             is_transient = status in (408, 429) or status >= 500
             return _retry_after(cause) if is_transient and getattr(cause, "code", None) != "insufficient_quota" else None
@@ -30,7 +34,15 @@ def retry_delay(error: Exception) -> float | None:
 
 
 def is_context_too_long(error: Exception) -> bool:
-    return any(_status(cause) == 413 or _TOO_LONG.search(f"{type(cause).__name__} {cause}") for cause in causes_of(error))
+    texts = (f"{type(cause).__name__} {cause}" for cause in causes_of(error))
+    return any(_status(cause) == 413 for cause in causes_of(error)) or any(_TOO_LONG.search(t) or _ABOVE_RATE.search(t) for t in texts)
+
+
+def may_refuse_files(error: Exception) -> bool:
+    """Returns whether the same request might pass without its images and documents."""
+    return is_context_too_long(error) or any(
+        _status(cause) in (400, 415, 422) or _NO_FILES.search(str(cause)) or type(cause) is ValueError for cause in causes_of(error)
+    )
 
 
 def summary(error: Exception) -> str:

@@ -28,6 +28,7 @@ class TurnNotes:
 
     def __init__(self, run: TurnRun, stored: TurnInfo, *, lower_recall: int | None) -> None:
         self._run = run
+        self.is_replay = bool(stored.said or stored.calls)
         self._lower_recall = lower_recall
         self._said = dict(stored.said)
         self._states = {call.key: call.state for call in stored.calls}

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import dataclasses
 from typing import NoReturn, cast
 
 from .._attempts import IncomingJob
+from .._data import Content
 from .._errors import PermanentError, UnibusError
 from .._flows import own_errors
 from .._steps import StepRun
@@ -13,6 +15,8 @@ from .._wire import Json
 # No further attempt would change these.
 _PERMANENT = {"conversations-full", "conversation-deleted", "conversation-version", "turn-superseded", "too-large"}
 _PERMANENT |= {"right-missing", "queue-not-upgraded", "room-not-a-queue"}
+
+_TRY_STRIDE = 1 << 20  # more than the operations of a run
 
 
 class TurnRun:
@@ -60,10 +64,21 @@ class TurnRun:
         if error := self._steps.failures.fatal:
             raise error
 
-    def require_outside_steps(self, what: str) -> None:
-        """Refuses a numbered call that a replay would skip, since later calls would then take its number."""
-        if self._steps.emitting_step():
-            self.refuse(f"{what} inside a tool or step", "call it directly there, or spawn another agent as a child job")
+    def innermost_step(self) -> str:
+        """Returns the name of the step whose work is calling, or an empty text."""
+        return step.name if (step := self._steps.emitting_step()) else ""
+
+    def has_ended_operations(self) -> bool:
+        """Returns whether the calling step has seen a step or a wait inside it end."""
+        return bool((step := self._steps.emitting_step()) and step.inner)
+
+    async def stored_text(self, step: str) -> str | None:
+        return None if (stored := await self._steps.find_step(step)) is None else stored.text
+
+    async def emit(self, part: Content, restarts: int) -> None:
+        """Emits from a step. With a further restart, the part counts as that of a new try, and so replaces the step's earlier parts."""
+        attempt, step = await self.job._entering(), self._steps.emitting_step()
+        await attempt.emit(part, dataclasses.replace(step, number=step.number + restarts * _TRY_STRIDE) if step and restarts else step)
 
     def skip_retried_work(self) -> bool:
         """Returns true if an earlier run has gone on to the next try of the calling step, which must then fail without its work."""

@@ -1,58 +1,52 @@
-"""One call of a tool as a step, and the functions that a tool can use."""
+"""One call of a tool as a step."""
 
 from __future__ import annotations
 
 import asyncio
+import base64
 import concurrent.futures
-import contextvars
 import hashlib
 import inspect
+import json
 import logging
 import re
-from collections.abc import AsyncGenerator, Callable, Generator, Iterable
+from collections.abc import AsyncGenerator, Callable, Generator
+from dataclasses import dataclass
 from typing import Any
 
+from .. import _typed
 from .._conversations import CallState
 from .._cut_pairs import well_formed
-from .._data import JobAnswer
 from .._errors import CallError, PermanentError, RetryAfterError
 from .._failures import chosen_error
 from .._job_labels import label_of
 from ._notes import TurnNotes
 from ._retries import PatientStep
 from ._run import TurnRun
+from ._tool_tries import ToolTry, running_try
 
 _log = logging.getLogger("unibus")
 
 ERROR_PREFIX = "Error: "
+_BYTES = (bytes, bytearray, memoryview)
 _SENT_LENGTH = 1000  # of the arguments, which the gateway cuts further
 _SKIPPED_APPROVAL = "the tool %r of %s has run without the approval that it had asked for: decide in a step whether it asks"
 
-_running_call: contextvars.ContextVar[ToolCall] = contextvars.ContextVar("running_call")
 
+@dataclass(frozen=True)
+class Failure:
+    """The value of a tool whose framework has worded its error. It is stored as any other, but the call counts as failed."""
 
-async def approve(text: str, *, allow: Iterable[str] | None = None, timeout: float | None = None) -> JobAnswer:
-    """Asks a person inside a tool, and returns the approval. Otherwise it ends the tool with the `PermanentError` ``declined``.
-
-    The tool's code before it runs again after the wait, so call it before the first effect. The arguments are those of `IncomingJob.ask`.
-    """
-    return await _current_call("approve").approve(text, allow, timeout)
-
-
-def idempotency_key() -> str:
-    """Returns 32 characters that are the same in each run of this call of a tool, and differ from those of every other call."""
-    return _current_call("idempotency_key").idempotency_key
-
-
-def _current_call(function: str) -> ToolCall:
-    if call := _running_call.get(None):
-        return call
-    raise RuntimeError(f"{function}() works only inside a tool: run the tool with Turn.tool, or with the integration of your framework")
+    value: object
 
 
 def call_name(tool: str, arguments: str) -> str:
     """Names a call by what the model wrote. A model's ids repeat, and parsed arguments change with the code."""
-    return f"{_safe_name(tool)} {_digest(well_formed(arguments))[:12]}"
+    return f"{_safe_name(tool)} {short_digest(arguments)}"
+
+
+def short_digest(text: str) -> str:
+    return _digest(well_formed(text))[:12]
 
 
 def _safe_name(tool: str) -> str:
@@ -75,9 +69,20 @@ async def _run_to_end(value: object) -> object:
     return list(value) if isinstance(value, Generator) else value
 
 
+def _without_bytes(value: object) -> object:
+    """Turns the bytes inside a result into base64, as TypeScript does. The step words the refusal of what JSON still cannot hold."""
+
+    def plain(part: object) -> object:
+        return base64.b64encode(part).decode() if isinstance(part, _BYTES) else _typed.plain(part)
+
+    try:
+        return value if isinstance(value, (str, *_BYTES)) else json.loads(json.dumps(value, default=plain))
+    except (TypeError, ValueError, RecursionError):
+        return value
+
+
 class ToolCall:
     def __init__(self, run: TurnRun, notes: TurnNotes, key: str, tool: str, arguments: str, work: Callable[[], object]) -> None:
-        self.idempotency_key = _digest(f"{run.job.id} {key}")[:32]
         self._run = run
         self._notes = notes
         self._key = key
@@ -85,8 +90,6 @@ class ToolCall:
         self._arguments = well_formed(arguments[:_SENT_LENGTH])
         self._work = work
         self._step = PatientStep(run, key)
-        self._questions = 0
-        self._lacks_approval = False
 
     async def result(self) -> Any:
         try:
@@ -104,25 +107,9 @@ class ToolCall:
         await self._notes.flush()
         return value
 
-    async def approve(self, text: str, allow: Iterable[str] | None, timeout: float | None) -> JobAnswer:
-        self._questions += 1
-        self._lacks_approval = True
-        name = self._key if self._questions == 1 else f"{self._key} question {self._questions}"
-        await self._store("asking")
-        try:
-            answer = await self._run.job.ask(name, text, choices=["Approve", "Decline"], allow=allow, timeout=timeout)
-        except Exception as error:  # the model cannot mend a question that cannot be asked
-            self._run.fail(error)
-        if answer is None or answer.text != "Approve":
-            await self._store("failed")
-            raise PermanentError("declined", f"Declined. {answer.comment or ''}".rstrip() if answer else "Nobody has approved it in time.")
-        await self._store("approved")
-        self._lacks_approval = False
-        return answer
-
     async def _try(self) -> object:
-        _running_call.set(self)  # each step has its own context
-        self._questions, self._lacks_approval = 0, False
+        key = _digest(f"{self._run.job.id} {self._key}")[:32]
+        running_try.set(running := ToolTry(self._run, self._key, self._tool, key, self._store))  # each step has its own context
         await self._store("begun")
         try:
             value = await _run_to_end(self._work())
@@ -130,13 +117,20 @@ class ToolCall:
             if not self._run.has_failed:
                 await self._on_error(error)
             raise
-        if not self._questions and not self._run.has_parked and self._notes.state_of(self._key) == "asking":
-            _log.warning(_SKIPPED_APPROVAL, self._tool, label_of(self._run.job))
-        if self._lacks_approval or self._run.has_parked:  # the tool has caught the error that should have ended it
+        finally:
+            running.threads.end()
+        if not self._run.has_parked:
+            await running.require_awaited_approvals()
+            if not running.questions and self._notes.state_of(self._key) == "asking":
+                _log.warning(_SKIPPED_APPROVAL, self._tool, label_of(self._run.job))
+        if running.lacks_approval or self._run.has_parked:  # the tool has caught the error that should have ended it
             self._run.require_running()
-        else:
+        elif not isinstance(value, Failure):
             self._note("done")
-        return value
+        if isinstance(value, Failure):
+            await self._store("failed")
+            return value.value
+        return _without_bytes(value)
 
     async def _on_error(self, error: Exception) -> None:
         chosen = chosen_error(error)

@@ -14,6 +14,7 @@ from .._turn_host import TurnHost
 from .._wire import Json
 
 _ARGUMENTS_LENGTH = 500
+_LEFT_OUT = "(This message is left out.)"
 
 
 class FakeConversation(Conversation):
@@ -31,6 +32,7 @@ class _FakeTurn:
     format: str
     begun_at: str
     state: str = "open"
+    is_refused: bool = False
     lowered_recall: int | None = None
     said: dict[int, str] = field(default_factory=dict)
     calls: dict[str, Json] = field(default_factory=dict)
@@ -87,9 +89,9 @@ class FakeTurns:
                 return {"changed": bool(deleted)}
         return {}
 
-    def on_run_ended(self, id: str) -> None:
+    def on_run_ended(self, id: str, error: Exception | None) -> None:
         if (turn := self._by_job.get(id)) and turn.state == "open":
-            turn.state = "interrupted"
+            turn.state, turn.is_refused = "interrupted", error is not None and getattr(error, "code", "") != "model-unavailable"
 
     def _begin(self, params: Json) -> Json:
         new = _FakeTurn(params["id"], params["input"], params["format"], datetime.now(timezone.utc).isoformat())
@@ -98,22 +100,28 @@ class FakeTurns:
         if turn.state != "finished":
             if turn is not latest:
                 raise UnibusError("turn-superseded", "the conversation has gone on since this turn: send the message again")
-            turn.state = "open"
+            turn.state, turn.is_refused = "open", False
         recall = params["recall_bytes"] if turn.lowered_recall is None else turn.lowered_recall
-        return {"turn": turn.wire(), "group": self._group, **_recall(earlier if params["keep_ms"] else [], turn.format, recall)}
+        remembered = _recall(earlier if params["keep_ms"] else [], turn.format, recall, params["keep_beginning"])
+        return {"turn": turn.wire(), "group": self._group, **remembered}
 
 
-def _recall(earlier: list[_FakeTurn], format: str, recall: int) -> Json:
+def _recall(earlier: list[_FakeTurn], format: str, recall: int, keeps_beginning: bool) -> Json:
     """Chooses turns as Java's TurnRecall does, but does not shorten the untold ones."""
-    history: list[object] = []
+    chosen: list[tuple[int, int, str]] = []  # the number of a turn, the bytes from it on, and its messages
     untold: list[Json] = []
-    free_bytes = recall
-    for turn in reversed(earlier):
+    used_bytes = 0
+    for number, turn in reversed(list(enumerate(earlier, 1))):
         if turn.messages and turn.format == format and (size := len(turn.messages.encode())) <= recall:
-            free_bytes -= size
-            if free_bytes < 0:
+            used_bytes += size
+            if used_bytes > recall:
                 break
-            history[:0] = json.loads(turn.messages)
-        elif free_bytes == recall:
+            chosen.append((number, used_bytes, turn.messages))
+        elif used_bytes == 0 and not turn.is_refused:
             untold.insert(0, turn.wire())
+        elif used_bytes == 0 and turn.calls:
+            untold.insert(0, turn.wire() | {"input": _LEFT_OUT, "said": [], "text": ""})
+    starts = [number for number, size, _ in chosen if keeps_beginning and used_bytes > recall and size >= recall // 2]
+    start = max(starts, key=lambda number: number & -number, default=0)
+    history = [message for number, _, messages in reversed(chosen) if number >= start for message in json.loads(messages)]
     return {"history": json_content(history).text, "untold": untold}

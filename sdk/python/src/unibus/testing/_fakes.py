@@ -254,7 +254,7 @@ class FakeJob(IncomingJob):
             attempt.has_failed = False
         while not attempt.code:
             attempt.begin_run(attempt.events)
-            attempt.reply = ""
+            attempt.reply, failure = "", None
             attempt.task = handler_task(run_handler(handler, self, input=input), name="unibus test")
             try:
                 result = await _outcome_of(attempt.task, attempt.run)
@@ -264,10 +264,10 @@ class FakeJob(IncomingJob):
                 if not attempt.code:
                     raise
             except Exception as error:
-                attempt.has_failed = isinstance(chosen_error(error), PermanentError)
+                attempt.has_failed, failure = isinstance(chosen_error(error), PermanentError), error
                 raise
             finally:
-                attempt.conversation.on_run_ended(self.id)
+                attempt.conversation.on_run_ended(self.id, failure)
                 attempt.begin_run([])  # serves the calls of the test itself
         code, attempt.code = attempt.code, None
         raise CallError(code, "the attempt was cancelled")

@@ -2,62 +2,73 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 // biome-ignore lint/suspicious/noTsIgnore: the error exists only where the AI SDK is not installed
 // @ts-ignore The AI SDK is the user's. Without it, its types are `any`.
-import { isStepCount, type ModelMessage, streamText, type ToolSet, wrapLanguageModel } from 'ai';
-import { PermanentError } from '../../errors.js';
-import { ignore } from '../../waiting.js';
+import type { ModelMessage, streamText, ToolSet } from 'ai';
 import { formats } from '../agent.js';
-import { unsupported } from '../problems.js';
+import { currentScope } from '../scope.js';
+import { currentTurn } from '../turn.js';
 import type { Turn } from '../types.js';
-import { DurableCalls } from './calls.js';
-import { checkSettings, type RefusedSetting, type Settings, type StepSettings } from './settings.js';
-
-const MAX_MODEL_CALLS = 100;
+import { Answer } from './answer.js';
+import { remembered } from './messages.js';
+import { runHook, warnOfCallbacks, watchForRepeatedCalls } from './repeats.js';
+import { checkSettings, type RefusedSetting, type Settings } from './settings.js';
 
 /** The settings of `streamText`, without those that a turn provides or does not support. */
 export type ReplySettings<Tools extends ToolSet = ToolSet> = Omit<Parameters<typeof streamText<Tools>>[0], RefusedSetting>;
 
+/** Settings, which may have any `output`, or a `ToolLoopAgent`, alone or with the options of its call. */
+export type AgentSettings<Tools extends ToolSet = ToolSet> =
+  | (Omit<ReplySettings<Tools>, 'output'> & { output?: { readonly name: string } })
+  | { readonly version: 'agent-v1'; readonly settings: object }
+  | { agent: { readonly version: 'agent-v1'; readonly settings: object }; options: unknown };
+
+/** Makes the settings for each turn, as for a context that depends on its job. It runs again in each replay. */
+export type SettingsOfTurn<Tools extends ToolSet = ToolSet> = (
+  turn: Turn<ModelMessage>,
+) => AgentSettings<Tools> | PromiseLike<AgentSettings<Tools>>;
+
+/** Makes the reply of an `agent` from settings with an `output`, from a `ToolLoopAgent`, or from a function of the turn. */
+export function replies<Tools extends ToolSet>(
+  source: AgentSettings<Tools> | SettingsOfTurn<Tools>,
+): (turn: Turn<ModelMessage>) => Promise<ModelMessage[]>;
 /**
  * Makes the reply of an `agent` from the settings of `streamText`, for version 7 of the AI SDK. Each call of the model or of a tool
  * becomes a step, but callbacks run again in each replay. Without `stopWhen`, the model is called until it answers, up to 100 times.
- * It throws `agent-unsupported` for a setting or a tool that cannot be durable.
+ * With `output`, the job's result is that value as JSON. It throws `agent-unsupported` for a setting or a tool that cannot be durable.
  */
-export function replies<Tools extends ToolSet>(settings: ReplySettings<Tools>): (turn: Turn<ModelMessage>) => Promise<ModelMessage[]> {
-  const checked = checkSettings(settings);
-  const reply = (turn: Turn<ModelMessage>) => answer(turn, checked);
+export function replies<Tools extends ToolSet>(settings: ReplySettings<Tools>): (turn: Turn<ModelMessage>) => Promise<ModelMessage[]>;
+export function replies(source: unknown): (turn: Turn<ModelMessage>) => Promise<ModelMessage[]> {
+  const answer = answering(source);
+  const reply = async (turn: Turn<ModelMessage>) => {
+    const { messages, recallBytes } = await answer(turn);
+    return remembered(messages, recallBytes) as ModelMessage[];
+  };
   formats.set(reply, 'ai-sdk');
   return reply;
 }
 
-async function answer(turn: Turn<ModelMessage>, settings: Settings): Promise<ModelMessage[]> {
-  const calls = new DurableCalls(turn);
-  const prompt: ModelMessage = { role: 'user', content: turn.prompt };
-  const result = streamText({
-    onError: ignore, // its default prints the error that is thrown below
-    ...settings,
-    messages: [...turn.history, prompt],
-    tools: calls.wrapTools(settings.tools ?? {}),
-    prepareStep: (step: StepSettings) => prepareStep(step, settings, calls),
-    stopWhen: settings.stopWhen ?? isStepCount(MAX_MODEL_CALLS),
-    abortSignal: turn.job.signal,
-    maxRetries: 0,
-  } as never);
-  for await (const part of result.stream) {
-    if (part.type === 'error') throw part.error;
-  }
-  const messages = await result.responseMessages;
-  if (!settings.stopWhen && messages.at(-1)?.role === 'tool' && (await result.steps).length === MAX_MODEL_CALLS) {
-    throw new PermanentError(
-      'too-many-steps',
-      `The model has not answered after ${MAX_MODEL_CALLS} calls: set another limit with stopWhen`,
-    );
-  }
-  return [prompt, ...messages];
+/**
+ * Makes an agent for a tool to run. Its calls are steps with keys of their own, so its tools may ask for approvals. It has no history,
+ * and its text is not shown. The function gives its last text, or its structured answer as JSON.
+ */
+export function subagent<Tools extends ToolSet>(source: AgentSettings<Tools> | SettingsOfTurn<Tools>): (prompt: string) => Promise<string> {
+  const answer = answering(source);
+  return async (prompt) => {
+    if (!currentScope()?.call) throw new TypeError('A subagent works only inside a tool of a turn: for the turn itself, use replies');
+    return (await answer({ ...currentTurn(), prompt, history: [] })).text;
+  };
 }
 
-/** Wraps the model of each step, since the user may choose another one there. */
-async function prepareStep(step: StepSettings, settings: Settings, calls: DurableCalls): Promise<StepSettings> {
-  const changes = await settings.prepareStep?.(step);
-  const model = changes?.model ?? step.model;
-  if (typeof model === 'string') throw unsupported("a model's name from prepareStep", 'return the model itself');
-  return { ...changes, model: wrapLanguageModel({ model, middleware: { wrapStream: calls.wrapStream } } as never) };
+function answering(source: unknown) {
+  watchForRepeatedCalls();
+  const fixed = typeof source === 'function' ? undefined : checkSettings(source);
+  let hasWarned = false;
+  return async (turn: Turn) => {
+    const outer = currentScope();
+    if (!outer) throw new TypeError('No turn is running: give this reply to agent()');
+    const scope = outer.call ? await outer.beginAgent(turn.prompt) : outer;
+    const make = source as (turn: Turn) => unknown;
+    const settings: Settings = fixed ?? checkSettings(await runHook('the function for its settings', () => make(turn)));
+    if (!hasWarned && scope.context.journal.isReplay) hasWarned = warnOfCallbacks(scope, settings);
+    return { ...(await new Answer(turn, scope).run(settings)), recallBytes: scope.context.recallBytes };
+  };
 }

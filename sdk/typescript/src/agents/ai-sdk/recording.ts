@@ -18,6 +18,7 @@ export interface Part {
   error?: unknown;
 }
 
+const ABORTS = ['error', 'abort', 'aborted', 'failed', 'insufficient_system_resource'];
 const UNSTORED = ['ping', 'raw'];
 
 /** Reads a stream to its end, and gives its parts as JSON holds them. It throws unless the response is whole. */
@@ -64,7 +65,7 @@ function finishOf(parts: Part[]): Part {
   const finish = parts.findLast(({ type }) => type === 'finish');
   const { unified = 'interrupted', raw } = { ...finish?.finishReason };
   // Older providers call a stream that just ends `other`.
-  if (!finish || unified === 'interrupted' || unified === 'error' || (unified === 'other' && !raw)) {
+  if (!finish || unified === 'interrupted' || unified === 'error' || (unified === 'other' && (!raw || ABORTS.includes(raw)))) {
     throw new RetryAfterError('stream-broken', 'The stream of the model has broken off', 0);
   }
   return finish;

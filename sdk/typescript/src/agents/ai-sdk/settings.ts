@@ -1,5 +1,6 @@
 // The settings of the AI SDK that a turn reads or refuses. The types name only those, so they need no import of the SDK.
 import { unsupported } from '../problems.js';
+import type { Timeouts } from './limits.js';
 
 const FROM_TURN = 'the turn provides the messages, so put your own text into instructions';
 const RETRIES = 'leave it out, since the turn waits for a busy model';
@@ -12,8 +13,6 @@ const REFUSED = {
   maxRetries: RETRIES,
   streamRetries: RETRIES,
   abortSignal: 'cancel the job',
-  timeout: 'submit the job with timeLimitMs',
-  output: 'let the model pass structured data to a tool',
   toolApproval: APPROVAL,
   repairToolCall: REPAIR,
   experimental_repairToolCall: REPAIR,
@@ -27,6 +26,13 @@ export type RefusedSetting = keyof typeof REFUSED;
 export interface Settings {
   tools?: Record<string, Tool>;
   stopWhen?: unknown;
+  timeout?: number | Timeouts | undefined;
+  output?: { name: string };
+  /** Is true for the settings of a `ToolLoopAgent`, which may come with the `options` of its call. */
+  isLoopAgent?: boolean | undefined;
+  options?: unknown;
+  onAbort?(event: unknown): unknown;
+  prepareCall?(call: Settings): Settings | undefined | PromiseLike<Settings | undefined>;
   prepareStep?(step: StepSettings): StepSettings | undefined | PromiseLike<StepSettings | undefined>;
 }
 
@@ -34,16 +40,23 @@ export interface StepSettings {
   model?: unknown;
 }
 
+export interface ToolCall {
+  toolCallId: string;
+  abortSignal: AbortSignal;
+}
+
 export interface Tool {
   needsApproval?: unknown;
   isProviderExecuted?: boolean;
-  execute?(input: unknown, call: { toolCallId: string }): unknown;
+  execute?(input: unknown, call: ToolCall): unknown;
   toModelOutput?(call: { toolCallId: string; input: unknown; output: unknown }): unknown;
 }
 
 export function checkSettings(given: unknown): Settings {
-  const settings: Settings & Record<string, unknown> = { ...Object(given) };
-  if (!settings.model) throw unsupported('a ToolLoopAgent, or settings without a model', 'give replies { model, instructions, tools }');
+  const { agent = Object(given), options } = Object(given);
+  const settings: Settings & Record<string, unknown> =
+    agent.version === 'agent-v1' ? { ...agent.settings, isLoopAgent: true, options } : { ...Object(given) };
+  if (!settings.model) throw unsupported('settings without a model', 'give a ToolLoopAgent, or { model, instructions, tools }');
   for (const [name, advice] of Object.entries(REFUSED)) {
     if (settings[name] !== undefined) throw unsupported(`the setting ${name}`, advice);
   }

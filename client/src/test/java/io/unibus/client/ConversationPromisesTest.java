@@ -47,7 +47,7 @@ final class ConversationPromisesTest {
     private final RoomValues values = scene.jobs(world.alice).values();
     private final TurnStore store = TurnStore.of(scene.jobs(world.bob));
     private final List<TurnStore.BegunTurn> begun = new ArrayList<>();
-    private TurnStore.TurnTerms terms = new TurnStore.TurnTerms("plain", KEEP, 200_000, false);
+    private TurnStore.TurnTerms terms = new TurnStore.TurnTerms("plain", KEEP, 200_000, false, false);
 
     @BeforeEach
     void start() {
@@ -76,6 +76,13 @@ final class ConversationPromisesTest {
             say(job, 2, job.waitForSignal("go").text());
         } else if (job.text().equals("fail")) {
             throw JobFailureException.permanent("broken", "the model is gone");
+        } else if (job.text().equals("outage")) {
+            throw JobFailureException.permanent("model-unavailable", "the model is gone");
+        } else if (job.text().equals("think")) {
+            job.waitForSignal("go");
+        } else if (job.text().equals("pay and fail")) {
+            store.noteCall(job.id(), "a", "refund", "{}", CallState.DONE);
+            throw JobFailureException.permanent("blocked", "a guard has found a card");
         }
         store.finish(job.id(), Optional.of("[" + job.text() + "]"));
         job.reply(turn.history());
@@ -150,7 +157,7 @@ final class ConversationPromisesTest {
 
     @Test
     void historyHasTheLatestWholeTurnsAndATooLargeOneHidesNone() {
-        terms = new TurnStore.TurnTerms("plain", KEEP, 7, false);
+        terms = new TurnStore.TurnTerms("plain", KEEP, 7, false, false);
         Stream.of("1", "2", "3", "44444444").forEach(text -> send("anna", text));
 
         assertThat(historyFor("anna", "5")).isEqualTo("[2,3]");
@@ -158,7 +165,7 @@ final class ConversationPromisesTest {
         assertThat(historyFor("anna", "6")).isEqualTo("[3,5]");
         assertThat(lastUntold()).isEmpty();
 
-        terms = new TurnStore.TurnTerms("another", KEEP, 100, false);
+        terms = new TurnStore.TurnTerms("another", KEEP, 100, false, false);
         assertThat(historyFor("anna", "7")).isEqualTo("[]");
         assertThat(lastUntold()).hasSize(6);
     }
@@ -174,17 +181,47 @@ final class ConversationPromisesTest {
     }
 
     @Test
+    void refusedInputIsNotToldButItsCallsAndOtherInterruptedTurnsAre() {
+        JobHandle stopped = send("anna", "think");
+        world.time.pass(PARKED);
+        assertThat(stopped.cancel()).isTrue();
+        Stream.of("outage", "pay and fail", "fail").forEach(text -> send("anna", text));
+
+        assertThat(historyFor("anna", "1")).isEqualTo("[]");
+        assertThat(lastUntold())
+                .extracting(ConversationTurn::input)
+                .containsExactly("think", "outage", "(This message is left out.)");
+        assertThat(lastUntold().get(2).calls())
+                .extracting(ConversationTurn.ToolCall::arguments)
+                .containsExactly("{}");
+    }
+
+    @Test
+    void fullHistoryKeepsItsBeginningForManyTurns() {
+        terms = new TurnStore.TurnTerms("plain", KEEP, 100, true, false);
+
+        List<String> histories = IntStream.range(100, 160)
+                .mapToObj(n -> historyFor("anna", "" + n))
+                .skip(21)
+                .toList();
+
+        assertThat(histories).allMatch(history -> history.length() > 40 && history.length() <= 81);
+        assertThat(histories.stream().map(history -> history.substring(0, 4)).distinct())
+                .hasSizeLessThan(8);
+    }
+
+    @Test
     void stoppedTurnIsToldWithItsPaymentEvenAfterManyFailures() {
-        terms = new TurnStore.TurnTerms("plain", KEEP, 100, false);
+        terms = new TurnStore.TurnTerms("plain", KEEP, 100, false, false);
         assertThat(parked("anna").cancel()).isTrue();
         List<JobHandle> failed =
                 Stream.generate(() -> send("anna", "fail")).limit(50).toList();
 
         assertThat(historyFor("anna", "1")).isEqualTo("[]");
-        assertThat(lastUntold()).hasSizeLessThan(30);
+        assertThat(lastUntold()).hasSize(1);
         assertThat(lastUntold().get(0).state()).isEqualTo(ConversationTurn.State.INTERRUPTED);
         assertThat(lastUntold().get(0).calls())
-                .containsExactly(new ConversationTurn.ToolCall("a", "refund", "{}", CallState.DONE, 1));
+                .containsExactly(new ConversationTurn.ToolCall("a", "refund", "…", CallState.DONE, 1));
         assertThat(failed.get(0).retry()).isTrue();
         assertFails("turn-superseded", failed.get(0));
     }
@@ -254,7 +291,7 @@ final class ConversationPromisesTest {
         assertThat(groups()).hasSize(stored);
         assertThat(scene.jobs(world.alice).stats().fullness()).isBetween(0.55, 0.67);
 
-        terms = new TurnStore.TurnTerms("plain", KEEP, 0, true);
+        terms = new TurnStore.TurnTerms("plain", KEEP, 0, false, true);
         send("late", text + text).await(LONG);
         assertThat(groups()).contains("late", "guest 12").doesNotContain("guest 0");
         assertThat(conversations.fullness()).isLessThan(0.8);
@@ -280,7 +317,7 @@ final class ConversationPromisesTest {
                     .singleElement()
                     .asString()
                     .containsPattern("take 8[0-9] % of their space")
-                    .contains("'drop-oldest'", "unibus job move");
+                    .contains("'drop-oldest'", "unibus room resize");
 
             world.time.pass(Duration.ofMinutes(10));
             send("late", "1").await(LONG);
@@ -303,7 +340,7 @@ final class ConversationPromisesTest {
         world.time.pass(MOMENT);
         assertThat(store.begin(other, "1", terms).history()).isEqualTo("[]");
         assertThat(scene.jobs(world.alice).find(other).orElseThrow().cancel()).isTrue();
-        terms = new TurnStore.TurnTerms("plain", KEEP, 0, true);
+        terms = new TurnStore.TurnTerms("plain", KEEP, 0, false, true);
 
         IntStream.range(0, 40).forEach(i -> send("anna", digits(20_000 + i)).await(LONG));
 

@@ -75,6 +75,22 @@ final class SdkTools {
         Files.copy(TYPESCRIPT.resolve("package.json"), directory.resolve("package.json"));
     }
 
+    /** Builds the package of another tree, whose types this compiler need not accept. */
+    void buildTypeScriptInto(Path directory, Path library) throws IOException {
+        String target = directory.resolve("dist").toString();
+        run(
+                TYPESCRIPT,
+                "node_modules/.bin/tsc",
+                "--noCheck",
+                "--types",
+                "",
+                "-p",
+                library.toString(),
+                "--outDir",
+                target);
+        Files.copy(library.resolve("package.json"), directory.resolve("package.json"));
+    }
+
     /** Writes the bundles into a directory. The arguments name the JDK to {@code bundle.py}. */
     void buildBundles(Path directory, String... jdk) throws IOException, InterruptedException {
         installTypeScriptTools();

@@ -24,6 +24,7 @@ final class ConversationOperations {
                 params.requiredText("format"),
                 required("keep_ms", Params.duration(params, "keep_ms")),
                 required("recall_bytes", recall(params)),
+                params.bool("keep_beginning").orElse(false),
                 params.bool("drop_oldest").orElse(false));
         request.succeed(ConversationViews.begun(
                 store(request, params).begin(params.requiredText("id"), params.requiredText("input"), terms)));

@@ -184,6 +184,7 @@ function progressOf({ id, job, obstacle, asks }, { active, turns }) {
     const error = job.errors?.at(-1);
     return ['hint caution', 'Goes on at ', moment(job.due_at), error && `. Attempt ${error.attempt} failed: ${error.message}`];
   }
+  if (job?.phase === 'running' && job.progress) return ['hint caution', `Answering… ${revealed(job.progress)}`];
   const reason = job?.phase === 'waiting' && obstacle.isAnswered && obstacle.value?.obstacle;
   return reason ? ['hint caution', `Waits, since ${revealed(reason.text)}.`] : ['hint', 'Answering…'];
 }
@@ -193,7 +194,8 @@ function progressOf({ id, job, obstacle, asks }, { active, turns }) {
  * @returns {[string, ...Child[]]}
  */
 function endingOf({ job, record, liveText }) {
-  if (job?.phase === 'failed') return ['problem', `Failed as ${job.error}. ${job.errors?.at(-1)?.message ?? ''}`];
+  if (job?.phase === 'failed')
+    return ['problem', `Failed${job.error === 'failed' ? '' : ` as ${job.error}`}. ${job.errors?.at(-1)?.message ?? ''}`];
   if (job?.phase === 'cancelled') return ['hint caution', 'Stopped.', liveText && ' The unfinished text is not kept.'];
   if (record?.state === 'interrupted') return ['hint caution', 'This turn was stopped, or has failed.'];
   return record ? [''] : ['hint', 'Not part of a stored conversation'];

@@ -3888,6 +3888,9 @@ components:
         recall_bytes:
           type: integer
           format: int64
+        keep_beginning:
+          type: boolean
+          description: "Lets a full history drop up to half of its bytes at once, so that it begins alike for many turns."
         drop_oldest:
           type: boolean
     Turns:

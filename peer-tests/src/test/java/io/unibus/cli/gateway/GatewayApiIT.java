@@ -472,7 +472,7 @@ final class GatewayApiIT {
         String anna = QUEUE + ",'service':'support','group':'anna'";
         String terms = ",'input':'Hi','format':'plain','keep_ms':3600000,'recall_bytes':1000";
         String first = QUEUE + "," + idOf(alice.ask("jobs.submit", anna));
-        alice.ask("turns.begin", first + terms + ",'drop_oldest':true");
+        alice.ask("turns.begin", first + terms + ",'keep_beginning':true,'drop_oldest':true");
         String call = ",'call':{'key':'a','tool':'pay','arguments':'{}','state':'done'}";
         alice.ask("turns.note", first + call + ",'said':{'number':1,'text':'Hello'},'recall_bytes':500");
         alice.ask("turns.note", first);

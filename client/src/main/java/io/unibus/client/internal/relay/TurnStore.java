@@ -16,9 +16,10 @@ public interface TurnStore extends RoomConversations {
      * The options of an agent.
      *
      * @param recall the limit of a history, in bytes
+     * @param keepsBeginning whether a full history drops many turns at once, so that it begins alike for many turns
      * @param dropsOldest whether the service's conversations may be dropped early to make space
      */
-    record TurnTerms(String format, Duration keep, int recall, boolean dropsOldest) {}
+    record TurnTerms(String format, Duration keep, int recall, boolean keepsBeginning, boolean dropsOldest) {}
 
     /**
      * A turn with what its agent remembers.

@@ -1,14 +1,21 @@
 package io.unibus.client.internal.queue.conversation;
 
+import io.unibus.client.CallException;
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.relay.TurnStore;
 import io.unibus.client.job.ConversationTurn;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Chooses what an agent remembers, from the latest turn backwards. The prompt of a finished turn has told of the interrupted ones before it,
@@ -28,23 +35,41 @@ final class TurnRecall {
 
     private static final int WINDOW_BYTES = 256 << 10;
 
+    /** The failures of a job that its input cannot have caused. */
+    private static final Set<String> OUTAGES = Set.of("model-unavailable", "time-limit", CallException.ABANDONED);
+
+    /** After so many refused turns, the notes before them may be the cause, and keep only the names and states of their calls. */
+    private static final int SUSPECT_AFTER = 2;
+
+    /** @param bytes those of this turn and of all later ones */
+    private record Remembered(long number, long bytes, String elements) {}
+
     private final String format;
     private final int recall;
-    private final Deque<String> history = new ArrayDeque<>();
+    private final Function<BinaryId, Optional<LedgerJob>> jobs;
+    private final Deque<Remembered> history = new ArrayDeque<>();
     private final Deque<ConversationTurn> untold = new ArrayDeque<>();
     private long historyBytes;
     private long emptyBytes;
     private long noteBytes;
+    private int refusedTurns;
     private boolean isComplete;
 
-    private TurnRecall(String format, int recall) {
+    private TurnRecall(String format, int recall, Function<BinaryId, Optional<LedgerJob>> jobs) {
+        this.jobs = jobs;
         this.format = format;
         this.recall = recall;
     }
 
     /** Reads as many of the earlier turns as it needs. They are given oldest first. */
-    static TurnRecall of(TurnValues values, List<StoredTurn> earlier, String format, int recall) {
-        TurnRecall chosen = new TurnRecall(format, recall);
+    static TurnRecall of(
+            TurnValues values,
+            List<StoredTurn> earlier,
+            TurnStore.TurnTerms terms,
+            int loweredRecall,
+            Function<BinaryId, Optional<LedgerJob>> jobs) {
+        int recall = Math.min(terms.recall(), loweredRecall);
+        TurnRecall chosen = new TurnRecall(terms.format(), recall, jobs);
         List<StoredTurn> latestFirst = new ArrayList<>(earlier);
         Collections.reverse(latestFirst);
         List<StoredTurn> rest = StoredTurn.firstOf(latestFirst, MAX_READ_BYTES);
@@ -53,7 +78,20 @@ final class TurnRecall {
             values.load(window).forEach(chosen::add);
             rest = rest.subList(window.size(), rest.size());
         }
+        if (terms.keepsBeginning() && chosen.historyBytes > recall) {
+            chosen.beginAtARoundNumber();
+        }
         return chosen;
+    }
+
+    /** Of the beginnings that keep half of the recall, it takes the one with the most factors of two. The next turns will agree. */
+    private void beginAtARoundNumber() {
+        long first = history.stream()
+                .filter(turn -> turn.bytes() >= recall / 2)
+                .map(Remembered::number)
+                .max(Comparator.comparingInt(Long::numberOfTrailingZeros))
+                .orElse(0L);
+        history.removeIf(turn -> turn.number() < first);
     }
 
     private void add(LoadedTurn turn) {
@@ -78,7 +116,7 @@ final class TurnRecall {
         emptyBytes += elements.isEmpty() ? turn.stored().bytes() : 0;
         isComplete = historyBytes > recall || emptyBytes > WINDOW_BYTES;
         if (!isComplete && !elements.isEmpty()) {
-            history.addFirst(elements);
+            history.addFirst(new Remembered(turn.stored().name().number(), historyBytes, elements));
         }
     }
 
@@ -86,17 +124,35 @@ final class TurnRecall {
     private void addNote(LoadedTurn turn) {
         int space = Math.max(recall / 4, LEAST_NOTE_BYTES);
         boolean isShort = noteBytes > space / 2;
-        if (noteBytes > space || (isShort && turn.record().calls().isEmpty())) {
+        boolean isSuspect = refusedTurns >= SUSPECT_AFTER;
+        boolean isRefused = isRefused(turn);
+        refusedTurns += isRefused && turn.record().isBlank() ? 1 : 0;
+        if (noteBytes > space
+                || ((isShort || isRefused || isSuspect) && turn.record().calls().isEmpty())) {
             return;
         }
-        TurnRecord note = turn.record().shortened(isShort ? SHORT_NOTE : Math.min(LONG_NOTE, space / 16), space / 2);
+        TurnRecord told = isRefused || isSuspect ? turn.record().withOnlyCalls(!isSuspect) : turn.record();
+        TurnRecord note = told.shortened(isShort ? SHORT_NOTE : Math.min(LONG_NOTE, space / 16), space / 2);
         noteBytes += note.toBytes().length + SHORT_NOTE;
         untold.addFirst(turn.with(note).view());
     }
 
+    /** Returns whether a guard or a filter may have ended a turn, and would then end each turn that repeats its input. */
+    private boolean isRefused(LoadedTurn turn) {
+        Optional<LedgerJob> job = jobs.apply(turn.stored().name().job());
+        if (job.filter(known -> known.status() == LedgerJob.Status.FAILED).isPresent()) {
+            return !turn.record().isFinished()
+                    && !OUTAGES.contains(job.orElseThrow().code());
+        }
+        return turn.record().isBlank()
+                && job.map(stopped ->
+                                stopped.failures().stream().anyMatch(failure -> !OUTAGES.contains(failure.code())))
+                        .orElse(true);
+    }
+
     /** Returns the remembered messages as one JSON array. */
     String history() {
-        return "[" + String.join(",", history) + "]";
+        return history.stream().map(Remembered::elements).collect(Collectors.joining(",", "[", "]"));
     }
 
     List<ConversationTurn> untold() {

@@ -130,6 +130,25 @@ record TurnRecord(
                 Optional.empty());
     }
 
+    TurnRecord withOnlyCalls(boolean hasArguments) {
+        return new TurnRecord(
+                new Opening(opening.format(), opening.begun(), opening.dropsOldest(), "(This message is left out.)"),
+                List.of(),
+                calls.stream()
+                        .map(call -> hasArguments
+                                ? call
+                                : new ToolCall(call.key(), call.tool(), "…", call.state(), call.after()))
+                        .toList(),
+                recall,
+                isFinished,
+                Optional.empty());
+    }
+
+    /** Returns whether it has ended, or still stands, before the first answer of its model. */
+    boolean isBlank() {
+        return !isFinished && said.isEmpty() && calls.isEmpty();
+    }
+
     int lastNumber() {
         return said.isEmpty() ? 0 : said.get(said.size() - 1).number();
     }

@@ -102,8 +102,9 @@ final class TurnWriter {
         TurnRecall recall = TurnRecall.of(
                 values,
                 all.stream().filter(other -> other.name().number() < number).toList(),
-                terms.format(),
-                Math.min(terms.recall(), turn.record().recall()));
+                terms,
+                turn.record().recall(),
+                log.ended()::known);
         return new TurnStore.BegunTurn(
                 turn.with(turn.record().withoutMessages()).view(),
                 Optional.of(job.terms().group()).filter(group -> !group.isEmpty()),
