@@ -69,11 +69,13 @@ final class GitInstallIT {
                 export const wrong = () => connect({ wait: 'yes' });
                 console.log(typeof agent, typeof aiSdk, typeof FakeJob);
                 """);
+        Files.copy(Path.of("src/test/agents/package.json"), project.resolve("agents.json"));
+        run("npm install \"ai@$(node -p \"require('./agents.json').dependencies.ai\")\" zod");
         Path modules = SdkTools.TYPESCRIPT.resolve("node_modules");
 
         assertThat(run("python " + SMOKE + " --npm .")).contains("ok file", "ok port");
         assertThat(run(
-                        "'%1$s/.bin/tsc' --strict --module nodenext --typeRoots '%1$s/@types' --types node typed.mts && node typed.mjs"
+                        "'%1$s/.bin/tsc' --strict --skipLibCheck --module nodenext --typeRoots '%1$s/@types' --types node typed.mts && node typed.mjs"
                                 .formatted(modules)))
                 .contains("function object function");
         assertThat(project.resolve("node_modules/unibus/docs/README.md")).exists();
