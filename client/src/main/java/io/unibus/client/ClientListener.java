@@ -47,7 +47,7 @@ public interface ClientListener {
 
     /** Handles what the handler of a message, a call or a job has thrown. The log names a failed job in any case. */
     default void onHandlerFailed(RoomId room, Throwable failure) {
-        ClientLog.warn("a handler of messages of room " + room + " has failed", failure);
+        ClientLog.warn("a handler of room " + room + " has failed", failure);
     }
 
     /**

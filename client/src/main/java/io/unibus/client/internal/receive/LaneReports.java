@@ -53,7 +53,7 @@ public final class LaneReports {
             ClientLog.info("job {0} has failed", job);
             handlerFailed(failure);
         } else {
-            ClientLog.warn("job " + job + " has failed", failure);
+            ClientLog.warnEvenAtExit("job " + job + " has failed", failure);
         }
     }
 

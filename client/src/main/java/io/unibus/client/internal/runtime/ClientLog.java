@@ -1,5 +1,7 @@
 package io.unibus.client.internal.runtime;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +23,26 @@ public final class ClientLog {
     /** Logs a warning that must not be lost. In a shutdown hook it goes to standard error too, since loggers may have ended. */
     public static void warnEvenAtExit(String message) {
         log.log(Level.WARNING, message);
+        if (isExiting()) {
+            System.err.println("unibus: " + message);
+        }
+    }
+
+    public static void warnEvenAtExit(String message, Throwable failure) {
+        log.log(Level.WARNING, message, failure);
+        if (isExiting()) {
+            StringWriter stack = new StringWriter();
+            failure.printStackTrace(new PrintWriter(stack));
+            System.err.print("unibus: " + message + ": " + stack);
+        }
+    }
+
+    private static boolean isExiting() {
         try {
             Runtime.getRuntime().removeShutdownHook(new Thread(() -> {}));
+            return false;
         } catch (IllegalStateException exiting) {
-            System.err.println("unibus: " + message);
+            return true;
         }
     }
 
