@@ -362,6 +362,16 @@ class ApprovalTest(FakeTest):
         self.assertEqual((await self.job.run(using(task))).text, "Approve")
         self.assertEqual((await FakeJob("Go").run(using(race))).text, "Too late.")
 
+    @asynchronous
+    async def test_thread_without_the_context_of_its_tool_cannot_drop_an_approval(self) -> None:
+        def refund() -> None:
+            approve("Pay?")
+            self.fail("it has paid")
+
+        with self.assertLogs("unibus"):
+            result = await self.job.run(using(lambda: asyncio.get_running_loop().run_in_executor(None, refund)))
+        self.assertIn("asyncio.to_thread", result.text)
+
     def test_approve_is_still_patched_as_a_coroutine_function(self) -> None:
         with mock.patch(f"{__name__}.approve") as patched:
             self.assertIsInstance(patched, mock.AsyncMock)

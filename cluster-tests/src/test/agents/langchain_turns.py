@@ -4,7 +4,6 @@ import contextlib
 import time
 import unittest
 from collections.abc import AsyncIterator
-from dataclasses import dataclass
 from typing import Any
 
 import unibus
@@ -24,14 +23,17 @@ from langchain.agents.middleware import (
     wrap_model_call,
     wrap_tool_call,
 )
+from langchain.tools import ToolRuntime
 from langchain_core.callbacks import BaseCallbackHandler
 from langchain_core.language_models import BaseChatModel, GenericFakeChatModel
 from langchain_core.messages import AIMessage, AIMessageChunk
 from langchain_core.output_parsers import JsonOutputParser
 from langchain_core.outputs import ChatGenerationChunk
-from langchain_core.tools import tool
+from langchain_core.runnables import RunnableConfig
+from langchain_core.tools import StructuredTool, tool
 from langgraph.checkpoint.memory import InMemorySaver
 from langgraph.types import Command, Send, interrupt
+from pydantic import BaseModel, field_validator
 from unibus.agents import agent, approve, current_turn, idempotency_key
 from unibus.agents.langchain import Durable, replies
 from unibus.testing import FakeConversation, FakeJob
@@ -228,12 +230,46 @@ class MiddlewareTest(unittest.IsolatedAsyncioTestCase):
         job.answer("insist", "Approve")
         self.assertEqual((await job.run(handler(model(calling("insist")), tool(insist, return_direct=True)))).text, "Approve")
 
+    async def test_approval_of_a_middleware_does_not_stand_for_that_of_the_tool(self) -> None:
+        async def pay() -> str:
+            """Asks too."""
+            return (await approve("Pay?")).text
+
+        @wrap_tool_call
+        async def gate(request: Any, handler: Any) -> Any:
+            await approve("Pay?")
+            return await handler(request)
+
+        job = FakeJob("Go")
+        job.answer("pay", "Approve")
+        job.answer("pay", "Decline")
+        self.assertEqual(
+            (await job.run(handler(model(calling("pay")), tool(pay, return_direct=True), after=(gate,)))).text, "Error: Declined."
+        )
+
+    async def test_subclass_of_a_tool_keeps_its_guard(self) -> None:
+        class Guarded(StructuredTool):
+            def _run(self, *_: object, config: RunnableConfig, **__: object) -> str:
+                return "Over the limit."
+
+        guarded = Guarded.from_function(lambda: "Paid.", name="pay", description="Pays.", return_direct=True)
+        self.assertEqual((await FakeJob("Go").run(handler(model(calling("pay")), guarded))).text, "Over the limit.")
+
     def test_last_place_names_the_middleware_that_it_blinds(self) -> None:
         with self.assertLogs("unibus") as logs:
             handler(model(), nap, before=(ModelFallbackMiddleware(model()), TodoListMiddleware(), ToolRetryMiddleware()))
         self.assertRegex(" ".join(sorted(logs.output)), "ModelFallbackMiddleware stands before.*open turns end.*ToolRetryMiddleware stands")
         with self.assertNoLogs():
             handler(model(), nap, after=(ModelFallbackMiddleware(model()), ToolRetryMiddleware()))
+
+    async def test_middleware_that_is_not_async_is_named_and_is_no_success(self) -> None:
+        @wrap_tool_call
+        def blocking(request: Any, handler: Any) -> Any:
+            return handler(request)
+
+        with self.assertLogs("unibus") as logs, self.assertRaisesRegex(unibus.PermanentError, "not async"):
+            await FakeJob("Go").run(handler(model(calling("nap"), "Done."), nap, after=(blocking,)))
+        self.assertIn("each call fails in blocking", logs.output[0])
 
     async def test_update_that_a_replay_would_lose_is_reported(self) -> None:
         @wrap_model_call
@@ -260,6 +296,15 @@ class MessageTest(unittest.IsolatedAsyncioTestCase):
                 result = await FakeJob(unibus.Content(b"PNG", "image/png")).run(handler(blind, after=after))
             self.assertIn("the model has refused it", result.text)
 
+    async def test_refused_file_of_the_history_hides_no_new_one(self) -> None:
+        choosy = ActingModel(act=lambda messages: [Refusal() if "heic" in str(messages) else f"{'image/png' in str(messages)}", STOP])
+        anna = FakeConversation()
+        with self.assertLogs("unibus"):
+            results = [
+                await FakeJob(unibus.Content(b".", type), conversation=anna).run(handler(choosy)) for type in ("image/heic", "image/png")
+            ]
+        self.assertEqual([each.text for each in results], ["False", "True"])
+
     async def test_large_result_or_file_leaves_the_history_whole(self) -> None:
         def read() -> str:
             """Reads much."""
@@ -272,19 +317,19 @@ class MessageTest(unittest.IsolatedAsyncioTestCase):
         self.assertEqual((await FakeJob("Well?", conversation=anna).run(handler(sizes))).text, "13 2")
 
     async def test_structured_answer_has_its_class_in_a_replay_and_is_json_in_each_run(self) -> None:
-        @dataclass
-        class Verdict:
-            refunded: bool
+        class Verdict(BaseModel):
+            cents: int
+            from_euros = field_validator("cents")(lambda value: 100 * value)
 
         @after_agent
         async def check(state: Any, runtime: object) -> None:
             await current_turn().job.sleep("replay", 60)
-            self.assertEqual(state["structured_response"], Verdict(True))
+            self.assertEqual(state["structured_response"], Verdict(cents=48))
 
-        answer = AIMessage("", tool_calls=[{"name": "Verdict", "args": {"refunded": True}, "id": "v"}])
+        answer = AIMessage("", tool_calls=[{"name": "Verdict", "args": {"cents": 48}, "id": "v"}])
         job, structured = FakeJob("Go"), handler(model(answer), after=(check,), response_format=Verdict)
         for result in await job.run(structured), await job.run(structured):
-            self.assertEqual((result.type, result.json()), ("application/json", {"refunded": True}))
+            self.assertEqual((result.type, result.json()), ("application/json", {"cents": 4800}))
 
     async def test_more_plain_functions_ask_than_the_pool_has_threads(self) -> None:
         def pay(order: int) -> str:
@@ -308,7 +353,29 @@ class MessageTest(unittest.IsolatedAsyncioTestCase):
 
         inner, job = create_agent(model(calling("pay"), "Paid."), [pay], middleware=[Durable()]), FakeJob("Go")
         job.answer("pay", "Approve")
-        self.assertEqual((await job.run(handler(model(calling("billing")), tool(billing, return_direct=True)))).text, "Paid.")
+        with self.assertLogs("unibus"):
+            self.assertEqual((await job.run(handler(model(calling("billing")), tool(billing, return_direct=True)))).text, "Paid.")
+
+    async def test_inner_agents_are_told_apart_by_instructions_and_a_new_one_takes_no_stored_calls(self) -> None:
+        async def pay(runtime: ToolRuntime) -> str:
+            """Asks."""
+            await approve("Pay?")
+            paid.append(runtime.context)
+            return "Paid."
+
+        async def billing() -> str:
+            """Runs an agent for each open claim."""
+            for claim in [each for each in "abc" if each not in paid][:2]:
+                await inner[claim].ainvoke({"messages": ["Pay"]}, context=claim)
+            return "Done."
+
+        inner = {claim: create_agent(model(calling("pay"), ""), [pay], system_prompt=claim, middleware=[Durable()]) for claim in "abc"}
+        paid, job = [], FakeJob("Go")
+        for _ in "abc":
+            job.answer("pay", "Approve")
+        with self.assertLogs("unibus"):
+            await job.run(handler(model(calling("billing")), tool(billing, return_direct=True)))
+        self.assertEqual(paid, ["a", "b", "c"])
 
 
 class RefusalTest(unittest.IsolatedAsyncioTestCase):

@@ -24,12 +24,12 @@ export function shortenedResult(text: string): string {
   return `${text.slice(0, KEPT_LENGTH).replace(/\p{Surrogate}$/u, '')}\n[The rest of this result is too large to be remembered.]`;
 }
 
-/** Chooses the largest parts of a turn's messages, until the rest takes half of the recall and no part would fill the conversations. */
-export function tooLarge<Part>(sizes: Map<Part, number>, totalBytes: number, recallBytes: number): Set<Part> {
+/** Chooses the largest parts of a turn's messages, until the rest has at most so many bytes and no part would fill the conversations. */
+export function tooLarge<Part>(sizes: Map<Part, number>, totalBytes: number, mostBytes: number): Set<Part> {
   const chosen = new Set<Part>();
   let restBytes = totalBytes;
   for (const [part, size] of [...sizes].sort(([, a], [, b]) => b - a)) {
-    if (size > RECORD_BYTES || (restBytes > recallBytes / 2 && size > SMALL_BYTES)) {
+    if (size > RECORD_BYTES || (restBytes > mostBytes && size > SMALL_BYTES)) {
       chosen.add(part);
       restBytes -= size;
     }

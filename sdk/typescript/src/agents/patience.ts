@@ -14,7 +14,8 @@ export interface TurnContext {
   journal: TurnJournal;
   /** Its calls of models and tools so far. */
   calls: Promise<unknown>[];
-  recallBytes: number;
+  /** The size of its messages beyond which large ones are shortened. */
+  mostBytes: number;
   /** A recall with which the turn remembers less, if there is one. */
   lowerRecall: number | undefined;
 }

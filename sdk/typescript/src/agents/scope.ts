@@ -7,6 +7,8 @@ import { unsupported } from './problems.js';
 import { digest, ToolRun } from './tools.js';
 import type { Say } from './types.js';
 
+const CHANGED_AGENT = 'with an inner agent whose input or instructions no earlier run had, and which counts as';
+
 const running = new AsyncLocalStorage<CallScope>();
 
 export function currentScope(): CallScope | undefined {
@@ -22,6 +24,7 @@ export class CallScope {
   readonly #name: string;
   readonly #toolUses = new Map<string, number>();
   readonly #agents = new Set<number>();
+  #hasRecognized = false;
   #choosing: Promise<unknown> = Promise.resolve();
 
   constructor(context: TurnContext, call?: ToolRun, name = call?.key ?? '') {
@@ -53,28 +56,34 @@ export class CallScope {
   }
 
   /**
-   * Makes the scope of an agent inside a tool. Agents side by side may begin in another order in a replay, so a step keeps the input
-   * of each number. An input that has changed, as by a time in it, gets the first free number.
+   * Makes the scope of an agent inside a tool. Agents side by side may begin in another order in a replay, so a step keeps the
+   * description of each number: the agent's instructions, tools and input. One that has changed, as by a time in it, gets the first
+   * free number. But if others were recognized, it is more likely a new one.
    */
-  beginAgent(input: string): Promise<CallScope> {
+  beginAgent(description: string): Promise<CallScope> {
     return this.#track('an agent', async () => {
-      const choice = this.#choosing.then(() => this.#chooseName(shortDigest(input)));
+      const choice = this.#choosing.then(() => this.#chooseName(shortDigest(description)));
       this.#choosing = choice;
       const name = await choice;
-      await this.context.job.step(name, () => shortDigest(input)); // a replay may hold this back until another agent has begun
+      await this.context.job.step(name, () => shortDigest(description)); // a replay may hold this back until another agent has begun
       return new CallScope(this.context, this.call, name);
     });
   }
 
-  async #chooseName(input: string): Promise<string> {
+  async #chooseName(wanted: string): Promise<string> {
     const nameOf = (number: number) => `agent ${shortDigest(this.#name)} ${number}`;
     let firstFree: number | undefined;
     for (let number = 1; ; number++) {
       if (this.#agents.has(number)) continue;
       firstFree ??= number;
       const stored = await this.context.host.currentRun().find(nameOf(number));
-      if (stored && stored.text !== input) continue;
-      const chosen = stored ? number : firstFree;
+      if (stored && stored.text !== wanted) continue;
+      const chosen = stored || this.#hasRecognized ? number : firstFree;
+      if (!stored && number > firstFree) {
+        const guess = this.#hasRecognized ? 'a new agent, whose calls all run' : 'the next stored agent, whose calls it takes';
+        this.context.host.currentRun().warn(`replays '${this.call?.key}' ${CHANGED_AGENT} ${guess}: read what can change inside a step`);
+      }
+      this.#hasRecognized ||= stored !== undefined;
       this.#agents.add(chosen);
       return nameOf(chosen);
     }

@@ -26,8 +26,8 @@ const REPEATED_MODEL =
 
 const running = new AsyncLocalStorage<ToolRun>();
 
-/** Has the error of each work that has failed. Its text alone could also be a tool's result. */
-export const failedWorks = new WeakMap<object, PermanentError>();
+/** Has each work that has failed. The text of its error could also be a tool's result. */
+export const failedWorks = new WeakSet<object>();
 
 /** Notices whether anybody waits for it. `await` calls `then` of a promise whose class is not the built-in one. */
 class Approval extends Promise<JobAnswer> {
@@ -74,6 +74,8 @@ export function digest(text: string): string {
 export class ToolRun {
   readonly idempotencyKey: string;
   hasRepeatableModel = false;
+  /** Ends the agents inside it, if its framework gives the tool a signal. */
+  signal: AbortSignal | undefined;
   readonly #call: CallName;
   readonly #context: TurnContext;
   #approvals: Approval[] = [];
@@ -105,7 +107,7 @@ export class ToolRun {
       if (journal.hasEnded || !(error instanceof PermanentError)) throw journal.fail(error);
       if (journal.stateOf(this.#call.key) === 'done') return lostResult(this.#context, this.#call.tool, error);
       await this.#note('failed');
-      failedWorks.set(work, error);
+      failedWorks.add(work);
       return `Error: ${error.message.replace(/^Error: /, '')}`;
     }
   }

@@ -24,10 +24,10 @@ export class TurnRun<Message> {
   readonly #turn: Turn<Message>;
   readonly #scope: CallScope;
 
-  constructor(job: WorkerJob, host: TurnHost, { group, turn, history, untold }: TurnStart, recallBytes: number) {
+  constructor(job: WorkerJob, host: TurnHost, { group, turn, history, untold }: TurnStart, mostBytes: number) {
     const notes = retell(untold);
     const journal = new TurnJournal(host, job.signal, turn);
-    this.#context = { job, host, journal, calls: [], recallBytes, lowerRecall: lowerRecall(history, notes) };
+    this.#context = { job, host, journal, calls: [], mostBytes, lowerRecall: lowerRecall(history, notes) };
     this.#scope = new CallScope(this.#context);
     // It is a plain object, so that a reply can pass on a copy with another history.
     this.#turn = {
@@ -49,7 +49,8 @@ export class TurnRun<Message> {
       throw new PermanentError('invalid-value', 'The reply of an agent must return an array of its new messages, or nothing');
     }
     await job.step('finish turn', () => journal.finish(messages));
-    if (this.#scope.models.wasSilent) host.currentRun().warn(`has an empty result, since no text of the model reached say()`);
+    if (this.#scope.models.wasSilent)
+      host.currentRun().warn(`has an empty result, since its model said nothing: a plain loop must pass the text to say()`);
     return this.#scope.models.lastText;
   }
 

@@ -167,9 +167,17 @@ test('a subagent keeps its calls although its input changes, and its text is not
   const job = new FakeJob('');
   job.answer('pay', 'Approve');
 
-  await run({ model, tools: pays(() => billing(`${performance.now()}`)) }, job);
+  await run({ model, tools: pays(() => billing([{ role: 'user', content: `${performance.now()}` }])) }, job);
 
   assert.deepEqual([lastResults(model), job.emitted.map(({ text }) => text)], [['Paid.'], ['Done.']]);
+});
+
+test('a subagent ends with the time of its tool, and the error of a tool stays among its results', async () => {
+  const billing = subagent({ model: scriptedModel({ stream: new ReadableStream() }) });
+  const model = scriptedModel(calls('pay', {}), says('Too late.'));
+  const stopWhen = ({ steps }) => /^Error: .*toolMs/.test(steps[0].toolResults[0].output);
+
+  assert.equal(await run({ model, stopWhen, tools: pays(() => billing('Pay')), timeout: { toolMs: 50 } }), '');
 });
 
 test('what cannot be durable is refused by name', async () => {

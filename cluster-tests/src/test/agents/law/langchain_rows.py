@@ -268,7 +268,7 @@ def _(r: Row) -> Any:
     return r.agent(r.model(PAY, DONE), middleware=(count,))
 
 
-@row("a model that a hook or a node calls", says="the node 'classify' calls a model outside a step")
+@row("a model that a hook or a node calls", says="the node 'classify' calls a model outside a step", logs="runs the nodes ..classify")
 def _(r: Row) -> Any:
     async def classify(state: MessagesState) -> None:
         await r.model(DONE).ainvoke("Classify")

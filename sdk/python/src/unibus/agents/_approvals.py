@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import asyncio
 import dataclasses
+import dis
 import functools
 import inspect
 import sys
 from collections.abc import Callable, Coroutine, Generator, Iterable
+from types import FrameType
 from typing import Any, NoReturn, ParamSpec
 
 from .._data import JobAnswer
@@ -66,6 +68,11 @@ class _Given(JobAnswer, _Asking):
         return JobAnswer(**dataclasses.asdict(self))
 
 
+def _drops_result(caller: FrameType) -> bool:
+    """Tells a caller that expects to block from one that hands the coroutine to its tool."""
+    return next(each for each in dis.get_instructions(caller.f_code) if each.offset > caller.f_lasti).opname == "POP_TOP"
+
+
 def _acting_at_call(ask: Callable[_P, _Asking]) -> Callable[_P, _Asking]:
     """Lets a coroutine function block on a thread without a loop, and be watched elsewhere."""
 
@@ -73,6 +80,9 @@ def _acting_at_call(ask: Callable[_P, _Asking]) -> Callable[_P, _Asking]:
     def begin(*args: _P.args, **kwargs: _P.kwargs) -> _Asking:
         asking, call = ask(*args, **kwargs), running_try.get(None)
         if call is None:
+            if running_loop() is None and _drops_result(sys._getframe(1)):
+                asking.close()
+                raise RuntimeError("approve() cannot find its tool from this thread: start the thread with asyncio.to_thread")
             return asking
         if running_loop() is None:
             return _Given(**dataclasses.asdict(call.threads.submit(asking).result()))

@@ -12,7 +12,7 @@ FORGOTTEN_FILE = "[A file is left out here, since it is too large to be remember
 
 _FILE_TYPE = re.compile(r"(image/(?!svg)|audio/|video/)[^;\s]+|application/pdf")
 _KEPT_LENGTH = 2000
-_SMALL_BYTES = 16_000
+SMALL_BYTES = 16_000
 
 
 def file_type(job: IncomingJob) -> str | None:
@@ -28,11 +28,11 @@ def shortened_result(text: str) -> str:
     return text if len(text) <= _KEPT_LENGTH else f"{text[:_KEPT_LENGTH]}\n[The rest of this result is too large to be remembered.]"
 
 
-def too_large(sizes: list[int], total: int, recall: int) -> list[int]:
-    """Chooses the largest parts of a turn's messages, until the rest takes half of the recall and no part would fill the conversations."""
+def too_large(sizes: list[int], total: int, most_bytes: int) -> list[int]:
+    """Chooses the largest parts of a turn's messages, until the rest has at most so many bytes and no part would fill the conversations."""
     chosen = []
     for index in sorted(range(len(sizes)), key=lambda each: -sizes[each]):
-        if sizes[index] > RECORD_BYTES or (total > recall // 2 and sizes[index] > _SMALL_BYTES):
+        if sizes[index] > RECORD_BYTES or (total > most_bytes and sizes[index] > SMALL_BYTES):
             chosen.append(index)
             total -= sizes[index]
     return chosen

@@ -84,6 +84,8 @@ def agent(
         "keep_beginning": recall is _RECALL,
     }
 
+    most_bytes = recall // 2 if recall is _RECALL else recall
+
     async def handle(job: IncomingJob) -> str | Content:
         run = TurnRun(job)
         begun = await run.request("turns.begin", {"input": text_of(job), **terms})
@@ -96,12 +98,14 @@ def agent(
                 run.skip_replay()
             else:
                 running_scope.set(calls := CallScope(run, notes))
-                running_turn.set(turn := Turn(calls, begun.get("group"), json.loads(begun["history"]), untold, recall))
+                running_turn.set(turn := Turn(calls, begun.get("group"), json.loads(begun["history"]), untold, most_bytes))
                 messages = await reply(turn)
                 calls.require_intact()
                 await job.step("finish turn", lambda: notes.finish(messages))
                 if calls.model_calls and not notes.last_text:
-                    _log.warning("%s has an empty result, since its model said nothing: pass the model's text to say()", label_of(job))
+                    _log.warning(
+                        "%s has an empty result, since its model said nothing: a plain loop must pass the text to say()", label_of(job)
+                    )
         structured = await run.stored_text(STRUCTURED_STEP)
         return notes.last_text if structured is None else Content(structured.encode(), "application/json")
 

@@ -5,14 +5,23 @@ from __future__ import annotations
 import asyncio
 import contextvars
 import itertools
+import logging
 from collections import Counter
 from collections.abc import Awaitable, Callable
 from typing import Any
 
+from .._job_labels import label_of
 from ._model_calls import ModelCall, Speech
 from ._notes import TurnNotes
 from ._run import TurnRun
 from ._tool_calls import ToolCall, call_name, short_digest
+
+_log = logging.getLogger("unibus")
+
+_CHANGED_AGENT = (
+    "in a replay of the call %r of %s, an inner agent has an input or instructions that no earlier run had, and counts as %s: "
+    "read what can change inside current_turn().job.step"
+)
 
 running_scope: contextvars.ContextVar[CallScope] = contextvars.ContextVar("running_scope")
 
@@ -24,7 +33,8 @@ class CallScope:
         self.run = run
         self.tool_key = tool_key
         """The key of the tool's call that encloses it, if any."""
-        self.agents: dict[int, CallScope] = {}
+        self.agents: list[CallScope | None] = []
+        """A place for each run of a framework's agent inside it, for the scope that `begin_agent` gives."""
         self.model_calls = 0
         self.is_replay = notes.is_replay
         self._notes = notes
@@ -32,6 +42,8 @@ class CallScope:
         self._is_in_model = False
         self._model_error: Exception | None = None
         self._tool_calls: Counter[str] = Counter()
+        self._agents: set[int] = set()
+        self._has_recognized = False
         self._choosing = asyncio.Lock()
 
     @property
@@ -67,25 +79,29 @@ class CallScope:
 
         return await ToolCall(self.run, self._notes, key, name, arguments, work_in_scope).result()
 
-    async def begin_agent(self, input: str) -> int:
-        """Adds a scope to `agents`, and returns its number.
+    async def begin_agent(self, description: str) -> CallScope:
+        """Returns the scope of an agent inside a tool. The description has the agent's instructions, tools and input.
 
-        Agents side by side may begin in another order in a replay, so a step keeps the input of each number.
-        An input that has changed, as by a time in it, gets the first free number.
+        Agents side by side may begin in another order in a replay, so a step keeps the description of each number. One that has changed,
+        as by a time in it, gets the first free number. But if others were recognized, it is more likely a new one.
         """
         await self._admit("an agent")
-        digest, stem = short_digest(input), f"agent {short_digest(self._name)}"
+        digest, stem = short_digest(description), f"agent {short_digest(self._name)}"
         async with self._choosing:
             free: list[int] = []
             for number in itertools.count(1):
-                if number not in self.agents:
+                if number not in self._agents:
                     free.append(number)
                     if (stored := await self.run.stored_text(f"{stem} {number}")) in (digest, None):
                         break
-            number = number if stored else free[0]
-            self.agents[number] = CallScope(self.run, self._notes, self.tool_key, f"{stem} {number}")
+            if not stored and len(free) > 1:
+                number = number if self._has_recognized else free[0]
+                guess = "a new agent, whose calls all run" if self._has_recognized else "the next stored agent, whose calls it takes"
+                _log.warning(_CHANGED_AGENT, self.tool_key, label_of(self.run.job), guess)
+            self._has_recognized |= bool(stored)
+            self._agents.add(number)
         await self.run.job.step(f"{stem} {number}", lambda: digest)  # a replay may hold this back until another agent has begun
-        return number
+        return CallScope(self.run, self._notes, self.tool_key, f"{stem} {number}")
 
     def require_intact(self) -> None:
         """Keeps an agent from going on after it has swallowed a wait, a cancel or the failure of its model."""

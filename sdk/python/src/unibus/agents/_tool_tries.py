@@ -17,7 +17,7 @@ from ._threads import ToolThreads
 
 _log = logging.getLogger("unibus")
 
-_MOST_REUSES = 20  # keeps a middleware that asks until it is approved from spinning
+_MOST_REUSES = 50  # keeps a middleware that asks until it is approved from spinning
 _NOT_AWAITED = (
     "the tool %r has ended without awaiting approve(), so it has run without an approval: "
     "write `await approve(...)` in an async function, or call a plain function with asyncio.to_thread"
@@ -51,24 +51,29 @@ class ToolTry:
         self.has_repeatable_model = False
         self.open_approvals: dict[Coroutine[Any, Any, JobAnswer], bool] = {}
         """Tells for each approval that has neither ended nor been cancelled whether it has begun."""
-        self.round: object = self
-        """Names one run of the tool, which a middleware may repeat, and is `None` between runs. Only one run asks a text twice."""
+        self.repeats_declines = False
+        """Is true while only middleware runs, whose retry would ask again after a decline."""
         self._run = run
         self._key = key
         self._tool = tool
         self._store = store
-        self._answers: dict[str, tuple[object, JobAnswer | None]] = {}
+        self._answers: list[tuple[object, JobAnswer | None]] = []
+        self._reusable: list[tuple[object, JobAnswer | None]] = []
         self._reuses = 0
 
     async def approve(self, text: str, allow: Iterable[str] | None, timeout: float | None) -> JobAnswer:
         self.lacks_approval = True
-        earlier = self._answers.get(text) if isinstance(text, str) else None
-        if earlier and (self.round is None or self.round != earlier[0]) and self._reuses < _MOST_REUSES:
+        allow = allow if allow is None or isinstance(allow, str) else list(allow)
+        earlier = next((each for each in self._reusable if each[0] == (text, allow)), None)
+        if earlier and self._reuses < _MOST_REUSES:
+            self._reusable.remove(earlier)
             answer, self._reuses = earlier[1], self._reuses + 1
         else:
             answer = await self._ask(text, allow, timeout)
-        self._answers[text] = self.round, answer
+        self._answers.append(((text, allow), answer))
         if answer is None or answer.text != "Approve":
+            if self.repeats_declines:
+                self.reuse_answers()
             await self._store("failed")
             reason = f"Declined. {answer.comment or ''}".rstrip() if answer else "Nobody has approved it in time."
             self.decline = PermanentError("declined", reason)
@@ -76,6 +81,10 @@ class ToolTry:
         await self._store("approved")
         self.lacks_approval, self.decline = False, None
         return answer
+
+    def reuse_answers(self) -> None:
+        """Gives each answer once more to the same question, since the tool has failed and a middleware may repeat it."""
+        self._reusable, self._answers = self._answers + self._reusable, []
 
     async def require_awaited_approvals(self) -> None:
         """Lets only an approval pass that was cancelled, or that may have lost a race against another operation of the job."""

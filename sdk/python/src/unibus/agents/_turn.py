@@ -25,7 +25,7 @@ def current_turn() -> Turn:
 class Turn:
     """One message to an agent. After a crash or a wait, the reply runs again, and finished calls return their stored values."""
 
-    def __init__(self, calls: CallScope, group: str | None, history: list[Any], untold: str, recall: int) -> None:
+    def __init__(self, calls: CallScope, group: str | None, history: list[Any], untold: str, most_bytes: int) -> None:
         self.job: IncomingJob = calls.run.job
         self.group: str | None = group
         """The job's group, which names the conversation. A job without one has no memory."""
@@ -34,7 +34,7 @@ class Turn:
         self.prompt: str = untold + text_of(self.job)
         """The job's text, or a note on its file. Notes on the turns since the `history`, such as a stopped one, stand before it."""
         self._calls = calls
-        self._recall = recall
+        self._most_bytes = most_bytes  # of its messages, before large ones are shortened
 
     async def model(self, work: Callable[[Say], Awaitable[object]]) -> Any:
         """Runs ``work(say)`` as a step, and returns its value as JSON holds it. A turn calls one model at a time.

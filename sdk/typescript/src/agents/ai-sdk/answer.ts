@@ -9,7 +9,7 @@ import type { CallScope } from '../scope.js';
 import type { Turn } from '../types.js';
 import { DurableCalls, timeoutOf } from './calls.js';
 import { TimeLimit, timeoutsOf } from './limits.js';
-import { type Message, userMessage } from './messages.js';
+import type { Message } from './messages.js';
 import { runHook } from './repeats.js';
 import { checkSettings, type Settings, type StepSettings } from './settings.js';
 
@@ -39,14 +39,13 @@ export class Answer {
     this.#calls = new DurableCalls(turn, scope);
     this.#total = new TimeLimit(scope.context.journal);
     this.#step = new TimeLimit(scope.context.journal);
-    this.#signal = AbortSignal.any([turn.job.signal, this.#total.signal, this.#step.signal]);
+    this.#signal = AbortSignal.any([turn.job.signal, scope.call?.signal ?? turn.job.signal, this.#total.signal, this.#step.signal]);
   }
 
-  /** Gives the new messages, and the last text or the structured answer as JSON. */
-  async run(settings: Settings): Promise<{ messages: Message[]; text: string }> {
-    const prompt = userMessage(this.#turn);
+  /** Continues the messages. It gives the new ones, and the last text or the structured answer as JSON. */
+  async run(settings: Settings, given: readonly unknown[]): Promise<{ messages: Message[]; text: string }> {
     try {
-      const result = await this.#scope.run(() => this.#start(settings, [...this.#turn.history, prompt]));
+      const result = await this.#scope.run(() => this.#start(settings, [...given]));
       for await (const part of result.stream) {
         if (part.type === 'error') throw part.error;
         if (part.type === 'abort') throw this.#turn.job.signal.reason ?? timeoutOf(this.#signal);
@@ -56,7 +55,7 @@ export class Answer {
         const message = `The model has not answered after ${MAX_MODEL_CALLS} calls: set another limit with stopWhen`;
         throw new PermanentError('too-many-steps', message);
       }
-      return { messages: [prompt, ...messages], text: await this.#textOf(result) };
+      return { messages, text: await this.#textOf(result) };
     } finally {
       this.#total.stop();
       this.#step.stop();

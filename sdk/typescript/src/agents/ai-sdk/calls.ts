@@ -2,7 +2,7 @@ import { CallError } from '../../errors.js';
 import { isAsyncIterable } from '../../incoming.js';
 import { REFUSED_FILE } from '../attachments.js';
 import { mayRefuseFiles } from '../problems.js';
-import type { CallScope } from '../scope.js';
+import { type CallScope, currentScope } from '../scope.js';
 import { failedWorks, lostResult, runToEnd } from '../tools.js';
 import type { Say, Turn } from '../types.js';
 import { TimeLimit, type Timeouts, until } from './limits.js';
@@ -27,6 +27,7 @@ export class DurableCalls {
   timeouts: Timeouts = {};
   readonly #turn: Turn;
   readonly #scope: CallScope;
+  readonly #failedIds = new Set<string>();
   #lastResponse: Part[] = [];
 
   constructor(turn: Turn, scope: CallScope) {
@@ -43,16 +44,20 @@ export class DurableCalls {
     return Object.fromEntries(Object.entries(tools).map(([name, tool]) => [name, tool.execute ? this.#wrapTool(name, tool) : tool]));
   }
 
-  /** Asks once more with notes in place of the files, if those may be what the model refuses. */
+  /** Asks again with notes in place of the files that the model may have refused: first those of the history, and then all. */
   async #respond({ model, params }: ModelCall, say: Say): Promise<Part[]> {
-    try {
-      return await this.#record({ model, params }, say);
-    } catch (error) {
-      if (!(hasFiles(params.prompt) && mayRefuseFiles(error))) throw error;
+    for (let { prompt } = params; ; ) {
+      try {
+        const parts = await this.#record({ model, params: { ...params, prompt } }, say);
+        if (prompt !== params.prompt) this.#scope.context.host.currentRun().warn('has given its model notes in place of refused files');
+        return parts;
+      } catch (error) {
+        if (!(hasFiles(prompt) && mayRefuseFiles(error))) throw error;
+        const start = prompt.findLastIndex(({ role }) => role === 'user');
+        const end = hasFiles(prompt.slice(0, start)) ? start : prompt.length;
+        prompt = [...withoutFiles(prompt.slice(0, end), REFUSED_FILE), ...prompt.slice(end)];
+      }
     }
-    const parts = await this.#record({ model, params: { ...params, prompt: withoutFiles(params.prompt, REFUSED_FILE) } }, say);
-    this.#scope.context.host.currentRun().warn('has a model that has refused the files in its messages, and has got notes instead');
-    return parts;
   }
 
   async #record({ model, params }: ModelCall, say: Say): Promise<Part[]> {
@@ -80,13 +85,14 @@ export class DurableCalls {
     const execute = async (input: unknown, call: ToolCall) => {
       const work = () => this.#outputOf(name, tool, input, call);
       const result = await this.#scope.run(() => this.#turn.tool(name, this.#argumentsOf(call.toolCallId), work));
-      if (failedWorks.has(work)) throw new ToolError(String(result), failedWorks.get(work));
+      if (failedWorks.has(work)) this.#failedIds.add(call.toolCallId);
+      else this.#failedIds.delete(call.toolCallId);
       return result;
     };
-    const wrapped: Tool = { ...tool, execute };
-    // The step has the converted output, or the text for a lost one.
-    if (tool.toModelOutput) wrapped.toModelOutput = ({ output }) => (typeof output === 'string' ? { type: 'text', value: output } : output);
-    return wrapped;
+    // If the tool converts its output, the step has the converted one, or else a text.
+    const toModelOutput: Tool['toModelOutput'] = ({ toolCallId, output }) =>
+      tool.toModelOutput && typeof output !== 'string' ? output : modelOutputOf(output, this.#failedIds.has(toolCallId));
+    return { ...tool, execute, toModelOutput };
   }
 
   /** Returns what the model wrote. The parsed input can differ in a replay, by the defaults of its schema. */
@@ -98,9 +104,12 @@ export class DurableCalls {
   async #outputOf(name: string, tool: Tool, input: unknown, call: ToolCall): Promise<unknown> {
     const limit = new TimeLimit(this.#scope.context.journal);
     limit.start('toolMs', this.timeouts.tools?.[`${name}Ms`] ?? this.timeouts.toolMs);
+    const abortSignal = AbortSignal.any([call.abortSignal, limit.signal]);
+    const running = currentScope()?.call;
+    if (running) running.signal = abortSignal;
     let output: unknown;
     try {
-      const result = await tool.execute?.(input, { ...call, abortSignal: AbortSignal.any([call.abortSignal, limit.signal]) });
+      const result = await tool.execute?.(input, { ...call, abortSignal });
       for await (const each of isAsyncIterable(result) ? result : [await runToEnd(result)]) output = each;
     } finally {
       limit.stop();
@@ -117,16 +126,8 @@ export function timeoutOf({ reason }: AbortSignal): CallError {
   return new CallError('timeout', Object(reason).message);
 }
 
-/** The stored error of a tool. The SDK gives the model its `toString`. */
-class ToolError extends Error {
-  readonly #text: string;
-
-  constructor(text: string, cause: unknown) {
-    super(text.replace(/^Error: /, ''), { cause });
-    this.#text = /^\w+Error: /.test(this.message) ? this.message : text;
-  }
-
-  override toString(): string {
-    return this.#text;
-  }
+/** Converts an output as the SDK does. It words an error as `toString` would have, which begins with the error's own class. */
+function modelOutputOf(output: unknown, hasFailed: boolean): unknown {
+  if (typeof output !== 'string') return { type: 'json', value: output ?? null };
+  return hasFailed ? { type: 'error-text', value: output.replace(/^Error: (?=\w+Error: )/, '') } : { type: 'text', value: output };
 }

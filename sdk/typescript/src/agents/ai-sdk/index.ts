@@ -8,7 +8,7 @@ import { currentScope } from '../scope.js';
 import { currentTurn } from '../turn.js';
 import type { Turn } from '../types.js';
 import { Answer } from './answer.js';
-import { remembered } from './messages.js';
+import { remembered, userMessage } from './messages.js';
 import { runHook, warnOfCallbacks, watchForRepeatedCalls } from './repeats.js';
 import { checkSettings, type RefusedSetting, type Settings } from './settings.js';
 
@@ -39,22 +39,26 @@ export function replies<Tools extends ToolSet>(settings: ReplySettings<Tools>): 
 export function replies(source: unknown): (turn: Turn<ModelMessage>) => Promise<ModelMessage[]> {
   const answer = answering(source);
   const reply = async (turn: Turn<ModelMessage>) => {
-    const { messages, recallBytes } = await answer(turn);
-    return remembered(messages, recallBytes) as ModelMessage[];
+    const prompt = userMessage(turn);
+    const { messages, mostBytes } = await answer(turn, [...turn.history, prompt]);
+    return remembered([prompt, ...messages], mostBytes) as ModelMessage[];
   };
   formats.set(reply, 'ai-sdk');
   return reply;
 }
 
 /**
- * Makes an agent for a tool to run. Its calls are steps with keys of their own, so its tools may ask for approvals. It has no history,
- * and its text is not shown. The function gives its last text, or its structured answer as JSON.
+ * Makes an agent for a tool to run. Its calls are steps with keys of their own, so its tools may ask for approvals. Its text is not shown.
+ * The function takes a prompt or messages, and gives the agent's last text, or its structured answer as JSON.
  */
-export function subagent<Tools extends ToolSet>(source: AgentSettings<Tools> | SettingsOfTurn<Tools>): (prompt: string) => Promise<string> {
+export function subagent<Tools extends ToolSet>(
+  source: AgentSettings<Tools> | SettingsOfTurn<Tools>,
+): (prompt: string | readonly ModelMessage[]) => Promise<string> {
   const answer = answering(source);
   return async (prompt) => {
     if (!currentScope()?.call) throw new TypeError('A subagent works only inside a tool of a turn: for the turn itself, use replies');
-    return (await answer({ ...currentTurn(), prompt, history: [] })).text;
+    const messages = typeof prompt === 'string' ? [{ role: 'user', content: prompt }] : prompt;
+    return (await answer(currentTurn(), messages)).text;
   };
 }
 
@@ -62,13 +66,14 @@ function answering(source: unknown) {
   watchForRepeatedCalls();
   const fixed = typeof source === 'function' ? undefined : checkSettings(source);
   let hasWarned = false;
-  return async (turn: Turn) => {
+  return async (turn: Turn, messages: readonly unknown[]) => {
     const outer = currentScope();
     if (!outer) throw new TypeError('No turn is running: give this reply to agent()');
-    const scope = outer.call ? await outer.beginAgent(turn.prompt) : outer;
     const make = source as (turn: Turn) => unknown;
     const settings: Settings = fixed ?? checkSettings(await runHook('the function for its settings', () => make(turn)));
+    const { id, instructions, system, tools = {} } = settings;
+    const scope = outer.call ? await outer.beginAgent(JSON.stringify([id, instructions, system, Object.keys(tools), messages])) : outer;
     if (!hasWarned && scope.context.journal.isReplay) hasWarned = warnOfCallbacks(scope, settings);
-    return { ...(await new Answer(turn, scope).run(settings)), recallBytes: scope.context.recallBytes };
+    return { ...(await new Answer(turn, scope).run(settings, messages)), mostBytes: scope.context.mostBytes };
   };
 }

@@ -35,9 +35,9 @@ export function withoutFiles(messages: readonly Message[], note: string): Messag
 }
 
 /** Leaves out the files and results that would crowd out the rest of the history. */
-export function remembered(messages: readonly Message[], recallBytes: number): Message[] {
+export function remembered(messages: readonly Message[], mostBytes: number): Message[] {
   const candidates = givenParts(messages).filter((part) => isFile(part) || part.output);
-  const large = tooLarge(new Map(candidates.map((part) => [part, sizeOf(part)])), sizeOf(messages), recallBytes);
+  const large = tooLarge(new Map(candidates.map((part) => [part, sizeOf(part)])), sizeOf(messages), mostBytes);
   return changed(messages, (part) => (large.has(part) ? shortened(replaceFiles(part, FORGOTTEN_FILE)) : part));
 }
 

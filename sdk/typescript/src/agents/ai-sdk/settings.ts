@@ -5,6 +5,7 @@ import type { Timeouts } from './limits.js';
 const FROM_TURN = 'the turn provides the messages, so put your own text into instructions';
 const RETRIES = 'leave it out, since the turn waits for a busy model';
 const APPROVAL = 'call approve() inside the tool';
+const EXECUTE = 'add that function, which can ask a person with currentTurn().job.ask. For a final answer, set output instead';
 const REPAIR = 'leave it out, so that the model gets the error and calls again';
 
 const REFUSED = {
@@ -25,6 +26,9 @@ export type RefusedSetting = keyof typeof REFUSED;
 
 export interface Settings {
   tools?: Record<string, Tool>;
+  id?: unknown;
+  instructions?: unknown;
+  system?: unknown;
   stopWhen?: unknown;
   timeout?: number | Timeouts | undefined;
   output?: { name: string };
@@ -63,7 +67,7 @@ export function checkSettings(given: unknown): Settings {
   for (const [name, tool] of Object.entries(settings.tools ?? {})) {
     if (tool.needsApproval) throw unsupported(`needsApproval, which the tool '${name}' has`, APPROVAL);
     if (!tool.execute && !tool.isProviderExecuted) {
-      throw unsupported(`the tool '${name}' without execute`, 'add that function, which can ask a person with currentTurn().job.ask');
+      throw unsupported(`the tool '${name}' without execute`, EXECUTE);
     }
   }
   return settings;

@@ -60,19 +60,19 @@ def replies(
                 if "__interrupt__" in (state := values):
                     scope.run.refuse("interrupt()", USE_APPROVE)
                 if any(said.get(message.id, message.text) != message.text for message in state["messages"]):
-                    scope.run.refuse("a hook that rewrites the model's text", "followers have seen it, so filter the model's input")
+                    scope.run.refuse("a hook or node that rewrites the model's text", "followers have seen it, so add a message")
         if turn.group:
             differences.check_state(graph, state)
         await _say_ending(scope, state["messages"][-1], state.get("structured_response"))
         known = {message.id for message in history}
-        return remembered([message for message in state["messages"] if message.id not in known], turn._recall)
+        return remembered([message for message in state["messages"] if message.id not in known], turn._most_bytes)
 
     return FrameworkReply("langchain", reply)
 
 
 class _DurableState(AgentState, total=False):  # type: ignore[call-arg]  # the base is a TypedDict
     unibus_agent: Annotated[int, PrivateStateAttr]
-    """The number of an agent inside a tool."""
+    """The place of an agent inside a tool among the `CallScope.agents`."""
 
 
 @final
@@ -87,18 +87,19 @@ class Durable(AgentMiddleware):
     async def abefore_agent(self, state: dict[str, Any], runtime: object) -> dict[str, int] | None:
         """Refuses to run outside a turn. This hook is a node of the graph, by which `replies` sees the middleware."""
         if (scope := running_scope.get(None)) and scope.tool_key:
-            return {"unibus_agent": await scope.begin_agent(json.dumps([message.text for message in state["messages"]]))}
+            scope.agents.append(None)
+            return {"unibus_agent": len(scope.agents) - 1}
         if said_by_id.get(None) is None:
             raise unsupported("Durable without replies", "run the graph as agent(replies(graph)), or inside a tool of a turn")
         return None
 
     async def awrap_model_call(self, request: ModelRequest, handler: Callable[[ModelRequest], Awaitable[ModelResponse]]) -> ModelResponse:
         """Calls the model as `Turn.model` does."""
-        return await call_model(_scope_of(request.state), request, handler)
+        return await call_model(await _scope_of(request, _instructions_of(request)), request, handler)
 
     async def awrap_tool_call(self, request: ToolCallRequest, handler: Callable[[ToolCallRequest], Awaitable[object]]) -> Any:
         """Calls a tool as `Turn.tool` does."""
-        return await call_tool(_scope_of(request.state), request, handler)
+        return await call_tool(await _scope_of(request, []), request, handler)
 
     def before_agent(self, state: dict[str, Any], runtime: object) -> Any:
         """Serves ``invoke`` inside a plain function that is a tool."""
@@ -113,9 +114,18 @@ class Durable(AgentMiddleware):
         return _wait_for(self.awrap_tool_call, request, lambda changed: on_own_thread(functools.partial(handler, changed)))
 
 
-def _scope_of(state: dict[str, Any]) -> CallScope:
-    scope = running_scope.get()
-    return scope.agents.get(state.get("unibus_agent", 0), scope)
+async def _scope_of(request: ModelRequest | ToolCallRequest, instructions: list[str]) -> CallScope:
+    """Returns the turn's scope, or that of an inner agent. The latter begins at the agent's first call, which shows what it is."""
+    scope, place = running_scope.get(), request.state.get("unibus_agent")
+    if place is None or not scope.tool_key:
+        return scope
+    texts = [*instructions, *(message.text for message in request.state["messages"])]
+    scope.agents[place] = inner = scope.agents[place] or await scope.begin_agent(json.dumps(texts))
+    return inner
+
+
+def _instructions_of(request: ModelRequest) -> list[str]:
+    return [request.system_message.text if request.system_message else "", *(getattr(tool, "name", "") for tool in request.tools)]
 
 
 def _wait_for(hook: Callable[..., Any], *arguments: object) -> object:

@@ -8,6 +8,7 @@ import re
 from typing import Any
 
 from langchain.agents import middleware
+from langgraph.graph import START
 
 from .._run import unsupported
 
@@ -37,7 +38,10 @@ class Differences:
             _log.warning("as a turn, this agent differs from LangChain alone: %s", difference)
 
     def check_hooks(self, graph: Any) -> None:
-        """Warns of the hooks that typically count tokens or write a log. Those of LangChain only change the state."""
+        """Warns of the nodes that may have effects, and of the hooks that typically count tokens. Those of LangChain have no effects."""
+        plain = [] if _is_durable(graph) else [name for name, node in graph.nodes.items() if name != START and not node.subgraphs]
+        if plain:
+            self.tell(f"a replay runs the nodes {plain} again: keep their effects and requests inside current_turn().job.step")
         for node in graph.nodes:
             if node.endswith(".after_model") and not hasattr(middleware, re.split(r"[.\[]", node)[0]):
                 self.tell(f"a replay runs the hook {node} again for each stored answer: give it no effects, and count tokens in a callback")
@@ -56,6 +60,8 @@ def check(graph: Any, differences: Differences, *, has_context: bool) -> None:
     for each in graphs:
         _refuse_features(each)
         _check_middleware(each, differences)
+    if _is_durable(graph):
+        _check_async(graph, differences)
     if graph.context_schema and not has_context:
         differences.tell("runtime.context is None: give replies() a function as context=")
 
@@ -76,16 +82,29 @@ def _refuse_features(graph: Any) -> None:
 
 
 def _check_middleware(graph: Any, differences: Differences) -> None:
-    works = {name: node.bound for name, node in graph.nodes.items()}
-    for work in works.values():
-        owner = getattr(getattr(work, "func", None), "__self__", None)
+    for node in graph.nodes.values():
+        owner = getattr(getattr(node.bound, "func", None), "__self__", None)
         if getattr(owner, "thread_limit", None) is not None:
             differences.tell(f"the thread_limit of {type(owner).__name__} counts within one turn only: count in your database")
-    if _is_durable(graph):
-        for chain in getattr(works["model"], "afunc", None), getattr(works.get("tools"), "_awrap_tool_call", None):
-            names = [type(each).__name__ for each in _middleware_in(chain)]
-            for name in _BLINDED.keys() & names[: names.index("Durable") if "Durable" in names else 0]:
-                differences.tell(f"{name} stands before Durable(), so {_BLINDED[name]}: {_MOVE}")
+    for chain in _chains_of(graph).values() if _is_durable(graph) else ():
+        names = [type(each).__name__ for each in chain]
+        for name in _BLINDED.keys() & names[: names.index("Durable") if "Durable" in names else 0]:
+            differences.tell(f"{name} stands before Durable(), so {_BLINDED[name]}: {_MOVE}")
+
+
+def _check_async(graph: Any, differences: Differences) -> None:
+    for hook, chain in _chains_of(graph).items():
+        for each in chain:
+            if getattr(type(each), hook) is getattr(middleware.AgentMiddleware, hook):
+                differences.tell(f"a turn is async, so each call fails in {type(each).__name__}: give it an async function as {hook}")
+
+
+def _chains_of(graph: Any) -> dict[str, list[object]]:
+    tools = graph.nodes["tools"].bound if "tools" in graph.nodes else None
+    return {
+        "awrap_model_call": _middleware_in(getattr(graph.nodes["model"].bound, "afunc", None)),
+        "awrap_tool_call": _middleware_in(getattr(tools, "_awrap_tool_call", None)),
+    }
 
 
 def _middleware_in(chain: Any) -> list[object]:

@@ -31,8 +31,8 @@ class ModelWatch:
 class ToolWatch:
     """One try of a tool's step, in which a middleware may call the tool several times."""
 
-    id: str
     call: ToolTry
+    run: object = None
     has_ended_declined: bool = False
 
 
@@ -55,7 +55,7 @@ class Listener(AsyncCallbackHandler):
             # A middleware that asks a model for itself, such as the selector of tools, wants structured output.
             if "ls_structured_output_format" not in more.get("options", {}) and _UNSHOWN_TAGS.isdisjoint(tags or ()):
                 watch.run, watch.has_tokens, watch.answer, watch.error = run_id, False, None, None
-        elif (scope := running_scope.get()).is_outside_steps:
+        elif (scope := running_scope.get(None)) and scope.is_outside_steps:
             if scope.tool_key:
                 running_try.get().has_repeatable_model = True
             else:
@@ -76,20 +76,22 @@ class Listener(AsyncCallbackHandler):
         if watch := _watch_of(run_id):
             watch.error = error
 
-    async def on_tool_start(
-        self, serialized: dict[str, Any], *_: object, run_id: object, metadata: Any = None, tool_call_id: object = None, **__: object
-    ) -> None:
-        if (watch := tool_watch.get(None)) and watch.id == tool_call_id:
-            watch.call.round, watch.has_ended_declined = run_id, False
-        elif (scope := running_scope.get()).is_outside_steps and not scope.tool_key:
+    async def on_tool_start(self, serialized: dict[str, Any], *_: object, run_id: object, metadata: Any = None, **__: object) -> None:
+        if watch := tool_watch.get(None):
+            if watch.run is None:
+                watch.run, watch.has_ended_declined, watch.call.repeats_declines = run_id, False, False
+        elif (scope := running_scope.get(None)) and scope.is_outside_steps and not scope.tool_key:
             self._tell_repeated(f"the tool {serialized.get('name')!r}", metadata)
 
-    async def on_tool_end(self, outcome: object, *, run_id: object, **_: object) -> None:
-        if (watch := tool_watch.get(None)) and watch.call.round == run_id:
-            watch.call.round, watch.has_ended_declined = None, outcome is not None and outcome is watch.call.decline
+    async def on_tool_end(self, *_: object, run_id: object, **__: object) -> None:
+        if (watch := tool_watch.get(None)) and watch.run == run_id:
+            watch.run, watch.call.repeats_declines = None, True
 
     async def on_tool_error(self, error: BaseException, *, run_id: object, **_: object) -> None:
-        await self.on_tool_end(error, run_id=run_id)
+        if (watch := tool_watch.get(None)) and watch.run == run_id:
+            watch.has_ended_declined = error is watch.call.decline
+            watch.call.reuse_answers()
+        await self.on_tool_end(run_id=run_id)
 
     def _tell_repeated(self, what: str, metadata: Any) -> None:
         node = (metadata or {}).get("langgraph_node")

@@ -9,7 +9,7 @@ from typing import Any
 from langchain_core.messages import BaseMessage, HumanMessage, ToolMessage, messages_to_dict
 from pydantic_core import to_jsonable_python
 
-from .._attachments import FORGOTTEN_FILE, file_type, shortened_result, text_of, too_large
+from .._attachments import FORGOTTEN_FILE, SMALL_BYTES, file_type, shortened_result, text_of, too_large
 from .._turn import Turn
 
 _FILE_BLOCKS = {"image", "image_url", "input_image", "file", "input_file", "document", "audio", "input_audio", "video", "media"}
@@ -34,11 +34,11 @@ def without_files(message: BaseMessage, note: str) -> BaseMessage:
     return message.model_copy(update={"content": [{"type": "text", "text": note} if _is_file(each) else each for each in message.content]})
 
 
-def remembered(messages: list[BaseMessage], recall: int) -> list[object]:
+def remembered(messages: list[BaseMessage], most_bytes: int) -> list[object]:
     """Leaves out the files and results that would crowd out the rest of the history."""
     sizes = [_size(each) for each in messages]
     candidates = [size if isinstance(each, ToolMessage) or has_files(each) else 0 for each, size in zip(messages, sizes, strict=True)]
-    large = too_large(candidates, sum(sizes), recall)
+    large = too_large(candidates, sum(sizes), most_bytes)
     return list(messages_to_dict([_shortened(each) if index in large else each for index, each in enumerate(messages)]))
 
 
@@ -59,7 +59,9 @@ def _size(message: BaseMessage) -> int:
 
 
 def _shortened(message: BaseMessage) -> BaseMessage:
-    lighter = without_files(message, FORGOTTEN_FILE)
     if not isinstance(message, ToolMessage):
+        return without_files(message, FORGOTTEN_FILE)
+    lighter = message.model_copy(update={"artifact": None})
+    if _size(lighter) <= SMALL_BYTES:
         return lighter
-    return lighter.model_copy(update={"content": shortened_result(lighter.text), "artifact": None})
+    return lighter.model_copy(update={"content": shortened_result(without_files(lighter, FORGOTTEN_FILE).text)})

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import contextlib
 import inspect
+import json
 import logging
 from collections.abc import Awaitable, Callable
 from typing import Any
 
 from langchain.agents.middleware import ModelRequest, ModelResponse
-from langchain_core.messages import AIMessage, messages_from_dict, messages_to_dict
+from langchain_core.messages import AIMessage, HumanMessage, messages_from_dict, messages_to_dict
 from pydantic import TypeAdapter
 
 from ..._errors import PermanentError, RetryAfterError
@@ -27,6 +29,10 @@ UNREADABLE = "unreadable_arguments"
 _FINISH_KEYS = ("finish_reason", "stop_reason", "stopReason", "done_reason", "status")  # each provider has its own
 _TOKEN_LIMITS = ("length", "max_tokens", "incomplete")
 _ABORTS = ("error", "abort", "aborted", "failed", "insufficient_system_resource")
+_REPLACED_TEXT = (
+    "in %s, followers have seen a text that a middleware has then replaced: "
+    "give a model whose text must stay hidden the tag 'nostream', or set its disable_streaming"
+)
 _LOST_UPDATE = (
     "in %s, a middleware after Durable() updates the state in wrap_model_call, and a replay loses that update: put it before Durable()"
 )
@@ -39,12 +45,16 @@ async def call_model(scope: CallScope, request: ModelRequest, handler: Handler) 
         response = await _respond(scope, request, handler, say)
         answer, *others = response.result
         if say.text != answer.text:
+            if (last := model_watch.get().answer) and say.text == last.text != "":
+                _log.warning(_REPLACED_TEXT, label_of(scope.run.job))
             await say.restart()
             await say(answer.text)
         if inspect.isfunction(handler) and inspect.getclosurevars(handler).nonlocals.get("accumulated_commands"):
             _log.warning(_LOST_UPDATE, label_of(scope.run.job))
         messages, structured = messages_to_dict([_mark_unreadable_calls(answer), *others]), response.structured_response
-        return messages if structured is None else {"messages": messages, "type": type(structured).__name__, "value": as_json(structured)}
+        return (
+            messages if structured is None else {"messages": messages, "type": type(structured).__name__, "value": _raw(request, response)}
+        )
 
     stored = await scope.model(work)
     messages = messages_from_dict(stored if isinstance(stored, list) else stored["messages"])
@@ -54,18 +64,21 @@ async def call_model(scope: CallScope, request: ModelRequest, handler: Handler) 
 
 
 async def _respond(scope: CallScope, request: ModelRequest, handler: Handler, say: Speech) -> ModelResponse:
-    """Asks once more with notes in place of the files, if those may be what the model refuses."""
-    try:
-        return await _whole_response(request, handler, say)
-    except Exception as error:
-        if not (any(map(has_files, request.messages)) and may_refuse_files(error)):
-            raise
-        reason = summary(error)
-    response = await _whole_response(request.override(messages=[without_files(m, REFUSED_FILE) for m in request.messages]), handler, say)
-    _log.warning(
-        "the model of %s has refused the files in its messages with %s, and has got notes instead", label_of(scope.run.job), reason
-    )
-    return response
+    """Asks again with notes in place of the files that the model may have refused: first those of the history, and then all."""
+    messages, refusal = request.messages, ""
+    while True:
+        try:
+            response = await _whole_response(request.override(messages=messages), handler, say)
+        except Exception as error:
+            if not (any(map(has_files, messages)) and may_refuse_files(error)):
+                raise
+            start = max((place for place, each in enumerate(messages) if isinstance(each, HumanMessage)), default=0)
+            end = start if any(map(has_files, messages[:start])) else len(messages)
+            messages, refusal = [*(without_files(each, REFUSED_FILE) for each in messages[:end]), *messages[end:]], summary(error)
+            continue
+        if refusal:
+            _log.warning("the model of %s has refused files with %s, and has got notes in their place", label_of(scope.run.job), refusal)
+        return response
 
 
 async def _whole_response(request: ModelRequest, handler: Handler, say: Speech) -> ModelResponse:
@@ -79,7 +92,8 @@ async def _whole_response(request: ModelRequest, handler: Handler, say: Speech) 
     error = watch.error
     if isinstance(error, Exception) and (is_context_too_long(error) or (any(map(has_files, request.messages)) and may_refuse_files(error))):
         raise error
-    _require_whole(watch.answer or response.result[0], was_streamed=watch.has_tokens and watch.answer is not None)
+    _require_whole(watch.answer, was_streamed=watch.has_tokens)
+    _require_whole(response.result[0], was_streamed=False)
     return response
 
 
@@ -114,10 +128,23 @@ def _mark_unreadable_calls(answer: AIMessage) -> AIMessage:
     return answer.model_copy(update={"tool_calls": whole + marked, "invalid_tool_calls": []})
 
 
+def _raw(request: ModelRequest, response: ModelResponse) -> object:
+    """Returns the JSON that validates to a structured answer. That is what the model wrote, unless a middleware has changed the answer."""
+    answer, structured = response.result[0], response.structured_response
+    written = [call["args"] for call in answer.tool_calls]
+    with contextlib.suppress(ValueError):
+        written.append(json.loads(answer.text))
+    for value in *written, as_json(structured):
+        with contextlib.suppress(ValueError):
+            if _structured(request, type(structured).__name__, value) == structured:
+                return value
+    return written[-1] if written else as_json(structured)
+
+
 def _structured(request: ModelRequest, type_name: str, value: Any) -> object:
     """Gives a stored answer its class again, which may be one of a union."""
     strategy = request.response_format
     schemas = [spec.schema for spec in getattr(strategy, "schema_specs", ())] or [getattr(strategy, "schema", None)]
     members = (member for schema in schemas for member in getattr(schema, "__args__", [schema]))
     schema = next((each for each in members if getattr(each, "__name__", None) == type_name), None)
-    return value if schema is None else TypeAdapter(schema).validate_python(value, by_name=True)
+    return value if schema is None else TypeAdapter(schema).validate_python(value)

@@ -11,6 +11,7 @@ from typing import Any
 
 from langchain.agents.middleware import ToolCallRequest
 from langchain_core.messages import ToolMessage, convert_to_messages, message_to_dict, messages_from_dict
+from langchain_core.tools import StructuredTool, Tool
 from langgraph.errors import GraphBubbleUp
 from langgraph.types import Command
 
@@ -37,12 +38,16 @@ async def call_tool(scope: CallScope, request: ToolCallRequest, handler: Callabl
     async def work() -> object:
         if UNREADABLE in call["args"]:
             raise CallError("failed", "The arguments were cut off, or are not JSON.")
-        tool_watch.set(watch := ToolWatch(call["id"], running_try.get()))
-        watch.call.round = None
+        tool_watch.set(watch := ToolWatch(running_try.get()))
+        watch.call.repeats_declines = True
         try:
             result = await handler(_with_own_thread(request))
         except GraphBubbleUp:
             scope.run.refuse("interrupt()", USE_APPROVE)
+        except NotImplementedError as error:
+            if "awrap_tool_call" in str(error):  # the model could do nothing about it
+                scope.run.refuse("a middleware whose wrap_tool_call is not async", "give it an async function as awrap_tool_call")
+            raise
         if watch.call.decline and (watch.has_ended_declined or getattr(result, "status", "") == "error"):
             raise watch.call.decline  # whatever a middleware has made of it, the model must not try again
         if isinstance(result, Command):
@@ -66,7 +71,7 @@ async def call_tool(scope: CallScope, request: ToolCallRequest, handler: Callabl
 def _with_own_thread(request: ToolCallRequest) -> ToolCallRequest:
     """Gives a plain function a thread on which it may wait for a person."""
     tool = request.tool
-    if not (function := getattr(tool, "func", None)) or getattr(tool, "coroutine", function):
+    if type(tool) not in (StructuredTool, Tool) or tool.coroutine or not (function := tool.func):  # a subclass may have its own _run
         return request
 
     @functools.wraps(function)
