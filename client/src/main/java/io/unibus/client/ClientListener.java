@@ -16,13 +16,13 @@ public interface ClientListener {
     /** Writes all events to the log. */
     ClientListener LOGGING = new ClientListener() {};
 
-    /** Handles a frame that was refused. */
+    /** Called when the client has refused a frame. */
     default void onRefused(RefusedFrame frame) {
         ClientLog.warn("refused a frame in room {0} ({1}): {2}", frame.room(), frame.reason(), frame.detail());
     }
 
     /**
-     * Handles that frames of a sender are missing. In a room without history the bus was interrupted, this client was
+     * Called when frames of a sender are missing. In a room without history the bus was interrupted, this client was
      * too slow, or somebody has withheld them; in one with a history they were withheld, or too old to be kept. Called
      * each time that part of a history is read.
      *
@@ -33,25 +33,25 @@ public interface ClientListener {
     }
 
     /**
-     * Handles that messages are lost for a reader: they expired before they were read, the history went back or was
+     * Called when messages are lost for a reader: they expired before they were read, the history went back or was
      * damaged, or the handlers were too slow.
      */
     default void onLoss(MessageLoss loss) {
         ClientLog.warn("{0}", loss.detail());
     }
 
-    /** Handles a call to a service of this client that it has refused. */
+    /** Called when this client has refused a call to one of its services. */
     default void onCallRefused(RefusedCall call) {
         ClientLog.debug("refused a call of {1} in room {0} as {2}", call.room(), call.caller(), call.code());
     }
 
-    /** Handles what the handler of a message, a call or a job has thrown. The log names a failed job in any case. */
+    /** Called when the handler of a message, a call or a job has thrown an exception. The log names a failed job in any case. */
     default void onHandlerFailed(RoomId room, Throwable failure) {
         ClientLog.warn("a handler of room " + room + " has failed", failure);
     }
 
     /**
-     * Handles that a room is no longer used, because its chain differs from what its owners signed, or cannot be
+     * Called when a room is no longer used, because its chain differs from what its owners signed, or cannot be
      * verified, or the node refused it. In the last case the client joins the room again when the node lists it: {@link
      * UnibusClient#onRoom} gets the new {@link BusRoom}, and {@link UnibusClient#room} returns it. Subscriptions of the
      * old one do not continue.
@@ -64,7 +64,7 @@ public interface ClientListener {
     }
 
     /**
-     * Handles that the bus has denied a room for ten seconds, although the nodes list this identity as a member. The client keeps
+     * Called when the bus has denied a room for ten seconds, although the nodes list this identity as a member. The client keeps
      * asking. Until it is granted the room, nothing arrives there and messages wait to be sent.
      */
     default void onRoomDenied(RoomId room) {
@@ -74,7 +74,7 @@ public interface ClientListener {
                 room);
     }
 
-    /** Handles that this identity is no longer a member of a room, or that the room was deleted. */
+    /** Called when this identity is no longer a member of a room, or that the room was deleted. */
     default void onRoomLeft(RoomId room) {
         ClientLog.warn(
                 "room {0} was deleted, or this identity is no longer a member: its workers, services and subscriptions have ended."
@@ -83,7 +83,7 @@ public interface ClientListener {
     }
 
     /**
-     * Handles that an owner has added a member to an encrypted room. Like removals, joins are reported in the order of the
+     * Called when an owner has added a member to an encrypted room. Like removals, joins are reported in the order of the
      * room's chain, from the time on at which this client opened the room, and not in step with messages.
      */
     default void onMemberJoined(RoomId room, ChainMember member) {
@@ -91,7 +91,7 @@ public interface ClientListener {
     }
 
     /**
-     * Handles that a member has left an encrypted room, or was removed.
+     * Called when a member has left an encrypted room, or was removed.
      *
      * @param author who has signed that: the member itself, or an owner
      */
@@ -100,7 +100,7 @@ public interface ClientListener {
     }
 
     /**
-     * Handles that the node calls a member of an encrypted room revoked. Nobody has signed that, so a revoked owner stays, and
+     * Called when the node calls a member of an encrypted room revoked. Nobody has signed that, so a revoked owner stays, and
      * gets new keys, until another one calls {@link BusRoom#remove}. Any other member is removed by the next rekey. In a room
      * of more than 100 members, only owners are told at once.
      */
@@ -114,7 +114,7 @@ public interface ClientListener {
     }
 
     /**
-     * Handles that a room waits for a rekey, since somebody who has left or is revoked still has its key. Called once for each
+     * Called when a room waits for a rekey, since somebody who has left or is revoked still has its key. Called once for each
      * key; for an owner only with {@link UnibusClientBuilder#manualRekeys}, or when its rekey has failed.
      */
     default void onRekeyDue(RoomId room) {
@@ -122,7 +122,7 @@ public interface ClientListener {
     }
 
     /**
-     * Handles an invitation that was not accepted automatically, because its signer is not among the accepted ones. Overriding it
+     * Called when an invitation was not accepted automatically, because its signer is not among the accepted ones. Overriding it
      * has each invitation to an encrypted room verified, with one request.
      */
     default void onInvitation(RoomInvitation invitation) {
@@ -130,7 +130,7 @@ public interface ClientListener {
     }
 
     /**
-     * Handles a checkpoint that differs from the log of its queue. This client replaces it with a right one.
+     * Called when a checkpoint differs from the log of its queue. This client replaces it with a right one.
      *
      * @param author the member that has signed it; empty if it has no valid signature, or only its manifest at the node differs
      */
@@ -140,18 +140,18 @@ public interface ClientListener {
                 room, author.map(Endpoint::nkey).orElse("a member or a node"));
     }
 
-    /** Handles a new connection to the bus, the first or a later one. */
+    /** Called when the client has connected to the bus, for the first time or again. */
     default void onConnected(String server) {
         ClientLog.debug("connected to {0}", server);
     }
 
-    /** Handles the loss of the connection to the bus; the client reconnects by itself. */
+    /** Called when the client has lost its connection to the bus. It reconnects by itself. */
     default void onDisconnected(String reason) {
         ClientLog.info("lost the connection to the bus, reconnecting: {0}", reason);
     }
 
     /**
-     * Handles that the client ends for good, as when its user is revoked. It is not called after {@link UnibusClient#close}, or if {@link
+     * Called when the client ends for good, as when its user is revoked. It is not called after {@link UnibusClient#close}, or if {@link
      * UnibusClient#run} throws the reason.
      */
     default void onEnded(ClientException reason) {

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 
 /**
  * A peer on the bus: publishes and subscribes in the rooms of one identity, end-to-end encrypted. Finds all nodes of a
- * cluster through one, and switches to another when one is lost. Thread-safe. The creator closes it, which takes at most
- * 7 s. Until then it keeps the JVM alive, also through an outage.
+ * cluster through one, and switches to another when one is lost. Thread-safe. The creator closes it, which by default takes
+ * at most 10 s. Until then it keeps the JVM alive, also through an outage.
  *
  * <pre>{@code
  * try (UnibusClient bus = UnibusClient.connect()) {
@@ -265,9 +265,10 @@ public final class UnibusClient implements AutoCloseable {
     }
 
     /**
-     * Ends the client. Waits for at most 5 s, or the time given to {@link UnibusClientBuilder#drainOnClose},
-     * until running handlers have returned and waiting messages, theirs included,
-     * were sent, and for at most 2 s more until its threads have ended. Receipts of unsent messages fail. Idempotent.
+     * Ends the client. It first waits until running handlers have returned and waiting messages, theirs included, were sent.
+     * That takes at most 5 s, or the time given to {@link UnibusClientBuilder#drainOnClose}. It then waits for at most 3 s
+     * until the queues have taken back the jobs that still run, and for at most 2 s more until its threads have ended.
+     * Receipts of unsent messages fail. Idempotent.
      */
     @Override
     public void close() {

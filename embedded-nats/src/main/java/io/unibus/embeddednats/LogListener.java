@@ -7,5 +7,6 @@ package io.unibus.embeddednats;
  */
 @FunctionalInterface
 public interface LogListener {
+    /** Called when a child has logged a line. */
     void said(LogLine line);
 }

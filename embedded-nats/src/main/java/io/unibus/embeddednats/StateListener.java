@@ -7,7 +7,7 @@ package io.unibus.embeddednats;
 @FunctionalInterface
 public interface StateListener {
     /**
-     * Receives a change of the state.
+     * Called when the server's state has changed.
      *
      * @param reason the cause, as text for operators; empty when the state explains itself
      */

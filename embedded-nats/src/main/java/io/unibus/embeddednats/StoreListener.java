@@ -5,11 +5,11 @@ package io.unibus.embeddednats;
  * It runs on the supervisor's thread, so no child starts before it returns. It must not throw.
  */
 public interface StoreListener {
-    /** Runs before each child is started. */
+    /** Called when a child is about to be started. */
     default void beforeStart() {}
 
     /**
-     * Runs after each child has ended, for whatever reason.
+     * Called when a child has ended, for whatever reason.
      *
      * @param wasOrderly whether it had been ready, and has closed its store
      */

@@ -28,10 +28,11 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Holds the first word of every Javadoc in the sources and tests of all modules to the house style. The comments of
- * test methods are exempt: they give reasons.
+ * test methods are exempt: they give reasons. A callback begins with "Called when" in place of a verb in the third person.
  */
 class JavadocTest {
     private static final Pattern THIRD_PERSON = Pattern.compile("[A-Z][a-z]*s");
+    private static final String CALLBACK = "Called when ";
     private static final Set<String> NO_VERBS = Set.of("This", "Its", "As", "Whose", "Always", "Unless", "Times", "Us");
     private static final Set<String> QUESTIONS =
             Set.of("What", "Why", "Whether", "How", "Where", "Of", "That", "Who", "Whom", "Whose", "Which", "When");
@@ -121,7 +122,7 @@ class JavadocTest {
             String text = comment.getFullBody().toString();
             String first = text.split("[^A-Za-z]", 2)[0];
             boolean isPlain = isMethod
-                    ? THIRD_PERSON.matcher(first).matches() && !NO_VERBS.contains(first)
+                    ? text.startsWith(CALLBACK) || (THIRD_PERSON.matcher(first).matches() && !NO_VERBS.contains(first))
                     : !QUESTIONS.contains(first);
             if (!isPlain) {
                 long line = file.getLineMap()

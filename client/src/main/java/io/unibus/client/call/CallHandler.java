@@ -7,7 +7,8 @@ import io.unibus.client.ClientListener;
 @FunctionalInterface
 public interface CallHandler {
     /**
-     * Answers a call, which ends when this returns. The thread is interrupted when the call ends earlier.
+     * Called when a call has arrived, to answer it. The call ends when this returns. The thread is interrupted when the call
+     * ends earlier.
      *
      * @throws CallException to give the caller its code and text
      * @throws Exception to give the caller {@code failed} and the exception's class; the exception itself goes to {@link

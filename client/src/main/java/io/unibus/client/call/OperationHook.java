@@ -6,7 +6,8 @@ import java.util.Optional;
 @FunctionalInterface
 public interface OperationHook {
     /**
-     * Runs before an operation, on the thread of the caller or of the handler. An exception fails the operation before it starts.
+     * Called when an operation is about to start, on the thread of the caller or of the handler. An exception fails the
+     * operation before it starts.
      *
      * @return the listener for the end of this operation
      */
@@ -16,8 +17,8 @@ public interface OperationHook {
     @FunctionalInterface
     interface EndListener {
         /**
-         * Runs once, on the thread that ran {@link OperationHook#begin}. Only an outgoing call may end on another thread. An
-         * exception is logged, and does not change the outcome.
+         * Called when the operation has ended. It runs once, on the thread that ran {@link OperationHook#begin}. Only an
+         * outgoing call may end on another thread. An exception is logged, and does not change the outcome.
          */
         void onEnd(Optional<Throwable> failure);
     }

@@ -5,9 +5,12 @@ package io.unibus.client.file;
 public interface FileProgress {
     FileProgress NONE = (done, total) -> {};
 
-    /** Reports bytes, including those of the transfer that was resumed. */
+    /** Called when the transfer has advanced. Both counts are bytes, and include those of the transfer that was resumed. */
     void moved(long done, long total);
 
-    /** Reports the local bytes that are read before any is moved: the source of an upload, or the part that a download resumes. */
+    /**
+     * Called when local bytes have been read before any is moved. These are the source of an upload, or the part that a
+     * download resumes.
+     */
     default void hashed(long done, long total) {}
 }

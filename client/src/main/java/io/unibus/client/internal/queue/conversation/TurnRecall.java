@@ -84,7 +84,7 @@ final class TurnRecall {
         return chosen;
     }
 
-    /** Of the beginnings that keep half of the recall, it takes the one with the most factors of two. The next turns will agree. */
+    /** Picks the beginning with the most factors of two among those that keep half of the recall. The next turns will agree. */
     private void beginAtARoundNumber() {
         long first = history.stream()
                 .filter(turn -> turn.bytes() >= recall / 2)
