@@ -18,7 +18,7 @@ class FrontPageTest(BusTest):
                 job = await (await self.bob.room(queue.id)).submit("publish", "good morning")
                 while not (question := await job.question()):  # noqa: ASYNC110
                     await asyncio.sleep(0.02)
-                self.assertEqual(question.text, "Publish **GOOD MORNING**?")
+                self.assertEqual(question.text, "Publish GOOD MORNING?")
                 with self.assertRaises(unibus.UnibusError):
                     await job.answer("yes")
                 await (await queue.job(job.id)).answer(answer)

@@ -42,7 +42,7 @@ final class ReadmeCommandsIT {
                 .replace("# in a terminal of its own", ">/dev/null & trap 'kill $!; wait' EXIT")
                 .replaceAll("(.*)# after a moment.*", "until $1 | grep Publish; do sleep 1; done");
 
-        assertThat(type(commands).strip()).contains("Publish **GOOD MORNING**?").endsWith("GOOD MORNING");
+        assertThat(type(commands).strip()).contains("Publish GOOD MORNING?").endsWith("GOOD MORNING");
     }
 
     @Test
