@@ -2,49 +2,36 @@ package io.unibus.cli.archive;
 
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
-import io.unibus.client.internal.host.FileAccess;
 import io.unibus.client.internal.inspect.JobStory;
 import io.unibus.client.internal.inspect.StoryFeed;
 import io.unibus.client.internal.state.DurableFiles;
 import io.unibus.gateway.view.FileViews;
 import java.io.IOException;
-import java.io.OutputStreamWriter;
-import java.io.Writer;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.IntPredicate;
 
 /**
  * A file of JSON lines that knows where its feed goes on. Its last whole line decides, so a crash neither loses nor repeats a job.
  * A bookmark beside it says how far the log was read after that line: a time without jobs is then no gap, and the file can be
- * rotated. An editor may have saved either file. Used by one thread; closed by its creator.
+ * rotated, also while it is open. An editor may have saved either file. Used by one thread; closed by its creator.
  */
 public final class ArchiveFile implements StorySink, AutoCloseable {
-    private static final int BLOCK_BYTES = 64 << 10;
-
     /** The byte order mark of UTF-8, with one character for each byte. */
     private static final String BOM = "\u00ef\u00bb\u00bf";
 
     private final Path path;
     private final Path bookmark;
-    private final FileChannel channel;
-    private final Writer out;
+    private ArchiveChannel channel;
     private String ofLastLine = "";
     private String flushed = "";
 
-    private ArchiveFile(Path path, FileChannel channel) {
+    private ArchiveFile(Path path, ArchiveChannel channel) {
         this.path = path;
         this.bookmark = path.resolveSibling(path.getFileName() + ".cursor");
         this.channel = channel;
-        // An OutputStream repeats a short write, as on a disk that is nearly full.
-        this.out = new OutputStreamWriter(Channels.newOutputStream(channel), StandardCharsets.UTF_8);
     }
 
     /** Opens a file, or creates one that only this user can read. {@link #resume} must follow. */
@@ -54,12 +41,7 @@ public final class ArchiveFile implements StorySink, AutoCloseable {
                     ExitCode.USAGE, "--archive: " + path + " is no regular file; for a pipe, use --follow --json");
         }
         try {
-            return new ArchiveFile(
-                    path,
-                    FileChannel.open(
-                            path,
-                            Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
-                            FileAccess.ofPrivateFile(path)));
+            return new ArchiveFile(path, ArchiveChannel.open(path));
         } catch (IOException e) {
             throw failure(path, e);
         }
@@ -68,16 +50,7 @@ public final class ArchiveFile implements StorySink, AutoCloseable {
     /** Locks the file, removes an interrupted write and blank lines from its end, and returns the cursor from which to go on. */
     public Optional<String> resume() {
         try {
-            lock();
-            long start = read(0, BOM.length()).equals(BOM) ? BOM.length() : 0;
-            long end = endOfWholeLines(start);
-            if (end == start) {
-                channel.truncate(0);
-            } else {
-                ofLastLine = cursorBefore(end).orElseThrow(this::notAnArchive);
-                channel.truncate(end + read(end, end + 2).indexOf('\n') + 1); // keeps its LF or CRLF
-                endOpenLine();
-            }
+            ofLastLine = lockAndMend().orElse("");
             return readBookmark().or(() -> Optional.of(ofLastLine)).filter(cursor -> !cursor.isEmpty());
         } catch (IOException e) {
             throw failure(path, e);
@@ -88,9 +61,23 @@ public final class ArchiveFile implements StorySink, AutoCloseable {
         return ofLastLine.isEmpty();
     }
 
-    /** Locks a byte beyond any end, since Windows would keep readers from locked bytes. */
+    /** Makes the file ready for the next line, and returns the cursor of its last one. */
+    private Optional<String> lockAndMend() throws IOException {
+        lock();
+        long start = channel.read(0, BOM.length()).equals(BOM) ? BOM.length() : 0;
+        long end = endOfWholeLines(start);
+        if (end == start) {
+            channel.truncate(0);
+            return Optional.empty();
+        }
+        String cursor = cursorOfLine(start, end).orElseThrow(this::notAnArchive);
+        channel.truncate(end + channel.read(end, end + 2).indexOf('\n') + 1); // keeps its LF or CRLF
+        channel.endOpenLine();
+        return Optional.of(cursor);
+    }
+
     private void lock() throws IOException {
-        if (channel.tryLock(Long.MAX_VALUE - 1, 1, /* shared= */ false) == null) {
+        if (!channel.tryLock()) {
             throw new FatalException(
                     ExitCode.TRY_AGAIN,
                     "another command is writing the archive " + path + ": stop it, or name another file");
@@ -99,14 +86,15 @@ public final class ArchiveFile implements StorySink, AutoCloseable {
 
     /** Returns the end of the text without an interrupted write. A line that lacks only its line break is whole. */
     private long endOfWholeLines(long start) throws IOException {
-        long end = afterLast(ArchiveFile::isText, start, channel.size());
-        long lastLine = afterLast(character -> character == '\n', start, channel.size());
-        if (end <= lastLine || cursorBefore(end).isPresent()) {
+        long end = channel.afterLast(ArchiveFile::isText, start, channel.size());
+        long lastLine = channel.afterLast(character -> character == '\n', start, channel.size());
+        if (end <= lastLine || cursorOfLine(start, end).isPresent()) {
             return end;
         }
-        long before = afterLast(ArchiveFile::isText, start, lastLine);
+        long before = channel.afterLast(ArchiveFile::isText, start, lastLine);
         // After a power failure, zeros can stand for what was not written.
-        String beginning = read(lastLine, lastLine + StoryLines.END_BYTES).split("\0", 2)[0];
+        String beginning =
+                channel.read(lastLine, lastLine + StoryLines.END_BYTES).split("\0", 2)[0];
         if (!StoryLines.mayBeginWith(beginning) || (before == start && !Files.exists(bookmark))) {
             throw notAnArchive();
         }
@@ -117,29 +105,16 @@ public final class ArchiveFile implements StorySink, AutoCloseable {
         return !Character.isWhitespace(character);
     }
 
-    private Optional<String> cursorBefore(long end) throws IOException {
-        return StoryLines.cursorIn(read(Math.max(0, end - StoryLines.END_BYTES), end));
-    }
-
-    /** Returns the position after the last such byte in a range, or else its start. */
-    private long afterLast(IntPredicate wanted, long start, long end) throws IOException {
-        for (long blockEnd = end; blockEnd > start; blockEnd -= BLOCK_BYTES) {
-            long blockStart = Math.max(start, blockEnd - BLOCK_BYTES);
-            String block = read(blockStart, blockEnd);
-            for (int length = block.length(); length > 0; length--) {
-                if (wanted.test(block.charAt(length - 1))) {
-                    return blockStart + length;
-                }
-            }
+    /** Returns the cursor of the last line in a range. It parses the line only if another program has spelled it anew. */
+    private Optional<String> cursorOfLine(long start, long end) throws IOException {
+        String ending = channel.read(Math.max(start, end - StoryLines.END_BYTES), end);
+        Optional<String> cursor = StoryLines.cursorIn(ending);
+        if (cursor.isPresent() || !ending.endsWith("}")) {
+            return cursor;
         }
-        return start;
-    }
-
-    /** Returns one character for each byte. */
-    private String read(long start, long end) throws IOException {
-        return new String(
-                Channels.newInputStream(channel.position(start)).readNBytes((int) (end - start)),
-                StandardCharsets.ISO_8859_1);
+        long earliest = Math.max(start, end - StoryLines.MAX_PARSED_BYTES);
+        long line = channel.afterLast(character -> character == '\n', earliest, end);
+        return StoryLines.parseCursor(channel.readBytes(line, end));
     }
 
     /** Returns the cursor in the bookmark, unless that belongs to another last line. A new bookmark claims the file for this command. */
@@ -156,39 +131,32 @@ public final class ArchiveFile implements StorySink, AutoCloseable {
 
     @Override
     public void ended(JobStory story, String cursor) {
-        endOpenLine();
-        StoryLines.write(story, cursor, this::append);
-        ofLastLine = cursor;
+        append(pieces -> StoryLines.write(story, cursor, pieces), cursor);
     }
 
     @Override
     public void skipped(StoryFeed.Gap gap, String cursor) {
-        endOpenLine();
-        append(StoryLines.of(gap, cursor));
-        ofLastLine = cursor;
+        append(pieces -> pieces.accept(StoryLines.of(gap, cursor)), cursor);
     }
 
-    /** Adds a missing last line break, which an editor can also remove while the file is open. */
-    private void endOpenLine() {
+    private void append(ArchiveChannel.Line line, String cursor) {
         try {
-            long size = channel.size();
-            if (size > 0 && !read(size - 1, size).equals("\n")) {
-                append("\n");
+            if (channel.isMoved()) {
+                reopen();
             }
+            channel.append(line);
         } catch (IOException e) {
             throw failure(path, e);
         }
+        ofLastLine = cursor;
     }
 
-    private void append(String text) {
-        try {
-            channel.position(channel.size()); // logrotate may have truncated the file
-            out.write(text);
-            if (text.endsWith("\n")) {
-                out.flush();
-            }
-        } catch (IOException e) {
-            throw failure(path, e);
+    /** Goes on in the file that has the path after a rotation. */
+    private void reopen() throws IOException {
+        try (ArchiveChannel moved = channel) {
+            channel = ArchiveChannel.open(path);
+            Optional<String> unused = lockAndMend();
+            channel.appendUnconfirmedOf(moved);
         }
     }
 
@@ -196,7 +164,9 @@ public final class ArchiveFile implements StorySink, AutoCloseable {
     public boolean flush(String cursor) {
         if (!cursor.equals(flushed)) {
             try {
-                channel.force(true);
+                while (!channel.confirm()) {
+                    reopen();
+                }
                 DurableFiles.replace(bookmark, (ofLastLine + "\n" + cursor + "\n").getBytes(StandardCharsets.UTF_8));
             } catch (IOException e) {
                 throw failure(path, e);

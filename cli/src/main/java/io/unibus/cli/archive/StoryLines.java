@@ -4,6 +4,8 @@ import io.unibus.cli.terminal.PrintableText;
 import io.unibus.client.internal.inspect.JobStory;
 import io.unibus.client.internal.inspect.StoryFeed;
 import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.json.MalformedJsonException;
 import io.unibus.gateway.view.JobViews;
 import io.unibus.gateway.view.JsonViews;
 import io.unibus.gateway.view.StoryViews;
@@ -18,8 +20,11 @@ final class StoryLines {
     /** The length of a line's end within which its cursor lies. */
     static final int END_BYTES = 512;
 
+    /** The length of the longest line that is parsed: twice the limit of its values. */
+    static final int MAX_PARSED_BYTES = 32 << 20;
+
     /** The cursor follows the story or a time, which tells it from a header of that name at the end of an interrupted write. */
-    private static final Pattern END = Pattern.compile("(?:]|Z\"),\"cursor\":\"([^\"]+)\"}\\z");
+    private static final Pattern END = Pattern.compile("(?:]|Z\"),\"cursor\":\"([^\"\\\\]+)\"}\\z");
 
     private static final List<String> BEGINNINGS = List.of("{\"id\":\"", "{\"gap\":\"");
 
@@ -47,6 +52,19 @@ final class StoryLines {
 
     static Optional<String> cursorIn(String endOfLine) {
         return Optional.of(END.matcher(endOfLine)).filter(Matcher::find).map(found -> found.group(1));
+    }
+
+    /** Returns the cursor of a whole line in any spelling of JSON, unless it is no line of an archive. */
+    static Optional<String> parseCursor(byte[] line) {
+        try {
+            return Json.parse(line) instanceof JsonMap fields
+                            && (fields.get("id").isPresent()
+                                    || fields.get("gap").isPresent())
+                    ? fields.text("cursor").filter(cursor -> !cursor.isEmpty())
+                    : Optional.empty();
+        } catch (MalformedJsonException e) {
+            return Optional.empty();
+        }
     }
 
     /** Returns whether a line could begin with a text. */

@@ -1,16 +1,20 @@
 package io.unibus.cli.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.client.internal.inspect.StoryFeed;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +99,82 @@ final class ArchiveFileTest {
         assertThat(run(file -> {})).contains("after a");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"create", "nocreate", "compress", "copytruncate"})
+    void goesOnInTheNewFileAfterARotation(String mode) throws IOException {
+        Path old = path.resolveSibling("jobs.1");
+        try (ArchiveFile file = ArchiveFile.open(path)) {
+            assertThat(file.resume()).isEmpty();
+            file.skipped(GAP, "a");
+            file.flush("after a");
+            switch (mode) {
+                case "create" -> Files.createFile(Files.move(path, old).resolveSibling(path));
+                case "nocreate" -> Files.move(path, old);
+                case "compress" -> Files.delete(Files.copy(path, old).resolveSibling(path));
+                default -> Files.writeString(Files.copy(path, old).resolveSibling(path), "");
+            }
+            file.skipped(GAP, "b");
+            file.flush("after b");
+        }
+
+        assertThat(Files.readString(old)).isEqualTo(StoryLines.of(GAP, "a"));
+        assertThat(Files.readString(path)).isEqualTo(StoryLines.of(GAP, "b"));
+        assertThat(run(file -> {})).contains("after b");
+    }
+
+    @Test
+    void lineThatARotationMayHaveMissedIsRepeatedBeforeTheBookmarkMoves() throws IOException {
+        try (ArchiveFile file = ArchiveFile.open(path)) {
+            assertThat(file.resume()).isEmpty();
+            file.skipped(GAP, "a");
+            file.flush("after a");
+            file.skipped(GAP, "b");
+            Files.delete(path);
+            file.flush("after b");
+        }
+
+        assertThat(Files.readString(path)).isEqualTo(StoryLines.of(GAP, "b"));
+        assertThat(run(file -> {})).contains("after b");
+    }
+
+    @Test
+    void lineStaysWholeIfTheFileIsTruncatedWhileItIsWritten() throws IOException {
+        String half = "x".repeat(100_000);
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        try (ArchiveChannel channel = ArchiveChannel.open(path);
+                FileChannel rotation = FileChannel.open(path, StandardOpenOption.WRITE)) {
+            channel.append(pieces -> {
+                pieces.accept(half);
+                if (isFirst.getAndSet(false)) {
+                    assertThatCode(() -> rotation.truncate(0)).doesNotThrowAnyException();
+                }
+                pieces.accept(half + "\n");
+            });
+        }
+
+        assertThat(Files.readString(path)).isEqualTo(half + half + "\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"id\": \"1\", \"story\": [], \"cursor\": \"a/b\"}",
+                "{\"cursor\":\"a/b\",\"id\":\"1\",\"story\":[{\"cursor\":\"other\"}]}",
+                "{\"id\":\"1\",\"story_missing\":0,\"cursor\":\"a/b\"}",
+                "{\"id\":\"1\",\"story\":[],\"cursor\":\"a\\/b\"}",
+                "{\"cursor\":\"a/b\",\"gap\":\"trimmed\"}"
+            })
+    void goesOnAfterALineInAnotherSpelling(String line) throws IOException {
+        for (String text : List.of(line, "\ufeff" + line, StoryLines.of(GAP, "earlier") + line)) {
+            for (String ending : List.of("", "\n", "\n{\"id\":\"2\",\"headers\":{\"cursor\":\"torn\"}")) {
+                Files.writeString(path, text + ending);
+
+                assertThat(run(file -> file.skipped(GAP, "c"))).contains("a/b");
+                assertThat(Files.readString(path)).isEqualTo(text + "\n" + StoryLines.of(GAP, "c"));
+            }
+        }
+    }
+
     @Test
     void lineBreakThatIsRemovedFromAnOpenFileComesBack() throws IOException {
         try (ArchiveFile file = ArchiveFile.open(path)) {
@@ -107,7 +187,15 @@ final class ArchiveFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"notes", "notes\nmore", "{\"id\":\"1\"}", "{\"id\":\"1\"}\n", "],\"cursor\":\"a\"}\nnote"})
+    @ValueSource(
+            strings = {
+                "notes",
+                "notes\nmore",
+                "{\"cursor\": \"a\"}\n",
+                "{\"id\":\"1\"}",
+                "{\"id\":\"1\"}\n",
+                "],\"cursor\":\"a\"}\nnote"
+            })
     void leavesAnotherFileUnchanged(String text) throws IOException {
         Files.writeString(path, text);
 
