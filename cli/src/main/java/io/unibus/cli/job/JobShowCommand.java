@@ -72,7 +72,12 @@ final class JobShowCommand extends JobRoomCommand {
 
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
-        if ((id == null) == (key == null)) {
+        if (id == null && key == null) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "give the room and then the job's ID or --key, as in `unibus job show team.jobs 3fa9c1`");
+        }
+        if (id != null && key != null) {
             throw new ParameterException(spec.commandLine(), "give either the job's ID or --key");
         }
         if (body && json.isSet()) {

@@ -77,7 +77,7 @@ import picocli.CommandLine.Option;
 /** The command {@code unibus}. Turns the failures of all commands into messages and exit codes. */
 @Command(
         name = "unibus",
-        description = "A small, secure message bus for bots, agents and services: one jar per host.",
+        description = "A message bus and job queue in one jar, with end-to-end encrypted rooms.",
         synopsisSubcommandLabel = "COMMAND",
         versionProvider = VersionCommand.Line.class,
         footer = {
@@ -237,8 +237,16 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
                             : "; did you mean " + String.join(" or ", similar) + "?");
         }
         return String.valueOf(e.getMessage())
+                .replaceFirst("^Missing required parameter: '(ID|JOB)'$", roomAdvice(e.getCommandLine()))
                 .replaceFirst("^Invalid value for positional parameter at index \\d+ \\((.*?)\\): ", "$1: ")
                 .replaceFirst("^Invalid value for option '(.*?)': ", "$1: ");
+    }
+
+    /** Returns the message for a missing id. Somebody who gives only an id has it taken for the room. */
+    private static String roomAdvice(CommandLine command) {
+        boolean takesRoom = command.getCommandSpec().positionalParameters().stream()
+                .anyMatch(parameter -> parameter.paramLabel().equals("ROOM"));
+        return takesRoom ? "give the ROOM and then the $1" : "$0";
     }
 
     private static int report(Exception e, CommandLine command) {

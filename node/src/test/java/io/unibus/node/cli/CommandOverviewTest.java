@@ -26,6 +26,13 @@ final class CommandOverviewTest {
     }
 
     @Test
+    void theFirstLineDescribesTheProduct() {
+        assertThat(unibus.getUsageMessage())
+                .startsWith("A message bus and job queue in one jar, with end-to-end encrypted rooms.")
+                .containsOnlyOnce("A message bus");
+    }
+
+    @Test
     void theOverviewFitsANarrowTerminal() {
         assertThat(unibus.getUsageMessage().lines())
                 .allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(80));
