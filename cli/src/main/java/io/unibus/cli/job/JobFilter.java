@@ -1,6 +1,8 @@
 package io.unibus.cli.job;
 
 import io.unibus.cli.terminal.PrintableText;
+import io.unibus.cli.value.StateArgument;
+import io.unibus.client.ClientException;
 import io.unibus.client.internal.inspect.JobChange;
 import io.unibus.client.internal.inspect.JobSelection;
 import io.unibus.client.internal.inspect.QueueAdmin;
@@ -39,6 +41,7 @@ final class JobFilter {
         problemOf(spec, change, hasIds).ifPresent(problem -> {
             throw new ParameterException(spec.commandLine(), problem);
         });
+        StateArgument.warnOfDoubts(spec);
     }
 
     private Optional<String> problemOf(CommandSpec spec, JobChange change, boolean hasIds) {
@@ -51,7 +54,7 @@ final class JobFilter {
         String rule = "--state: it must be " + namesOf(change.phases());
         // Taken for a state directory, a mistyped state would widen the change to all states.
         if (spec.findOption("--state").originalStringValues().stream()
-                .anyMatch(value -> !value.contains("/") && !value.contains("\\"))) {
+                .anyMatch(value -> !new StateArgument(value).isPath())) {
             return Optional.of(
                     rule + ". Write a state directory as ./DIR, and use --phase if one has the name of a state");
         }
@@ -61,21 +64,32 @@ final class JobFilter {
         }
         return isGiven
                 ? Optional.empty()
-                : Optional.of("give the ids of jobs, or choose them with --state or --service");
+                : Optional.of("give the room and then the ids of jobs, or choose them with --state or --service");
     }
 
     JobSelection select(JobQueue jobs, JobChange change) {
         return QueueAdmin.of(jobs).select(change, phasesFor(change), Optional.ofNullable(service));
     }
 
-    /** Returns a notice if the service is probably mistyped. */
     Optional<String> doubtIn(JobQueue jobs) {
-        List<String> known = jobs.stats().services().stream()
-                .map(QueueStats.ServiceStats::service)
-                .toList();
-        return Optional.ofNullable(service)
-                .filter(name -> !known.isEmpty() && !known.contains(name))
-                .map(name -> "the queue has had no job of " + name + " lately, only of " + String.join(", ", known));
+        return Optional.ofNullable(service).flatMap(name -> doubtAbout(name, jobs));
+    }
+
+    /** Returns a notice if a service is probably mistyped. */
+    static Optional<String> doubtAbout(String service, JobQueue jobs) {
+        List<String> known;
+        try {
+            known = jobs.stats().services().stream()
+                    .map(QueueStats.ServiceStats::service)
+                    .toList();
+        } catch (ClientException e) { // the command's own work reports an outage, or outlasts it
+            return Optional.empty();
+        }
+        return known.contains(service)
+                ? Optional.empty()
+                : Optional.of("the queue has had no job of '" + service + "' lately"
+                        + (known.isEmpty() ? "" : ", only of " + String.join(", ", known))
+                        + (service.contains(",") ? "; --service takes one name" : ""));
     }
 
     /** Returns words like "2 failed jobs of mail". */

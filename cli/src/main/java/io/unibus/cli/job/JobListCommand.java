@@ -12,6 +12,7 @@ import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PipeWatcher;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.cli.terminal.TextTable;
+import io.unibus.cli.value.StateArgument;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.internal.inspect.QueueAdmin;
@@ -102,6 +103,10 @@ final class JobListCommand extends JobRoomCommand {
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
         refuseMistypedState(identity, client);
+        StateArgument.warnOfDoubts(spec);
+        if (states.isEmpty() && spec.commandLine().getParseResult().hasMatchedOption("--phase")) {
+            notices().tell("--phase names no state, and filters nothing");
+        }
         if (follow || archive != null) {
             listEnds(identity);
             return;
@@ -143,6 +148,9 @@ final class JobListCommand extends JobRoomCommand {
             withJobs(identity, this::printEnds);
             return;
         }
+        if (archive.toString().equals("-")) {
+            notices().tell("--archive writes a file named '-': for standard output, give --follow --json in its place");
+        }
         try (ArchiveFile file = ArchiveFile.open(archive)) {
             Optional<String> cursor = file.resume();
             if (file.isEmpty() && cursor.isPresent()) {
@@ -152,6 +160,7 @@ final class JobListCommand extends JobRoomCommand {
             }
             withJobs(identity, jobs -> {
                 FeedCopier copier = new FeedCopier(feedOf(jobs, cursor), file, notices()::tell);
+                doubtService(jobs);
                 if (follow) {
                     copier.follow();
                 } else if (!copier.catchUp()) {
@@ -165,9 +174,16 @@ final class JobListCommand extends JobRoomCommand {
         Function<JobDetails, String> asText = job -> String.join("  ", row(job.info(), JobCells.state(job)));
         StorySink printer = new StoryPrinter(out(), json.isSet() ? Optional.empty() : Optional.of(asText));
         FeedCopier copier = new FeedCopier(feedOf(jobs, Optional.empty()), printer, notices()::tell);
+        doubtService(jobs);
         try (PipeWatcher pipe = new PipeWatcher(copier::stop)) {
             pipe.start();
             copier.follow();
+        }
+    }
+
+    private void doubtService(JobQueue jobs) {
+        if (service != null) {
+            JobFilter.doubtAbout(service, jobs).ifPresent(notices()::tell);
         }
     }
 
@@ -199,7 +215,9 @@ final class JobListCommand extends JobRoomCommand {
         } else {
             print(shown, JobViews::job, HEADINGS, job -> row(job.info(), JobCells.state(job)));
         }
-        if (found.size() > most) {
+        if (found.isEmpty()) {
+            doubtService(jobs);
+        } else if (found.size() > most) {
             notices().tell("there are more than these " + most + " jobs: a higher --limit lists them");
         }
     }

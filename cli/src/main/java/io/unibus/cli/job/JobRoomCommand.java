@@ -68,9 +68,9 @@ abstract class JobRoomCommand extends BusRoomCommand {
         out().println(PrintableText.ofJson(value.toBytes()));
     }
 
-    /** Runs a wait for a job, and tells meanwhile why the job does not start. */
+    /** Runs a wait for a job, and tells meanwhile why the job does not start or go on. */
     final void explaining(JobQueue jobs, JobHandle job, Consumer<JobHandle> wait) {
-        try (StartWatch watch = new StartWatch(job, notices()::tell)) {
+        try (StartWatch watch = new StartWatch(roomName(), job, notices()::tell)) {
             watch.start(jobs);
             wait.accept(job);
         }

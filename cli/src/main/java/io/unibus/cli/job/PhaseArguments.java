@@ -1,9 +1,8 @@
 package io.unibus.cli.job;
 
+import io.unibus.cli.value.StateArgument;
 import io.unibus.client.job.JobPhase;
 import io.unibus.gateway.view.JsonViews;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Stack;
@@ -29,24 +28,26 @@ final class PhaseArguments implements IParameterPreprocessor, ITypeConverter<Job
         for (int i = args.size() - 1; i >= 0 && !args.get(i).equals("--"); i--) { // the first argument is on top
             String[] option = args.get(i).split("=", 2);
             String value = option.length == 2 ? option[1] : i > 0 ? args.get(i - 1) : "";
-            if (option[0].equals("--state")
-                    && isMereWord(value)
-                    && Stream.of(value.split(",", -1))
-                            .allMatch(word -> phase(word).isPresent())) {
+            if (option[0].equals("--state") && listsPhases(value)) {
                 args.set(i, args.get(i).replace("--state", "--phase"));
             }
         }
         return false;
     }
 
+    private static boolean listsPhases(String value) {
+        return Stream.of(value.split(",", -1)).allMatch(word -> phase(word).isPresent())
+                && !new StateArgument(value).isStateDirectory();
+    }
+
     /** Returns whether a value neither looks like a path nor names an existing state directory. */
     static boolean isMereWord(String value) {
-        return value.matches("[A-Za-z,]+") && !Files.isDirectory(Path.of(value, "rooms"));
+        return value.matches("[A-Za-z,]+") && !new StateArgument(value).isStateDirectory();
     }
 
     private static Optional<JobPhase> phase(String word) {
         return Stream.of(JobPhase.values())
-                .filter(phase -> JsonViews.word(phase).equals(word))
+                .filter(phase -> JsonViews.word(phase).equals(word.strip()))
                 .findAny();
     }
 }

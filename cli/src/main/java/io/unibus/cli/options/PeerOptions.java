@@ -1,5 +1,6 @@
 package io.unibus.cli.options;
 
+import io.unibus.cli.value.StateArgument;
 import io.unibus.client.Identity;
 import io.unibus.client.Profile;
 import io.unibus.client.StateDirectory;
@@ -20,6 +21,8 @@ import picocli.CommandLine.Spec;
  * {@code --profile}, or else of UNIBUS_IDENTITY, of UNIBUS_PROFILE, of UNIBUS_PROFILE_SECRET, or of the default profile.
  */
 public final class PeerOptions {
+    private static final String DEV_PROFILE = ".unibus-dev/profile";
+
     @Spec(Spec.Target.MIXEE)
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec command;
@@ -71,6 +74,9 @@ public final class PeerOptions {
 
     /** Reads the identity, chooses the nodes, and waits for one if that was asked for. */
     public Peer resolve() {
+        if (!StateArgument.filtersByState(command)) { // such a command warns after its own checks
+            StateArgument.warnOfDoubts(command);
+        }
         return nodeWait.await(choose());
     }
 
@@ -89,8 +95,7 @@ public final class PeerOptions {
         if (!hasIdentity() || choice.isGiven("--identity")) {
             throw new CommandLine.ParameterException(
                     command.commandLine(),
-                    "an identity is missing: run `unibus join` with an invitation, or give --profile NAME or"
-                            + " --identity FILE"
+                    "an identity is missing: " + identityAdvice()
                             + EmptyVariable.describe(System.getenv())
                                     .map(clause -> "; " + clause)
                                     .orElse("")
@@ -105,6 +110,12 @@ public final class PeerOptions {
                 choice.addressFor(loaded, profile).forPeer(),
                 () -> state.orElseGet(loaded::stateDirectory),
                 transport::applyTo);
+    }
+
+    private static String identityAdvice() {
+        return Files.exists(Path.of(DEV_PROFILE))
+                ? "run the `export` line that `unibus dev` has printed, or give --profile " + DEV_PROFILE
+                : "run `unibus join` with an invitation, or give --profile NAME or --identity FILE";
     }
 
     private static String gatewayNote() {

@@ -2,9 +2,22 @@ package io.unibus.cli.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.cli.value.StateArgument;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ArgumentConvertersTest {
+    @Test
+    void stateThatMayBeAFilterIsDoubted() {
+        for (String text : List.of("in-progress", "timed_out", "failed|done", "failed done", "failed, ", "open")) {
+            assertThat(new StateArgument(text).doubt(true).orElseThrow()).contains("filters nothing", "--phase");
+            assertThat(new StateArgument(text).doubt(false).orElseThrow()).doesNotContain("--phase");
+        }
+        assertThat(new StateArgument("").doubt(true)).contains("--state is empty, and filters nothing");
+        assertThat(new StateArgument("").doubt(false)).isEmpty();
+        assertThat(new StateArgument("./failed").doubt(true)).isEmpty();
+    }
+
     @Test
     void limitMayBeZero() {
         assertThat(new ArgumentConverters.ToByteLimit().convert("0")).isZero();

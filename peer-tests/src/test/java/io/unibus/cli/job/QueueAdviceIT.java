@@ -8,11 +8,13 @@ import io.unibus.client.BusRoom;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQuestion;
+import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Makes a newcomer's mistakes with queues, and runs the commands that the errors name. */
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -90,6 +93,92 @@ final class QueueAdviceIT {
         succeed(adviceAfter("job submit full report " + content).replace("ROOM", "full") + " --yes");
 
         succeed("job submit full report " + content);
+    }
+
+    @Test
+    void filterIsAppliedOrDoubted() {
+        JobQueue jobs = scene.queue("filtered", 1 << 20).jobs();
+        assertThat(scene.run("alice", "job list filtered --service mail").err()).contains("no job of 'mail' lately");
+        jobs.submit("mail", "waits");
+        JobHandle cancelled = jobs.submit("mail", "ends");
+        cancelled.cancel();
+
+        for (String states : List.of("failed, cancelled", "cancelled ", "cancelled\r")) {
+            CommandRun run = scene.run("alice", "job list filtered", "--state", states);
+            assertThat(run.out().lines().skip(1)).singleElement().asString().startsWith(cancelled.id());
+            assertThat(run.err()).isEmpty();
+            assertThat(Path.of(states)).doesNotExist();
+        }
+        for (String words :
+                List.of("job list filtered --state=", "job list filtered --phase=,", "room list --state open")) {
+            CommandRun run = scene.run("alice", words);
+            assertThat(run.exitCode()).isZero();
+            assertThat(run.err()).containsOnlyOnce("filters nothing");
+        }
+    }
+
+    @Test
+    void stateDirectoryWithoutASlashWorksWithAWarning(@TempDir Path directory) throws Exception {
+        succeed("room create stated --queue");
+        assertThat(errorsIn(directory, "job list stated", "--state", "./failed, done"))
+                .doesNotContain("filters nothing");
+
+        assertThat(errorsIn(directory, "job list stated", "--state", "my-state"))
+                .contains("filters nothing");
+        assertThat(errorsIn(directory, "job list stated", "--state", "my-state"))
+                .doesNotContain("filters nothing");
+        assertThat(errorsIn(directory, "job list stated", "--state", "failed, done"))
+                .contains("filters nothing");
+    }
+
+    @Test
+    void archiveTellsOfAnUnknownServiceAndOfADash(@TempDir Path directory) throws Exception {
+        scene.queue("archived", 1 << 20).jobs().submit("mail", "x").cancel();
+
+        assertThat(errorsIn(directory, "job list archived --service mail,sms --archive=-"))
+                .contains("no job of 'mail,sms' lately, only of mail; --service takes one name", "a file named '-'");
+    }
+
+    @Test
+    void callOfAServiceForJobsAdvisesToSubmit() {
+        scene.queue("called", 1 << 20).jobs().work("post", job -> job.reply("sent"));
+
+        assertThat(scene.run("bob", "call called post hi").err()).contains("`unibus job submit`");
+    }
+
+    @Test
+    void waitForAResultNamesTheOpenQuestion() throws Exception {
+        JobQueue jobs = scene.queue("asking", 1 << 20).jobs();
+        succeed("room upgrade asking");
+        Polling.everyMillis(10).await("the flows", jobs::hasFlows);
+        jobs.work(
+                "post",
+                job -> job.reply(job.ask(JobQuestion.of("approve", "Sure?"))
+                        .orElseThrow()
+                        .text()));
+        JobHandle job = jobs.submit("post", "");
+        Polling.everyMillis(10).await("the question", () -> job.question().isPresent());
+
+        Process result = scene.start("alice", "job result asking " + job.id());
+        String answer = "job answer asking " + job.id();
+        assertThat(result.errorReader(UTF_8)
+                        .lines()
+                        .filter(line -> line.contains("question"))
+                        .findFirst()
+                        .orElseThrow())
+                .contains("'approve'", "`unibus " + answer + " TEXT`");
+        succeed(answer + " yes");
+
+        assertThat(ServiceScene.exitCode(result)).isZero();
+    }
+
+    /** Runs a command that must succeed in a working directory, and returns its standard error. */
+    private static String errorsIn(Path directory, String words, String... more) throws Exception {
+        List<String> launcher = List.of("sh", "-c", "cd \"$0\" && exec \"$@\"", directory.toString());
+        Process process = scene.startBy(launcher, "alice", words, more);
+        String errors = new String(process.getErrorStream().readAllBytes(), UTF_8);
+        assertThat(ServiceScene.exitCode(process)).as(errors).isZero();
+        return errors;
     }
 
     /** Returns the first command that the error of another names. */

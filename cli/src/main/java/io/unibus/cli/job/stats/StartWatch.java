@@ -7,25 +7,31 @@ import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.OpenQuestion;
 import io.unibus.gateway.thread.DaemonThreads;
 import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Tells why a job does not start while a command waits for it, each kind of reason once. Closed by its creator. */
+/** Tells why a job does not start or go on while a command waits for it, each kind of reason once. Closed by its creator. */
 public final class StartWatch implements AutoCloseable {
     private static final long FIRST_PAUSE_SECONDS = 2;
     private static final long LONGEST_PAUSE_SECONDS = 30;
 
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Set<StartObstacle.Kind> told = EnumSet.noneOf(StartObstacle.Kind.class);
+    private final Set<String> toldQuestions = new HashSet<>();
+    private final String room;
     private final JobHandle job;
     private final Consumer<String> notices;
 
-    public StartWatch(JobHandle job, Consumer<String> notices) {
+    public StartWatch(String room, JobHandle job, Consumer<String> notices) {
+        this.room = room;
         this.job = job;
         this.notices = notices;
     }
@@ -42,6 +48,7 @@ public final class StartWatch implements AutoCloseable {
             long pause = FIRST_PAUSE_SECONDS;
             while (!closed.await(pause, TimeUnit.SECONDS)) {
                 obstacleIn(admin).ifPresent(this::tell);
+                openQuestions().forEach(this::tellQuestion);
                 pause = Math.min(2 * pause, LONGEST_PAUSE_SECONDS);
             }
         } catch (InterruptedException e) {
@@ -57,6 +64,22 @@ public final class StartWatch implements AutoCloseable {
                     : Optional.empty();
         } catch (ClientException e) { // the wait itself reports an outage
             return Optional.empty();
+        }
+    }
+
+    private List<OpenQuestion> openQuestions() {
+        try {
+            return job.questions();
+        } catch (ClientException e) { // the wait itself reports an outage
+            return List.of();
+        }
+    }
+
+    private synchronized void tellQuestion(OpenQuestion question) {
+        if (closed.getCount() > 0 && toldQuestions.add(question.id())) {
+            notices.accept("the job is waiting for an answer to its question '" + question.name()
+                    + "': read it with `unibus job questions " + room + "`, and answer with `unibus job answer " + room
+                    + " " + job.id() + " TEXT`");
         }
     }
 

@@ -204,7 +204,8 @@ final class WorkerChooser {
                 ? new CallException(
                         error.code(),
                         error.getMessage()
-                                + ". With the option `wait` (--wait, or waitForWorker in Java), a call waits for a worker")
+                                + ". With the option `wait` (--wait, or waitForWorker in Java), a call waits for a worker"
+                                + ". If the service takes jobs, submit one instead, as with `unibus job submit`")
                 : error;
     }
 
