@@ -89,6 +89,10 @@ final class DevCommandIT {
         assertThat(tools.run(dev().command(
                                 "sh", "-c", line + "\nunibus job submit team.jobs mine x; unibus job list team.jobs")))
                 .contains("mine");
+        String withoutProfile = "\nunset UNIBUS_PROFILE UNIBUS_PROFILE_SECRET; ! unibus job list team.jobs 2>&1";
+        assertThat(tools.run(dev().command("sh", "-c", line + withoutProfile)))
+                .contains("--profile .unibus-dev/profile");
+        Files.createFile(Files.createDirectory(project().resolve("other")).resolve(".gitkeep"));
         assertThat(start("--data-dir", "other", "--", "unibus", "job", "list", "team.jobs")
                         .awaitExit(0)
                         .printed())

@@ -56,6 +56,9 @@ public final class DataDirectory implements AutoCloseable {
      */
     private static final Set<String> OUR_FILES = Set.of("lock", "unibus.db", "cluster.key");
 
+    /** The files that git, macOS and a new file system leave in a directory that its user regards as empty. */
+    private static final Set<String> PLACEHOLDERS = Set.of(".gitkeep", ".DS_Store", "lost+found");
+
     /** The field with the start time of the node's process, as {@link ProcessIdentity#startTimeOf} returns it. */
     private static final String PROCESS_START = "process_start";
 
@@ -196,17 +199,18 @@ public final class DataDirectory implements AutoCloseable {
                     "run `chmod 700 " + path + "` if it is for the node alone, or " + CHOOSE,
                     null);
         }
-        restorePermissions(path, permissions);
+        restorePermissions(path, permissions, isOurs ? DEPTH_OF_SECRETS : 0); // only root can read lost+found
     }
 
     /**
      * Removes the permissions of other users from the directory and its files. Orchestrators add such permissions to
      * volumes at each start.
      */
-    private static void restorePermissions(Path path, Set<PosixFilePermission> permissions) throws IOException {
+    private static void restorePermissions(Path path, Set<PosixFilePermission> permissions, int depth)
+            throws IOException {
         Files.setPosixFilePermissions(path, OWNER_ONLY);
         long user = SecretFile.ownerOf(path);
-        try (Stream<Path> files = Files.walk(path, DEPTH_OF_SECRETS)) {
+        try (Stream<Path> files = Files.walk(path, depth)) {
             for (Path file : (Iterable<Path>) files::iterator) {
                 if (!Files.isSymbolicLink(file) && SecretFile.ownerOf(file) == user) {
                     Set<PosixFilePermission> own = EnumSet.copyOf(Files.getPosixFilePermissions(file));
@@ -230,8 +234,13 @@ public final class DataDirectory implements AutoCloseable {
      */
     private static boolean isEmpty(Path path) throws IOException {
         try (Stream<Path> files = Files.list(path)) {
-            return files.findAny().isEmpty();
+            return files.allMatch(DataDirectory::isPlaceholder);
         }
+    }
+
+    /** Returns whether a directory with only this file counts as empty. */
+    public static boolean isPlaceholder(Path file) {
+        return PLACEHOLDERS.stream().anyMatch(file::endsWith);
     }
 
     /**

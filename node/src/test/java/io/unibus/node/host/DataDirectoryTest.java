@@ -36,6 +36,19 @@ class DataDirectoryTest {
     }
 
     @Test
+    void directoryWithOnlyPlaceholdersCountsAsEmpty() throws IOException {
+        Files.createFile(parent.resolve(".gitkeep"));
+        Files.createFile(parent.resolve(".DS_Store"));
+        Files.createDirectory(parent.resolve("lost+found"));
+        Files.setPosixFilePermissions(parent, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        DataDirectory.open(parent).close();
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(parent)))
+                .isEqualTo("rwx------");
+    }
+
+    @Test
     void lockIsHeldByOneAndSaysByWhom() {
         try (DataDirectory first = DataDirectory.open(parent);
                 DataDirectory second = DataDirectory.open(parent)) {

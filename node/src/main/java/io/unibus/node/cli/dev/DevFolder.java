@@ -39,7 +39,8 @@ record DevFolder(Path path) {
         }
         try (Stream<Path> files = Files.list(path)) {
             // `rm -r DIR/*` leaves the hidden file.
-            return files.anyMatch(file -> !isOwnIgnoreFile(file)) && !Files.isDirectory(nodeData());
+            return files.anyMatch(file -> !isOwnIgnoreFile(file) && !DataDirectory.isPlaceholder(file))
+                    && !Files.isDirectory(nodeData());
         }
     }
 
