@@ -33,7 +33,8 @@ final class ReadmeProgramsTest {
     @Test
     void theJavaGuideShowsOnlyCodeOfTheExamples() throws IOException {
         String examples = Files.readString(ROOT.resolve("client/examples/AnswerBot.java"))
-                + Files.readString(ROOT.resolve("client/examples/EchoBot.java"));
+                + Files.readString(ROOT.resolve("client/examples/EchoBot.java"))
+                + Files.readString(ROOT.resolve("client/examples/RefundWorker.java"));
         String page = Files.readString(ROOT.resolve("docs/guides/client.md"));
 
         assertThat(Pattern.compile("(?s)```java\n(.*?)```").matcher(page).results())
