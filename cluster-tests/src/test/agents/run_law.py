@@ -102,8 +102,11 @@ async def talk_with_kills(talks: list[Talk], first: list[str], later: list[str])
                 await worker.until(lambda: all(task.done() or talk.asking for task, talk in tasks.items()))
                 if all(task.done() for task in tasks):
                     break
+                worker.kill()
+                if worker.command != later:
+                    WORKER_LOG.rename("first-worker.log")
                 worker.command = later
-                worker.restart()
+                worker.start()
                 for talk in filter(lambda each: each.asking, talks):
                     await talk.asking.answer("Approve", question=(await talk.asking.question()).id)
                     talk.questions += 1

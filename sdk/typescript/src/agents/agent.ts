@@ -28,7 +28,7 @@ export function agent<Message = unknown>(reply: AgentReply<Message>, options: Ag
     if (other) host.currentRun().warn(`gets only notes on the earlier turns of the format '${other.format}': ${KEEP_FORMAT}`);
     let text = start.turn.said.at(-1)?.text ?? '';
     if (start.turn.state === 'finished') host.currentRun().expectsReplay = false;
-    else text = await new TurnRun<Message>(job, host, start, terms.recallBytes / (terms.keepBeginning ? 2 : 1)).answer(reply);
+    else text = await new TurnRun<Message>(job, host, start, terms.recallBytes * (terms.keepBeginning ? 3 / 4 : 1)).answer(reply);
     const structured = await host.currentRun().find(STRUCTURED_STEP);
     return structured ? markAsJson(job, structured.text) : text;
   };

@@ -84,7 +84,7 @@ def agent(
         "keep_beginning": recall is _RECALL,
     }
 
-    most_bytes = recall // 2 if recall is _RECALL else recall
+    most_bytes = recall * 3 // 4 if recall is _RECALL else recall  # leaves space for earlier turns
 
     async def handle(job: IncomingJob) -> str | Content:
         run = TurnRun(job)
