@@ -77,6 +77,6 @@ test('time-outs: an attempt that fails after it has replayed one names the step'
   );
   assert.deepEqual(
     lines.filter((line) => line.includes(ADVICE)),
-    [`The job ${job.id} of 'order' has failed. ${ADVICE}`],
+    [`The job ${job.id} (service order, attempt 4) has failed. ${ADVICE}`],
   );
 });

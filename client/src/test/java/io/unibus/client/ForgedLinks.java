@@ -77,7 +77,7 @@ final class ForgedLinks {
     static byte[] ofNextVersion(RoomLink link) {
         int lastOfLabel = 2 + "unibus room link v1".length() - 1;
         byte[] bytes = Arrays.copyOf(link.bytes(), link.bytes().length);
-        bytes[lastOfLabel] = '3';
+        bytes[lastOfLabel] = '4';
         return bytes;
     }
 }

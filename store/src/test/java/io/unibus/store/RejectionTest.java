@@ -37,6 +37,7 @@ final class RejectionTest {
             new Rejection.LinkDoesNotMatch("no-owner", "No owner would remain."),
             new Rejection.HistoryFull(2, 3, 4),
             new Rejection.SharedHistoriesFull(9, 10),
+            new Rejection.SharedHistoryTooLarge(1 << 20),
             new Rejection.UserLimit("--user-max-rooms", 2, 3, Optional.empty()),
             new Rejection.GuestLimit(1, 2),
             new Rejection.SuccessorUnknown(endpoint(1)),
@@ -68,7 +69,7 @@ final class RejectionTest {
     }
 
     /**
-     * Lists the codes that clients depend on: a change here breaks the HTTP contract. Three occur twice: {@code
+     * Lists the codes that clients depend on: a change here breaks the HTTP contract. Three occur more than once: {@code
      * history-full}, {@code user-limit}, and {@code user-revoked} for the caller and for a user whom the caller names.
      */
     @Test
@@ -92,6 +93,7 @@ final class RejectionTest {
                         "keys-do-not-cover-members",
                         "chain-conflict",
                         "link-does-not-match",
+                        "history-full",
                         "history-full",
                         "history-full",
                         "user-limit",
