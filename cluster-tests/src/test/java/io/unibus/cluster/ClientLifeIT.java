@@ -154,6 +154,26 @@ final class ClientLifeIT {
         assertThat(peer.exitValue()).isEqualTo(ExitingPeer.EXIT_CODE);
     }
 
+    @Test
+    void jobThatFailsDuringTheDrainAtSigtermIsLogged() throws Exception {
+        Path seed = scenario.directory("worker.seed");
+        Identity identity = Identity.create(seed);
+        scenario.addAdmin(identity.endpoint());
+        Path log = scenario.logs().resolve("worker.txt");
+        try (UnibusClient bus = client().connect()) {
+            BusRoom queue = bus.createRoom(Optional.of(new Subject("jobs")), QueueTraffic.POLICY);
+            queue.invite(identity.endpoint());
+            String id = queue.jobs().submit("late", "").id();
+            Process worker = startProgram(DrainingWorker.class, seed, log);
+            awaitLine(log, "working");
+
+            worker.destroy();
+
+            assertThat(worker.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(Files.readString(log)).containsSubsequence(id, "has failed", "no such customer");
+        }
+    }
+
     private Process startProgram(Class<?> program, Path seed, Path log) throws IOException {
         Process process = new ProcessBuilder(JavaCommand.of(program, url.toString(), seed.toString()))
                 .redirectErrorStream(true)

@@ -42,7 +42,7 @@ final class MissingRouteIT {
         Cluster cluster = start(admin);
         ClusterNode yielding = cluster.node(3);
         BusRoom caller = connect(cluster.node(1), admin).createRoom(Optional.of(new Subject(ROOM)), RoomPolicy.DEFAULT);
-        serveWithLastRelease(yielding, seed, "early");
+        Process early = serveWithLastRelease(yielding, seed, "early");
         awaitAnswer(caller, "early");
         BusMember confined = BusMember.of(yielding.nats(), admin);
         scenario.closeAfterwards(confined);
@@ -54,11 +54,12 @@ final class MissingRouteIT {
         awaitServed(confined, admin);
         int losses = confined.losses(); // its logins can fail during the elections
         awaitAnswer(caller, "early");
-        serveWithLastRelease(yielding, seed, "late");
+        Process late = serveWithLastRelease(yielding, seed, "late");
         awaitAnswer(caller, "late");
         assertThat(Http.get(yielding.url(), "/readyz").status()).isEqualTo(503);
         assertThat(confined.isConnected()).isTrue();
         assertThat(confined.losses()).isEqualTo(losses);
+        List.of(early, late).forEach(Process::destroyForcibly);
     }
 
     @Test
@@ -118,7 +119,7 @@ final class MissingRouteIT {
         return client;
     }
 
-    private void serveWithLastRelease(ClusterNode node, Path seed, String service) throws IOException {
+    private Process serveWithLastRelease(ClusterNode node, Path seed, String service) throws IOException {
         Path jar = ReleasedTree.provide(scenario.unibus()).resolve("node/target/unibus.jar");
         ProcessBuilder command = scenario.unibus()
                 .builder(List.of(
@@ -135,6 +136,7 @@ final class MissingRouteIT {
         command.environment().put("UNIBUS_JAR", jar.toString());
         Process server = command.start();
         scenario.closeAfterwards(() -> server.destroyForcibly().waitFor());
+        return server;
     }
 
     private static void awaitAnswer(BusRoom caller, String service) {
