@@ -61,11 +61,8 @@ final class CommandOverview {
 
     private CommandOverview() {}
 
-    /** Puts the description first, and replaces picocli's list, which has the whole first paragraph of each command. */
+    /** Replaces picocli's list, which has the whole first paragraph of each command. */
     static void addTo(CommandLine unibus) {
-        unibus.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_HEADER, help -> help.description() + "\n");
-        unibus.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_DESCRIPTION_HEADING);
-        unibus.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_DESCRIPTION);
         unibus.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, help -> "");
         unibus.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> TEXT);
     }

@@ -26,10 +26,10 @@ final class CommandOverviewTest {
     }
 
     @Test
-    void theFirstLineDescribesTheProduct() {
+    void theHelpBeginsWithTheUsageAndDescribesTheProduct() {
         assertThat(unibus.getUsageMessage())
-                .startsWith("A message bus and job queue in one jar, with end-to-end encrypted rooms.")
-                .containsOnlyOnce("A message bus");
+                .startsWith("Usage: unibus")
+                .containsOnlyOnce("A message bus and job queue in one jar, with end-to-end encrypted rooms.");
     }
 
     @Test
