@@ -96,7 +96,7 @@ class QueueTest(BusTest):
                     await (await self.queue.submit(name)).result()
                     self.assertEqual((await job.info()).phase, phase)
                     await eventually(lambda: any("refused" in line for line in logs.output))
-            self.assertEqual(sum(f"{name!r} has gone on" in line and job.id in line for line in logs.output), 1)
+            self.assertEqual(sum(f"job {job.id} (service {name}, attempt 1) has gone on" in line for line in logs.output), 1)
 
     @asynchronous
     async def test_parked_run(self) -> None:

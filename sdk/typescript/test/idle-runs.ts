@@ -27,7 +27,7 @@ test('idle runs: one parks after its late step, and says what comes too late', a
   assert.deepEqual([mails, (await queue.job(job.id)).awaitedSignal], [1, 'go']);
   await job.signal('go', 'yes');
   assert.equal((await job.result()).text, 'yes 1');
-  await until(() => lines.some((line) => /'slow' has returned its result/.test(line)));
+  await until(() => lines.some((line) => /\(service slow, attempt 1\) has returned its result/.test(line)));
 });
 
 test('idle runs: a drain costs no attempt, withdraws nothing, and keeps each decision', async () => {
