@@ -81,7 +81,7 @@ final class FileSender {
                 if (!e.hasCode("files-full") && !e.hasCode("user-limit")) {
                     throw e;
                 }
-                if (e.detail().contains(FileReservation.NEVER_FITS) || !stalled.deleteNext()) {
+                if (FileReservation.isRefusedForGood(e.detail()) || !stalled.deleteNext()) {
                     spaceWait.orElseThrow(() -> e).after(e);
                 }
             }

@@ -9,6 +9,7 @@ import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import java.util.Collections;
 import java.util.Comparator;
@@ -31,7 +32,7 @@ final class QueueRefusals {
     static ProblemException noSpaceFor(QueueLog log, String what) {
         return new ProblemException(
                 409,
-                "queue-full",
+                QueueLimits.QUEUE_FULL,
                 "Queue " + log.host().epochs().sealingState().subject() + " has no space for " + what
                         + ". Delete values, drop failed jobs with `unibus job forget ROOM --state failed`, or "
                         + log.host().growthAdvice() + "."
@@ -41,7 +42,7 @@ final class QueueRefusals {
     static ProblemException noSpaceForEarlySignal(QueueLog log) {
         return new ProblemException(
                 409,
-                "queue-full",
+                QueueLimits.QUEUE_FULL,
                 "Queue " + log.host().epochs().sealingState().subject()
                         + " is nearly full, and your signals to the jobs of others take more than a sixteenth of it."
                         + " Send this signal when its job waits for it, or "
@@ -88,7 +89,7 @@ final class QueueRefusals {
             case FULL ->
                 throw new ProblemException(
                         409,
-                        "queue-full",
+                        QueueLimits.QUEUE_FULL,
                         "Queue " + log.host().epochs().sealingState().subject()
                                 + " has no space for the job: open and failed jobs may fill three quarters of its "
                                 + log.host().policy().maxBytes()

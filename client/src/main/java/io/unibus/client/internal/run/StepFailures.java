@@ -3,6 +3,7 @@ package io.unibus.client.internal.run;
 import io.unibus.client.CallException;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.call.HandlerErrors;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.protocol.frame.MessageType;
@@ -26,7 +27,8 @@ import java.util.concurrent.ExecutionException;
  * the job, and a retry with a corrected handler must run the step. Thread-safe.
  */
 final class StepFailures {
-    private static final Set<String> REFUSALS = Set.of(CallException.TOO_LARGE, "too-many-steps", "queue-full");
+    private static final Set<String> REFUSALS =
+            Set.of(CallException.TOO_LARGE, "too-many-steps", QueueLimits.QUEUE_FULL);
     private static final int MAX_LENGTH = 2_000;
     private static final int MAX_THROWERS = 64;
 

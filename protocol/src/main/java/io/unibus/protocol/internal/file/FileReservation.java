@@ -25,7 +25,7 @@ public record FileReservation(long size, int chunks, Optional<Duration> keep) {
     public static final Duration LONGEST_KEEP = Duration.ofDays(3650);
     public static final String CHUNK_TYPE = "application/octet-stream";
 
-    /** The words by which a refusal for lack of space tells a client that waiting is in vain. They must not change. */
+    /** The words by which a refusal for lack of space tells a client that waiting is in vain. Released clients look for them, so they must not change. */
     public static final String NEVER_FITS = "the file alone exceeds this limit";
 
     /** @throws MalformedException when a value is out of range */
@@ -61,5 +61,10 @@ public record FileReservation(long size, int chunks, Optional<Duration> keep) {
             throw new MalformedException("file", "a file either has keep_ms or is held");
         }
         return new FileReservation(json.requiredLong("size"), ChunkRange.index(json, "chunks"), keep);
+    }
+
+    /** Returns whether the detail of a node's refusal says that no free space would let the file in. */
+    public static boolean isRefusedForGood(String detail) {
+        return detail.contains(NEVER_FITS);
     }
 }

@@ -6,7 +6,6 @@ import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.ledger.LedgerValue;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
-import io.unibus.client.internal.queue.record.QueueShares;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.internal.queue.QueueSizes;
 import java.time.Duration;
@@ -29,7 +28,7 @@ final class ConversationSpace {
     /** The bytes that a write counts besides its content, for its frames and its weight. */
     private static final int OVERHEAD = 2_048;
 
-    /** The share of a queue below which conversations need not be counted, since no limit and no warning is near. */
+    /** The sixteenths of a queue below which conversations need not be counted, since no limit and no warning is near. */
     private static final int EMPTY_SHARE = 5;
 
     /** The part of a queue that is freed at once, so that one search for the oldest serves many turns. */
@@ -55,28 +54,28 @@ final class ConversationSpace {
     }
 
     double fullness(LedgerState state) {
-        return shareOf(state, state.valuesWith(TurnName.ROOT), 0) / QueueShares.NEW_TURN;
+        return fractionOf(state, state.valuesWith(TurnName.ROOT), 0) / ConversationLimit.NEW_TURN.fraction();
     }
 
-    /** Returns the sixteenths of the queue that values and further bytes take. */
-    private double shareOf(LedgerState state, List<LedgerValue> counted, long added) {
+    /** Returns the fraction of the queue that values and further bytes take. */
+    private double fractionOf(LedgerState state, List<LedgerValue> counted, long added) {
         QueueSizes sizes = QueueSizes.of(log.host().policy());
         long charge = state.space().chargeOfAll(counted.stream().map(LedgerValue::record));
         long weight = counted.stream().mapToLong(LedgerValue::weight).sum();
-        return QueueShares.WHOLE
-                * Math.max((double) (charge + added) / sizes.budget(), (double) weight / sizes.stateBytes());
+        return Math.max((double) (charge + added) / sizes.budget(), (double) weight / sizes.stateBytes());
     }
 
     /**
      * Runs a write that adds bytes to a turn, and returns its result.
      *
-     * @throws ProblemException {@code conversations-full} if the conversations would exceed the share
+     * @throws ProblemException {@code conversations-full} if the conversations would exceed the limit
      */
-    boolean writeWithin(int share, LoadedTurn turn, int bytes, BooleanSupplier write) {
+    boolean writeWithin(ConversationLimit limit, LoadedTurn turn, int bytes, BooleanSupplier write) {
         long size = (long) bytes + bytes / 32 + OVERHEAD;
         boolean dropsEarly =
-                share == QueueShares.NEW_TURN && turn.record().opening().dropsOldest();
-        if (!(dropsEarly && freeAndClaim(QueueShares.DROPPING_TURN, turn, size)) && !freeAndClaim(share, turn, size)) {
+                limit == ConversationLimit.NEW_TURN && turn.record().opening().dropsOldest();
+        if (!(dropsEarly && freeAndClaim(ConversationLimit.DROPPING_TURN, turn, size))
+                && !freeAndClaim(limit, turn, size)) {
             throw new ProblemException(
                     409,
                     FULL,
@@ -91,13 +90,13 @@ final class ConversationSpace {
         }
     }
 
-    private boolean freeAndClaim(int share, LoadedTurn turn, long size) {
-        if (claim(share, turn, size)) {
+    private boolean freeAndClaim(ConversationLimit limit, LoadedTurn turn, long size) {
+        if (claim(limit, turn, size)) {
             return true;
         }
         expiry.sweep();
-        Iterator<List<LedgerValue>> oldest = droppable(share, turn, size).iterator();
-        while (!claim(share, turn, size)) {
+        Iterator<List<LedgerValue>> oldest = droppable(limit, turn, size).iterator();
+        while (!claim(limit, turn, size)) {
             if (!oldest.hasNext()) {
                 return false;
             }
@@ -106,17 +105,17 @@ final class ConversationSpace {
         return true;
     }
 
-    private boolean claim(int share, LoadedTurn turn, long size) {
+    private boolean claim(ConversationLimit limit, LoadedTurn turn, long size) {
         return values.inLedger(state -> {
             synchronized (live) {
                 double used = state.space().staysWithin(EMPTY_SHARE, 0, underWay + size)
                         ? 0
-                        : shareOf(state, state.valuesWith(TurnName.ROOT), underWay + size);
+                        : fractionOf(state, state.valuesWith(TurnName.ROOT), underWay + size);
                 if (!turn.record().opening().dropsOldest()) {
-                    warnIfShort(used / QueueShares.NEW_TURN);
+                    warnIfShort(used / ConversationLimit.NEW_TURN.fraction());
                 }
-                underWay += used <= share ? size : 0;
-                return used <= share;
+                underWay += used <= limit.fraction() ? size : 0;
+                return used <= limit.fraction();
             }
         });
     }
@@ -135,7 +134,7 @@ final class ConversationSpace {
      * Returns what a turn may drop, in portions: the idle conversations of its service, and as a last resort its own earlier turns, oldest first.
      * It is empty if dropping all of that would not help.
      */
-    private List<List<LedgerValue>> droppable(int share, LoadedTurn turn, long size) {
+    private List<List<LedgerValue>> droppable(ConversationLimit limit, LoadedTurn turn, long size) {
         if (!turn.record().opening().dropsOldest()) {
             return List.of();
         }
@@ -149,20 +148,20 @@ final class ConversationSpace {
                         .inLedger(state ->
                                 StoredTurn.allIn(state, turn.stored().name().conversation()))
                         .stream()
-                        .filter(earlier -> share > QueueShares.DROPPING_TURN
+                        .filter(earlier -> limit != ConversationLimit.DROPPING_TURN
                                 && earlier.name().number()
                                         < turn.stored().name().number())
                         .map(earlier -> List.of(earlier));
         List<List<LedgerValue>> portions = Stream.concat(portionsOf(idle.toList()), portionsOf(own.toList()))
                 .toList();
         Set<LedgerValue> all = portions.stream().flatMap(List::stream).collect(Collectors.toSet());
-        double rest = values.inLedger(state -> shareOf(
+        double rest = values.inLedger(state -> fractionOf(
                 state,
                 state.valuesWith(TurnName.ROOT).stream()
                         .filter(value -> !all.contains(value))
                         .toList(),
                 size));
-        return rest <= share ? portions : List.of();
+        return rest <= limit.fraction() ? portions : List.of();
     }
 
     private Stream<List<LedgerValue>> portionsOf(List<List<StoredTurn>> units) {

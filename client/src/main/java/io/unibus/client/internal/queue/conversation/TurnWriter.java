@@ -8,7 +8,7 @@ import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.QueueLog;
-import io.unibus.client.internal.queue.record.QueueShares;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.relay.TurnStore;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.CheckedRuntime;
@@ -29,7 +29,6 @@ final class TurnWriter {
 
     private static final Duration LONGEST_OUTAGE = Duration.ofHours(1);
     private static final Duration LONGEST_CROWDING = Duration.ofMinutes(1);
-    private static final String QUEUE_FULL = "queue-full";
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final QueueLog log;
@@ -72,7 +71,7 @@ final class TurnWriter {
         if (failure instanceof UnreachableException || failure instanceof OutcomeUnknownException) {
             return LONGEST_OUTAGE;
         }
-        return failure instanceof ProblemException problem && problem.hasCode(QUEUE_FULL)
+        return failure instanceof ProblemException problem && problem.hasCode(QueueLimits.QUEUE_FULL)
                 ? LONGEST_CROWDING
                 : Duration.ZERO;
     }
@@ -127,7 +126,8 @@ final class TurnWriter {
                 LoadedTurn.blank(new TurnName(TurnName.conversationOf(job), number, keep, job.id()), job, record);
         byte[] bytes = bytesOf(record);
         // After a conflict, another run of this job has stored the same turn.
-        boolean unused = space.writeWithin(QueueShares.NEW_TURN, turn, bytes.length, () -> values.store(turn, bytes));
+        boolean unused =
+                space.writeWithin(ConversationLimit.NEW_TURN, turn, bytes.length, () -> values.store(turn, bytes));
     }
 
     /** Applies a change to the turn of a job, which may have ended. It writes nothing if the turn stays the same. */
@@ -158,7 +158,7 @@ final class TurnWriter {
         try {
             change(id, turn -> turn.finished(messages));
         } catch (ProblemException e) {
-            if (!e.hasCode(ConversationSpace.FULL) && !e.hasCode(QUEUE_FULL)) {
+            if (!e.hasCode(ConversationSpace.FULL) && !e.hasCode(QueueLimits.QUEUE_FULL)) {
                 throw e;
             }
             change(id, turn -> turn.finished(Optional.empty()));
@@ -176,7 +176,7 @@ final class TurnWriter {
         // The outcome of a call takes no further space, and so is noted even when conversations have none left.
         return growth <= 0
                 ? values.store(turn, bytes)
-                : space.writeWithin(QueueShares.BEGUN_TURN, turn, growth, () -> values.store(turn, bytes));
+                : space.writeWithin(ConversationLimit.BEGUN_TURN, turn, growth, () -> values.store(turn, bytes));
     }
 
     private static byte[] bytesOf(TurnRecord record) {

@@ -29,6 +29,9 @@ public final class QueueLimits {
     public static final int MAX_PRIORITY = 1_000_000;
     public static final int MAX_RATE = 1_000_000;
 
+    /** The code of each error that says that a queue has no space. */
+    public static final String QUEUE_FULL = "queue-full";
+
     /** The command that each advice to create a queue names. A queue without flows would lead to the next error. */
     public static final String CREATE_QUEUE = "`unibus room create NAME --queue --flows`";
 

@@ -44,16 +44,5 @@ public final class QueueShares {
     /** The steps of the one job of a service that is to finish first. */
     public static final int LEADER_STEP = FOR_STEPS;
 
-    // Advice that counts only the conversations.
-
-    /** An agent that drops its oldest conversations, and so leaves space for those that do not. */
-    public static final int DROPPING_TURN = 5;
-
-    /** A new turn. */
-    public static final int NEW_TURN = 7;
-
-    /** The growth of a turn that has begun. */
-    public static final int BEGUN_TURN = 8;
-
     private QueueShares() {}
 }

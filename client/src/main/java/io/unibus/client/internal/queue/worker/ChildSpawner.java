@@ -222,7 +222,7 @@ final class ChildSpawner {
             if (isFirst && !space.mayGrow(job)) {
                 return JobFailureException.retryAfter(
                         Duration.ofSeconds(10),
-                        "queue-full",
+                        QueueLimits.QUEUE_FULL,
                         "the queue has no space for the child '" + next.getKey()
                                 + "', and no job can end to free some: forget failed jobs, delete values, or "
                                 + log.host().growthAdvice());

@@ -10,6 +10,7 @@ import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.RecordNote;
 import io.unibus.client.internal.run.JobLabel;
@@ -352,7 +353,7 @@ final class QueueAttempt {
             log.files().discard(run.result());
             written = Optional.empty();
             outcome = Optional.of(failures.retried(
-                    "queue-full",
+                    QueueLimits.QUEUE_FULL,
                     "the queue has no space for the result of this child: forget failed jobs, or "
                             + log.host().growthAdvice()));
             return true;

@@ -45,7 +45,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** An attempt as its handler sees it. Thread-safe. */
 final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, LargeSteps {
-    private static final Set<String> REFUSALS = Set.of("too-many-steps", "queue-full");
+    private static final Set<String> REFUSALS = Set.of("too-many-steps", QueueLimits.QUEUE_FULL);
 
     private final QueueLog log;
     private final WorkerStores stores;

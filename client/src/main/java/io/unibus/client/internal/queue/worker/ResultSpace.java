@@ -124,7 +124,7 @@ final class ResultSpace {
 
         @Override
         public void after(ProblemException refusal) {
-            if (refusal.detail().contains(FileReservation.NEVER_FITS)) {
+            if (FileReservation.isRefusedForGood(refusal.detail())) {
                 throw attempt.space.refuse(refusal.code(), "the result cannot be stored. " + refusal.detail());
             }
             if (offer.dropsOldResults() && dropOldest()) {

@@ -9,6 +9,7 @@ import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueShares;
 import io.unibus.client.internal.queue.record.RecordNote;
@@ -268,7 +269,7 @@ final class StepSpace {
                 || chargeOf(jobOf(one)) + one.charge > live.state().sizes().budget()) {
             remove(one)
                     .completeExceptionally(one.attempt.space.refuse(
-                            "queue-full",
+                            QueueLimits.QUEUE_FULL,
                             "the queue is too small for the steps of this job: store less, or "
                                     + log.host().growthAdvice()));
             return true;
