@@ -162,16 +162,17 @@ public final class ArchiveFile implements StorySink, AutoCloseable {
 
     @Override
     public boolean flush(String cursor) {
-        if (!cursor.equals(flushed)) {
-            try {
+        try {
+            // Even without new lines, the lock must follow the path.
+            if (!cursor.equals(flushed) || channel.isMoved()) {
                 while (!channel.confirm()) {
                     reopen();
                 }
                 DurableFiles.replace(bookmark, (ofLastLine + "\n" + cursor + "\n").getBytes(StandardCharsets.UTF_8));
-            } catch (IOException e) {
-                throw failure(path, e);
+                flushed = cursor;
             }
-            flushed = cursor;
+        } catch (IOException e) {
+            throw failure(path, e);
         }
         return true;
     }

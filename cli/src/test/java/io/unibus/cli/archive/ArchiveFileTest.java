@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.unibus.client.internal.inspect.StoryFeed;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -120,6 +121,24 @@ final class ArchiveFileTest {
         assertThat(Files.readString(old)).isEqualTo(StoryLines.of(GAP, "a"));
         assertThat(Files.readString(path)).isEqualTo(StoryLines.of(GAP, "b"));
         assertThat(run(file -> {})).contains("after b");
+    }
+
+    @Test
+    void idleArchiveLocksTheNewFileAfterARotation() throws IOException {
+        try (ArchiveFile file = ArchiveFile.open(path)) {
+            assertThat(file.resume()).isEmpty();
+            file.skipped(GAP, "a");
+            file.flush("after a");
+            Files.createFile(Files.move(path, path.resolveSibling("jobs.1")).resolveSibling(path));
+
+            file.flush("after a");
+
+            try (FileChannel other = FileChannel.open(path, StandardOpenOption.WRITE)) {
+                assertThatThrownBy(other::tryLock).isInstanceOf(OverlappingFileLockException.class);
+            }
+        }
+        assertThat(path).isEmptyFile();
+        assertThat(run(file -> {})).contains("after a");
     }
 
     @Test
