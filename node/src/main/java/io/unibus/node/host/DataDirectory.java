@@ -24,7 +24,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
-import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -199,33 +199,40 @@ public final class DataDirectory implements AutoCloseable {
                     "run `chmod 700 " + path + "` if it is for the node alone, or " + CHOOSE,
                     null);
         }
-        restorePermissions(path, permissions, isOurs ? DEPTH_OF_SECRETS : 0); // only root can read lost+found
+        restorePermissions(path, permissions);
     }
 
     /**
      * Removes the permissions of other users from the directory and its files. Orchestrators add such permissions to
      * volumes at each start.
      */
-    private static void restorePermissions(Path path, Set<PosixFilePermission> permissions, int depth)
-            throws IOException {
+    private static void restorePermissions(Path path, Set<PosixFilePermission> permissions) throws IOException {
         Files.setPosixFilePermissions(path, OWNER_ONLY);
-        long user = SecretFile.ownerOf(path);
-        try (Stream<Path> files = Files.walk(path, depth)) {
-            for (Path file : (Iterable<Path>) files::iterator) {
-                if (!Files.isSymbolicLink(file) && SecretFile.ownerOf(file) == user) {
-                    Set<PosixFilePermission> own = EnumSet.copyOf(Files.getPosixFilePermissions(file));
-                    if (own.retainAll(OWNER_ONLY)) {
-                        Files.setPosixFilePermissions(file, own);
-                    }
-                }
-            }
-        }
+        makeFilesPrivate(path, SecretFile.ownerOf(path), DEPTH_OF_SECRETS);
         // A logger in a field would cost each peer command that looks for a node 25 ms.
         LoggerFactory.getLogger(DataDirectory.class)
                 .info(
                         "{} had mode {}; removed the permissions of other users",
                         path,
                         PosixFilePermissions.toString(permissions));
+    }
+
+    /** Changes only the files of a user. It enters no directory of another user, such as root's {@code lost+found}. */
+    private static void makeFilesPrivate(Path directory, long user, int depth) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.toList()) {
+                if (Files.isSymbolicLink(file) || SecretFile.ownerOf(file) != user) {
+                    continue;
+                }
+                Set<PosixFilePermission> own = new HashSet<>(Files.getPosixFilePermissions(file));
+                if (own.retainAll(OWNER_ONLY)) {
+                    Files.setPosixFilePermissions(file, own);
+                }
+                if (depth > 1 && Files.isDirectory(file)) {
+                    makeFilesPrivate(file, user, depth - 1);
+                }
+            }
+        }
     }
 
     /**

@@ -194,6 +194,29 @@ class DataDirectoryTest {
     }
 
     @Test
+    void directoryOfAnotherUserIsNotEntered() throws IOException {
+        Path foreign = Files.createDirectory(parent.resolve("lost+found"));
+        Assumptions.assumeTrue(SecretFile.ownerOf(foreign) == 0, "only root can give files away");
+        Path found = Files.createFile(foreign.resolve("found"));
+        Path own =
+                Files.createFile(Files.createDirectory(parent.resolve("keys")).resolve("own"));
+        try (DataDirectory used = DataDirectory.open(parent)) {
+            used.lock();
+        }
+        Files.setAttribute(foreign, "unix:uid", (int) OTHER_USER);
+        for (Path path : List.of(parent, found, own)) {
+            setMode(path, "rwxr-xr-x");
+        }
+
+        DataDirectory.open(parent).close();
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(own)))
+                .isEqualTo("rwx------");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(found)))
+                .isEqualTo("rwxr-xr-x");
+    }
+
+    @Test
     void holderOfTheLockIsFoundWhileItHasIt() {
         assertThat(DataDirectory.findHolder(parent)).isEmpty();
         try (DataDirectory directory = DataDirectory.open(parent)) {
