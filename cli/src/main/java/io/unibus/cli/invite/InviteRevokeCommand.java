@@ -31,7 +31,8 @@ final class InviteRevokeCommand extends InviterCommand {
         requireOwnOptions();
         InvitationInfo revoked;
         if (isHost()) {
-            revoked = host().revoke(find(() -> idsOf(host().list())));
+            LocalInvitations local = host();
+            revoked = local.revoke(find(() -> idsOf(local.list())));
         } else {
             Peer peer = options.resolve();
             revoked = withRooms(peer, rooms -> {

@@ -5,6 +5,7 @@ import io.unibus.cli.options.NodeChoice;
 import io.unibus.cli.options.Peer;
 import io.unibus.cli.options.PeerOptions;
 import io.unibus.cli.terminal.PrintableText;
+import io.unibus.cli.value.StateArgument;
 import io.unibus.client.Rooms;
 import io.unibus.client.StateDirectory;
 import java.util.function.Function;
@@ -26,6 +27,7 @@ abstract class InviterCommand extends BaseCommand {
     }
 
     final LocalInvitations host() {
+        StateArgument.warnOfDoubts(spec);
         return ((LocalInvitations.Provider) spec.root().userObject())
                 .localInvitations(options.node(), spec.commandLine().getErr());
     }

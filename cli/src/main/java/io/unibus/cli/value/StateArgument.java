@@ -3,7 +3,6 @@ package io.unibus.cli.value;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.client.job.JobPhase;
 import java.io.File;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,13 +29,20 @@ public record StateArgument(String text) {
         if (text.isEmpty()) {
             return hasFilter ? Optional.of("--state is empty, and filters nothing") : Optional.empty();
         }
-        // An earlier command may have made a directory of a filter, so a name with a state stays doubtful.
-        if (isPath() || (isStateDirectory() && !mentionsPhase())) {
+        if (isMeantAsDirectory(hasFilter)) {
             return Optional.empty();
         }
         return Optional.of("--state '" + text + "' names a state directory, and filters nothing: "
-                + (hasFilter ? "for a filter, write states like --phase failed,done; " : "")
+                + (hasFilter ? "for a filter, use --phase; " : "")
                 + "for a directory, write ./ before its name to end this warning");
+    }
+
+    private boolean isMeantAsDirectory(boolean hasFilter) {
+        if (isPath()) {
+            return !Stream.of(text.split("[/\\\\]", -1)).allMatch(StateArgument::isPhase);
+        }
+        // An earlier command may have made the directory from a mistaken filter.
+        return !hasFilter && isStateDirectory() && Stream.of(text.split("\\W")).noneMatch(StateArgument::isPhase);
     }
 
     /** Returns whether the value has a slash or a backslash. */
@@ -49,8 +55,7 @@ public record StateArgument(String text) {
         return new File(text, "rooms").isDirectory(); // unlike Path, takes any text
     }
 
-    private boolean mentionsPhase() {
-        String upper = text.toUpperCase(Locale.ROOT);
-        return Stream.of(JobPhase.values()).anyMatch(phase -> upper.matches("(?s).*\\b" + phase.name() + "\\b.*"));
+    private static boolean isPhase(String word) {
+        return Stream.of(JobPhase.values()).anyMatch(phase -> phase.name().equalsIgnoreCase(word));
     }
 }

@@ -9,13 +9,16 @@ import org.junit.jupiter.api.Test;
 final class ArgumentConvertersTest {
     @Test
     void stateThatMayBeAFilterIsDoubted() {
-        for (String text : List.of("in-progress", "timed_out", "failed|done", "failed done", "failed, ", "open")) {
+        for (String text :
+                List.of("in-progress", "timed_out", "failed|done", "failed done", "failed, ", "open", "failed/done")) {
             assertThat(new StateArgument(text).doubt(true).orElseThrow()).contains("filters nothing", "--phase");
             assertThat(new StateArgument(text).doubt(false).orElseThrow()).doesNotContain("--phase");
         }
         assertThat(new StateArgument("").doubt(true)).contains("--state is empty, and filters nothing");
         assertThat(new StateArgument("").doubt(false)).isEmpty();
-        assertThat(new StateArgument("./failed").doubt(true)).isEmpty();
+        for (String path : List.of("./failed", "/done", "failed/", "states/failed")) {
+            assertThat(new StateArgument(path).doubt(true)).isEmpty();
+        }
     }
 
     @Test

@@ -237,16 +237,20 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
                             : "; did you mean " + String.join(" or ", similar) + "?");
         }
         return String.valueOf(e.getMessage())
-                .replaceFirst("^Missing required parameter: '(ID|JOB)'$", roomAdvice(e.getCommandLine()))
+                .replaceFirst("^Missing required parameter: '\\w+'$", roomAdvice(e.getCommandLine()))
                 .replaceFirst("^Invalid value for positional parameter at index \\d+ \\((.*?)\\): ", "$1: ")
                 .replaceFirst("^Invalid value for option '(.*?)': ", "$1: ");
     }
 
-    /** Returns the message for a missing id. Somebody who gives only an id has it taken for the room. */
+    /** Returns the message for a missing argument. Somebody who leaves out the room has the id taken for it. */
     private static String roomAdvice(CommandLine command) {
-        boolean takesRoom = command.getCommandSpec().positionalParameters().stream()
-                .anyMatch(parameter -> parameter.paramLabel().equals("ROOM"));
-        return takesRoom ? "give the ROOM and then the $1" : "$0";
+        List<String> labels = command.getCommandSpec().positionalParameters().stream()
+                .filter(CommandLine.Model.ArgSpec::required)
+                .map(CommandLine.Model.ArgSpec::paramLabel)
+                .toList();
+        return labels.contains("ROOM") && (labels.contains("ID") || labels.contains("JOB"))
+                ? "give the " + String.join(", the ", labels).replaceFirst(", (?=the [^,]+$)", " and then ")
+                : "$0";
     }
 
     private static int report(Exception e, CommandLine command) {

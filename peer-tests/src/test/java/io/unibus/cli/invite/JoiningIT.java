@@ -195,6 +195,7 @@ final class JoiningIT {
         String data = " --data-dir " + directory.resolve("data");
         assertThat(CommandRun.of("invite revoke " + ofHost + data).exitCode()).isZero();
         assertThat(CommandRun.of("invite list" + data).out()).containsPattern("frank +member +- .* revoked");
+        assertThat(CommandRun.of("invite list --state open" + data).err()).contains("filters nothing");
         assertRefused("invitation-revoked", "frank", ofHost);
 
         BusAddress address = InvitationToken.parse(ofHost).address();

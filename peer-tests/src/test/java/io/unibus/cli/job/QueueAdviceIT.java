@@ -126,7 +126,9 @@ final class QueueAdviceIT {
         assertThat(errorsIn(directory, "job list stated", "--state", "my-state"))
                 .contains("filters nothing");
         assertThat(errorsIn(directory, "job list stated", "--state", "my-state"))
-                .doesNotContain("filters nothing");
+                .as("once the directory exists")
+                .contains("filters nothing");
+        assertThat(errorsIn(directory, "room list", "--state", "my-state")).doesNotContain("filters nothing");
         assertThat(errorsIn(directory, "job list stated", "--state", "failed, done"))
                 .contains("filters nothing");
     }
@@ -160,7 +162,8 @@ final class QueueAdviceIT {
         Polling.everyMillis(10).await("the question", () -> job.question().isPresent());
 
         Process result = scene.start("alice", "job result asking " + job.id());
-        String answer = "job answer asking " + job.id();
+        String answer = "job answer asking " + job.id() + " --question "
+                + job.question().orElseThrow().id();
         assertThat(result.errorReader(UTF_8)
                         .lines()
                         .filter(line -> line.contains("question"))

@@ -79,7 +79,7 @@ public final class StartWatch implements AutoCloseable {
         if (closed.getCount() > 0 && toldQuestions.add(question.id())) {
             notices.accept("the job is waiting for an answer to its question '" + question.name()
                     + "': read it with `unibus job questions " + room + "`, and answer with `unibus job answer " + room
-                    + " " + job.id() + " TEXT`");
+                    + " " + job.id() + " --question " + question.id() + " TEXT`");
         }
     }
 
