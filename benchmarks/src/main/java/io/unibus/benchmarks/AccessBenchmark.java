@@ -188,7 +188,7 @@ final class AccessBenchmark {
     }
 
     private static void logIn(URI bus, Identity identity) throws Exception {
-        var unused = logins(bus, identity, 16, FIRST_LOGINS);
+        logins(bus, identity, 16, FIRST_LOGINS);
     }
 
     private static double logins(URI bus, Identity identity, int clients, int count) throws Exception {

@@ -91,7 +91,7 @@ record BundleUnderTest(BenchmarkRun run, Path tree, NodeUnderTest node, BusAdmin
     /** Returns whether programs can share a gateway, which they cannot before 0.5.0. */
     boolean canShareGateway() throws IOException, InterruptedException {
         Path help = node.data().resolveSibling("help.txt");
-        var unused = ChildProcess.secondsOf(unibus(worker, "gateway", "--help").redirectOutput(help.toFile()));
+        ChildProcess.secondsOf(unibus(worker, "gateway", "--help").redirectOutput(help.toFile()));
         return Files.readString(help).contains("--socket");
     }
 
@@ -114,7 +114,7 @@ record BundleUnderTest(BenchmarkRun run, Path tree, NodeUnderTest node, BusAdmin
         ProcessHandle java = ProcessHandle.of(node.pid()).orElseThrow();
         double nodeBefore = ChildProcess.processorSecondsOf(java);
         double before = secondsOfEndedChildren();
-        var unused = ChildProcess.secondsOf(unibus(owner(), words).redirectOutput(ProcessBuilder.Redirect.DISCARD));
+        ChildProcess.secondsOf(unibus(owner(), words).redirectOutput(ProcessBuilder.Redirect.DISCARD));
         return new CommandCost(secondsOfEndedChildren() - before, ChildProcess.processorSecondsOf(java) - nodeBefore);
     }
 

@@ -36,7 +36,7 @@ final class BurstBenchmark implements AutoCloseable {
         }
         List<LineProcess> started = List.copyOf(probes.subList(probes.size() - count, probes.size()));
         for (LineProcess probe : started) {
-            var unused = probe.read();
+            probe.read();
         }
         return started;
     }

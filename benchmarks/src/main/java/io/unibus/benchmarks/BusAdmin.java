@@ -48,7 +48,7 @@ record BusAdmin(Profile profile) {
                 .redirectError(bus.data().resolveSibling("admin.log").toFile());
         builder.command().addAll(List.of(words));
         builder.command().addAll(List.of("--data-dir", bus.data().toString()));
-        var unused = ChildProcess.secondsOf(builder);
+        ChildProcess.secondsOf(builder);
     }
 
     URI url() {

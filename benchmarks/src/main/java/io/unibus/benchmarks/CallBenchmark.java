@@ -125,7 +125,7 @@ final class CallBenchmark {
         TurnInFlight turn = new TurnInFlight(requests, time);
         if (inFlight == 1) {
             for (long sent = System.nanoTime(); turn.continues(); sent = System.nanoTime()) {
-                var unused = requests.blocking().call();
+                requests.blocking().call();
                 turn.note(sent);
             }
         } else {

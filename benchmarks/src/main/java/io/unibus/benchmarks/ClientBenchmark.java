@@ -116,7 +116,7 @@ final class ClientBenchmark {
     }
 
     private void measure(ClientMeasure measure, Map<String, Callable<Double>> sides) throws Exception {
-        var unused = takeTurns(measure.warmUpTurns, sides);
+        takeTurns(measure.warmUpTurns, sides);
         run.eachRound(measure.label, round -> {
             Map<String, List<Double>> figures = takeTurns(measure.turns, sides);
             double own = Stats.of(Objects.requireNonNull(figures.remove(OWN))).median();

@@ -127,7 +127,7 @@ public final class ClientProbe implements Function<String, Callable<Double>>, Au
             rooms.create(Optional.empty(), RoomPolicy.DEFAULT);
         }
         try {
-            double unused = secondsUntilReady();
+            secondsUntilReady();
         } catch (InterruptedException | TimeoutException e) {
             throw new IllegalStateException("the first start of the bot has failed", e);
         }

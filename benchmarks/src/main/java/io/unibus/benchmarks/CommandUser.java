@@ -57,7 +57,7 @@ record CommandUser(BenchmarkRun run, Path tree, Path profile) {
     double secondsToGet(Path file) throws IOException, InterruptedException {
         String name = String.valueOf(file.getFileName());
         double seconds = secondsOf("file", "get", ROOM, name, "-o", "-");
-        var unused = secondsOf("file", "delete", ROOM, name);
+        secondsOf("file", "delete", ROOM, name);
         return seconds;
     }
 }

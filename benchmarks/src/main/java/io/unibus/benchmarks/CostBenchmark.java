@@ -95,7 +95,7 @@ final class CostBenchmark {
             ProcessBuilder oldSharing = old.canShareGateway() ? group.shareGateway(old) : old.probe(old.worker());
             Callable<Double> start = () -> millisToFirstReply(own.probe(own.worker()), room);
             Callable<Double> oldStart = () -> millisToFirstReply(old.probe(old.worker()), oldRoom);
-            var unused = inTurns(1, start, oldStart); // the first call is slow for those who answer it too
+            inTurns(1, start, oldStart); // the first call is slow for those who answer it too
             String what = "connect() to the first reply, ";
             run.eachRound("the first reply", round -> {
                 List<ReleasePair<Double>> starts = new ArrayList<>();

@@ -40,7 +40,7 @@ final class DistanceBenchmark {
     }
 
     private void setRoundTrip(int millis) throws IOException, InterruptedException {
-        var unused = line.ask(String.valueOf(millis));
+        line.ask(String.valueOf(millis));
     }
 
     private void measure() throws Exception {

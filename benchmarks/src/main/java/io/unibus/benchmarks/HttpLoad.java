@@ -53,7 +53,7 @@ final class HttpLoad {
 
     /** Sends requests for some seconds without measuring. */
     void warmUp(Request request, int seconds) throws IOException, InterruptedException {
-        var unused = perSecond(request, WARM_UP_CONNECTIONS, seconds);
+        perSecond(request, WARM_UP_CONNECTIONS, seconds);
     }
 
     /** Returns the number of successful answers per second. */

@@ -66,7 +66,7 @@ final class JobFlowBenchmark {
         crew.workOnFlows(SLOTS);
         long begin = System.nanoTime();
         do {
-            var unused = measure(crew);
+            measure(crew);
         } while (System.nanoTime() - begin < time.toNanos());
     }
 

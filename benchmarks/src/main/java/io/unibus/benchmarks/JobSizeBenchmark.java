@@ -123,7 +123,7 @@ final class JobSizeBenchmark {
                     missing.countDown();
                 }
             });
-            boolean unused = missing.await(MessagePath.LIMIT.toSeconds(), TimeUnit.SECONDS);
+            missing.await(MessagePath.LIMIT.toSeconds(), TimeUnit.SECONDS);
             run.report().add(what, MeasureUnit.COUNT, (double) missing.getCount());
         }
     }

@@ -42,7 +42,7 @@ final class McpBenchmark {
 
     /** Begins a session, and returns its tool calls, which are made one at a time. */
     private static Requests initialize(LineProcess server) throws IOException, InterruptedException {
-        var unused = request(server, 0, "initialize", """
+        request(server, 0, "initialize", """
                 {"protocolVersion":"2025-11-25","capabilities":{},"clientInfo":{"name":"bench","version":"1"}}""");
         server.write("{\"jsonrpc\":\"2.0\",\"method\":\"notifications/initialized\"}");
         AtomicLong ids = new AtomicLong();

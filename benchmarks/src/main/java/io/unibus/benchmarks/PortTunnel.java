@@ -80,8 +80,7 @@ final class PortTunnel implements AutoCloseable {
             Files.createDirectories(Path.of("/run/sshd"));
         }
         Path key = directory.resolve("key");
-        var unused = ChildProcess.secondsOf(
-                new ProcessBuilder("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key.toString()));
+        ChildProcess.secondsOf(new ProcessBuilder("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key.toString()));
         int server = freePort();
         Files.writeString(directory.resolve("known"), "* " + Files.readString(directory.resolve("key.pub")));
         Path options = Files.write(

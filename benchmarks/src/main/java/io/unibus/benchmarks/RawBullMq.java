@@ -33,7 +33,7 @@ final class RawBullMq implements AutoCloseable {
                     "BULLMQ_PREFIX has no BullMQ: run npm install --prefix " + prefix + " bullmq ioredis");
         }
         Path directory = run.scratch().child("redis");
-        var unused = ChildProcess.secondsOf(new ProcessBuilder(MAKE_CERTIFICATE.split(" ", -1))
+        ChildProcess.secondsOf(new ProcessBuilder(MAKE_CERTIFICATE.split(" ", -1))
                 .directory(directory.toFile())
                 .redirectError(directory.resolve("log").toFile()));
         String port;

@@ -80,7 +80,7 @@ final class ReadBenchmark {
                 writer.perSecond(WriteBenchmark.creation(node), 1, run.options().seconds()));
         new Thread(writes, "writer").start();
         double beside = perSecond(read, READERS_BESIDE_WRITER);
-        var unused = writes.get();
+        writes.get();
         run.report()
                 .compare(
                         label(name, LARGE_ROOM, READERS_BESIDE_WRITER) + ", beside a writer",

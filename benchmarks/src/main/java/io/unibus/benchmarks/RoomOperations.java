@@ -73,7 +73,7 @@ final class RoomOperations {
     /** Creates an encrypted room with one member. */
     void create(SignedRoom room) {
         CreateRoomRequest request = room.creation();
-        RoomState unused = done(NewRoom.decide(request, room.id(), room.owner(), now())
+        done(NewRoom.decide(request, room.id(), room.owner(), now())
                 .map(created -> created.withLink(parsed(request.link())))
                 .flatMap(store::createRoom));
     }

@@ -116,7 +116,7 @@ final class RoomSizeBenchmark {
 
     /** Runs all operations once, so that the first size is not measured on newly loaded code. */
     private void warmUp(Subject subject) throws Exception {
-        var unused = measureRoom(subject, newRoom(), 100, 100);
+        measureRoom(subject, newRoom(), 100, 100);
     }
 
     /** Measures a room. Invites, removes and rekeys in turn, so that the room has its original size after each turn. */

@@ -47,7 +47,7 @@ final class WriteBenchmark {
 
     private void measure(String name, URI node, int members) throws Exception {
         run.say(name + ": warm-up");
-        var unused = load.perSecond(
+        load.perSecond(
                 creation(node),
                 WARM_UP_CONNECTIONS,
                 members * run.options().warmUp()); // the nodes share the processors while Java compiles

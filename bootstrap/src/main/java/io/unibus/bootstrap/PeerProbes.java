@@ -82,7 +82,7 @@ public final class PeerProbes implements AutoCloseable {
             var unused = running.compute(peer, (key, last) -> last == null || last.isDone() ? begin(peer) : last)
                     .thenRun(done::countDown);
         }
-        var unused = done.await(waitMillis, TimeUnit.MILLISECONDS);
+        done.await(waitMillis, TimeUnit.MILLISECONDS);
         return peers.stream()
                 .map(peer -> results.getOrDefault(peer, ProbeResult.without(peer, ProbeResult.Status.UNKNOWN)))
                 .toList();

@@ -445,12 +445,12 @@ public final class Rooms {
                 MemberName name,
                 Optional<MemberRights> may,
                 Consumer<PinnedChain> guard) {
-            Member unused = changes.invite(room, endpoint, MemberRole.MEMBER, Optional.of(name), may, guard);
+            changes.invite(room, endpoint, MemberRole.MEMBER, Optional.of(name), may, guard);
         }
 
         @Override
         public void addPlain(RoomId room, Endpoint endpoint) {
-            Member unused = add(room, endpoint, MemberRole.MEMBER);
+            add(room, endpoint, MemberRole.MEMBER);
         }
     }
 

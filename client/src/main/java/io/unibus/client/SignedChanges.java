@@ -226,7 +226,7 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
 
     /** Rekeys, and replaces the rights of a member. */
     void allow(RoomId room, Endpoint member, MemberRights rights, boolean signsAlways) {
-        Room unused = rekey(room, Optional.empty(), true, (state, draft) -> {
+        rekey(room, Optional.empty(), true, (state, draft) -> {
             requireLimitable(member, state);
             return draft.rights(table -> !signsAlways && table.equals(RightsTable.UNLIMITED) && leavesOut(state, rights)
                     ? table
@@ -236,7 +236,7 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
 
     /** Rekeys, and replaces the default rights. */
     void allowByDefault(RoomId room, MemberRights rights) {
-        Room unused = rekey(
+        rekey(
                 room,
                 Optional.empty(),
                 true,
@@ -264,7 +264,7 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
                     "Only an owner may upgrade " + state.subject() + ". Ask one to run `unibus room upgrade " + room
                             + "`.");
         }
-        Room unused = withNewLink(
+        withNewLink(
                 "upgrades a queue",
                 "0.4",
                 () -> rekey(room, Optional.empty(), true, (before, draft) -> draft.upgrade()));
@@ -288,7 +288,7 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
                     "owner-only",
                     "Only an owner may resize " + state.subject() + ". Ask one to run `unibus room resize`.");
         }
-        Room unused = withNewLink(
+        withNewLink(
                 "resizes a room",
                 "0.7",
                 () -> rekey(
@@ -332,7 +332,7 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
 
     @Override
     public void rekeyIfDue(RoomId room) {
-        Room unused = rekey(room, Optional.empty(), false, KEEP_RIGHTS);
+        rekey(room, Optional.empty(), false, KEEP_RIGHTS);
     }
 
     /** @param always whether to rekey even if only members who stay have the key */

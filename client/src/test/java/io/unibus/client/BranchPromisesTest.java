@@ -80,7 +80,7 @@ final class BranchPromisesTest {
     }
 
     private void pause(Duration time) {
-        boolean unused = world.bob.process().await(() -> false, time);
+        world.bob.process().await(() -> false, time);
     }
 
     private Callable<String> effect(String name, Duration time) {
@@ -165,7 +165,7 @@ final class BranchPromisesTest {
                 pause(delay);
                 return asking(run, question("refund")).call();
             });
-            var unusedSignal = run.waitForSignal("obsolete");
+            run.waitForSignal("obsolete");
             run.reply(Boolean.toString(run.withdraw("refund")));
         });
         world.time.pass(LONG);
@@ -388,7 +388,7 @@ final class BranchPromisesTest {
                 firstSteps.add(Duration.ofNanos(world.time.nanos() - start));
                 return run.step("second", effect("second", Duration.ofMillis(100)));
             });
-            boolean unused = world.bob.process().await(() -> !firstSteps.isEmpty(), LONG);
+            world.bob.process().await(() -> !firstSteps.isEmpty(), LONG);
             try {
                 get(both, firstSteps.get(0).plusMillis(10).minusNanos(world.time.nanos() - start));
                 act(run, "ship");

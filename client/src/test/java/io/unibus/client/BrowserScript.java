@@ -91,12 +91,10 @@ public final class BrowserScript {
         builder.environment().putAll(environment);
         builder.environment().put("CHROMIUM", chromium.toString());
         Process process = builder.start();
-        var unused = process.onExit()
-                .orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS)
-                .exceptionally(late -> {
-                    NpmDirectory.kill(process);
-                    return process;
-                });
+        process.onExit().orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).exceptionally(late -> {
+            NpmDirectory.kill(process);
+            return process;
+        });
         try {
             String output = converse(process);
             if (process.waitFor() != 0) {

@@ -54,7 +54,7 @@ final class CallPromisesTest {
     }
 
     private void serve(SimulatedPeer worker, CallHandler handler) {
-        var unused = worker.in(room).serve("work", handler);
+        worker.in(room).serve("work", handler);
     }
 
     /** Makes a worker answer with its name after some time. */
@@ -86,7 +86,7 @@ final class CallPromisesTest {
 
     private List<PresenceEvent> eventsAbout(SimulatedPeer peer) {
         List<PresenceEvent> events = new ArrayList<>();
-        var unused = alice.in(room).onPresence(event -> {
+        alice.in(room).onPresence(event -> {
             if (event.instance().endpoint().equals(peer.endpoint())) {
                 events.add(event);
             }
@@ -176,7 +176,7 @@ final class CallPromisesTest {
 
     @Test
     void idempotentCallOutlastsTheAbsenceOfItsWorkerWhileTheOtherIsBusy() {
-        var unused = carol.in(room).serve(ServiceOffer.named("work").concurrency(1), call -> {
+        carol.in(room).serve(ServiceOffer.named("work").concurrency(1), call -> {
             runs.add("carol");
             time.pass(Duration.ofMinutes(5));
         });
@@ -211,7 +211,7 @@ final class CallPromisesTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void suspendedIdempotentCallIsRepeatedEvenAtTheSameInstance(boolean waits) {
-        var unused = serveSuspended(ofSeconds(100));
+        serveSuspended(ofSeconds(100));
 
         assertThat(outcome(
                         begin(WORK.text("?").idempotent().waitForWorker(waits).timeout(ofSeconds(3)))))
@@ -223,7 +223,7 @@ final class CallPromisesTest {
     @ParameterizedTest
     @CsvSource({"10, done", "100, peer-lost"})
     void callThatSuspendsEachHandlerIsRepeatedOnce(int pause, String expected) {
-        var unused = bob.in(room).serve("work", call -> {
+        bob.in(room).serve("work", call -> {
             runs.add("bob");
             call.setSuspended(true);
             time.pass(ofSeconds(pause));
@@ -266,7 +266,7 @@ final class CallPromisesTest {
     @ParameterizedTest
     @CsvSource({"20, 0, bob, 80", "100, 0, peer-lost, 30", "100, 2000000, peer-lost, 35"})
     void otherSuspendedCallRunsOnceAndOutlastsOnlyAShortPause(int pause, int bytes, String expected, int seconds) {
-        var unused = serveSuspended(ofSeconds(pause));
+        serveSuspended(ofSeconds(pause));
         long begin = time.nanos();
 
         assertThat(outcome(begin(WORK.bytes(MessageType.BYTES, new byte[bytes]))))

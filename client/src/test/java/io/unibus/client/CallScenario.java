@@ -87,7 +87,7 @@ final class CallScenario implements SeededScenario {
             time.oneOf(faults).accept(peer);
         } else if (peer.canUse(room)) {
             do {
-                var unused = call(peer, plan());
+                call(peer, plan());
             } while (time.chance(0.4));
         }
     }
@@ -115,7 +115,7 @@ final class CallScenario implements SeededScenario {
     private void appear(SimulatedPeer peer, SimulatedProcess run) {
         Map<String, InstanceInfo> view = new HashMap<>();
         views.put(run, view);
-        var unused = peer.in(room).onPresence(event -> {
+        peer.in(room).onPresence(event -> {
             InstanceInfo instance = event.instance();
             InstanceInfo before = event.kind() == PresenceEvent.Kind.WENT
                     ? view.remove(instance.id())
@@ -123,7 +123,7 @@ final class CallScenario implements SeededScenario {
             require((before == null) == (event.kind() == PresenceEvent.Kind.CAME), peer.name + " is told " + event);
         });
         if (!peer.equals(world.alice) || time.chance(0.3)) {
-            var unusedService = peer.in(room)
+            peer.in(room)
                     .serve(
                             ServiceOffer.named(SimulatedCall.SERVICE).concurrency(time.oneOf(List.of(1, 3, 16))),
                             call -> calls.get(Integer.parseInt(call.headers().get(SimulatedCall.NUMBER)))

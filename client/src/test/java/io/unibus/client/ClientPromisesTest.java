@@ -340,7 +340,7 @@ final class ClientPromisesTest {
     private static int requestsOfTenIdleMinutes(int rooms) {
         SimulatedWorld idle = new SimulatedWorld(1);
         for (int i = 0; i < rooms; i++) {
-            var unused = idle.addRoom(withHistory(i % 2 == 0));
+            idle.addRoom(withHistory(i % 2 == 0));
         }
         idle.start(List.of(idle.bob));
         idle.time.pass(Duration.ofSeconds(10));

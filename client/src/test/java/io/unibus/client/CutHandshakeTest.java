@@ -33,7 +33,7 @@ final class CutHandshakeTest {
             try (Socket socket = server.accept()) {
                 socket.setSoTimeout(HangLimit.MILLIS);
                 socket.setSoLinger(resets, 0);
-                int unused = socket.getInputStream().read(new byte[4_096]);
+                socket.getInputStream().read(new byte[4_096]);
             } catch (IOException e) {
                 // The test or its client has ended.
             }

@@ -48,7 +48,7 @@ final class DepartingMembersTest {
     @Test
     void ownerThatStartsLaterAndOnlyReadsChangesNothingAtFirst() {
         world.leave(room, carol);
-        var unused = alice.startWithoutReaders();
+        alice.startWithoutReaders();
 
         world.time.pass(Duration.ofSeconds(10));
         assertThat(epoch()).isEqualTo(1);
@@ -178,7 +178,7 @@ final class DepartingMembersTest {
 
         alice.rekey(room);
         assertThat(alice.in(room).verify().orElseThrow().revoked()).containsExactly(dave);
-        var unused = alice.in(room).remove(dave);
+        alice.in(room).remove(dave);
         assertThat(room.hasMember(dave)).isFalse();
     }
 

@@ -210,8 +210,7 @@ final class FakeRoom {
     /** Adds bytes to the size of a queue, signed by an owner. */
     synchronized void growBy(Identity author, SeededRandom random, long bytes) {
         HistoryPolicy before = policy.history().orElseThrow();
-        var unused = rekeyBy(
-                author, random, draft -> draft.limits(new HistoryPolicy(before.maxAge(), before.maxBytes() + bytes)));
+        rekeyBy(author, random, draft -> draft.limits(new HistoryPolicy(before.maxAge(), before.maxBytes() + bytes)));
     }
 
     private RoomSecret rekeyBy(

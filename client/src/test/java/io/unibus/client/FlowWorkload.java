@@ -75,7 +75,7 @@ final class FlowWorkload {
                         try {
                             runParent(job);
                         } finally { // a clean-up, during which the awaited signal or result may arrive
-                            boolean unused = run.await(() -> false, time.upTo(MOMENT.multipliedBy(5)));
+                            run.await(() -> false, time.upTo(MOMENT.multipliedBy(5)));
                         }
                     });
             queue.work(
@@ -167,7 +167,7 @@ final class FlowWorkload {
         if (text.equals("endless")) {
             job.join(List.of(job.spawn("grandchild", request("nobody", ""))));
         }
-        boolean unused = run.await(() -> false, time.upTo(text.equals("slow") ? LEASE.multipliedBy(2) : MOMENT));
+        run.await(() -> false, time.upTo(text.equals("slow") ? LEASE.multipliedBy(2) : MOMENT));
         if (text.equals("bad") && job.attempt() == 1) {
             throw JobFailureException.permanent("bad", "only a retry helps");
         }

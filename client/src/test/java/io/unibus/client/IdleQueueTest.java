@@ -111,7 +111,7 @@ final class IdleQueueTest {
 
     @Test
     void readerOfMessagesPreventsAPause() {
-        var unused = alice.in(scene.room).subscribe(message -> {});
+        alice.in(scene.room).subscribe(message -> {});
 
         assertThat(followsBusyQueue()).isTrue();
     }

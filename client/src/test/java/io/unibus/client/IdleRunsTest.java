@@ -49,7 +49,7 @@ final class IdleRunsTest {
     private void occupySlot(Duration time) {
         assertThat(++working).isEqualTo(1);
         try {
-            boolean unused = world.bob.process().await(() -> false, time);
+            world.bob.process().await(() -> false, time);
         } finally {
             working--;
         }
@@ -166,7 +166,7 @@ final class IdleRunsTest {
                     errors += e instanceof Error ? 1 : 0;
                 }
             }
-            boolean unused = world.bob.process().await(() -> false, LONG.multipliedBy(2));
+            world.bob.process().await(() -> false, LONG.multipliedBy(2));
         });
 
         assertThat(scene.submit(JOB).await(LONG).attempt()).isEqualTo(1);

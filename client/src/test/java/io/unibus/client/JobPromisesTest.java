@@ -66,7 +66,7 @@ final class JobPromisesTest {
         jobs(peer).work(offer, job -> {
             runs.add(peer.name + " " + job.attempt());
             try {
-                boolean unused = process.await(() -> false, length);
+                process.await(() -> false, length);
             } catch (ClientClosedException e) {
                 runs.add(peer.name + " interrupted " + job.isCancelled());
                 throw e;

@@ -144,7 +144,7 @@ final class JobScenario implements SeededScenario {
         check(begun.add(job.id() + " " + job.attempt()) || losesRecords, attempt + " has run twice");
         long age = time.nanos() - submittedAt.getOrDefault(job.text(), Long.MAX_VALUE);
         check(age >= (job.attempt() - 1) * LEASE.toNanos(), attempt + " has not waited for the leases before it");
-        boolean unused = run.await(() -> false, time.upTo(time.chance(0.4) ? LEASE.multipliedBy(2) : MOMENT));
+        run.await(() -> false, time.upTo(time.chance(0.4) ? LEASE.multipliedBy(2) : MOMENT));
         String outcome = attempt + " by " + peer.name;
         produced.add(outcome);
         if (time.chance(0.1)) {
@@ -254,7 +254,7 @@ final class JobScenario implements SeededScenario {
     private void judge(JobInfo job, JobHandle handle) {
         String key = job.key().orElseThrow();
         CompletableFuture<String> read = handle.result().handle(JobScenario::outcomeOf);
-        boolean unused = time.passUntil(read::isDone, LEASE);
+        time.passUntil(read::isDone, LEASE);
         String outcome = read.getNow("none");
         check(
                 outcome.equals(CallException.ABANDONED)

@@ -127,7 +127,7 @@ final class LearnedNodesTest {
 
     @Test
     void damagedListIsReplaced() {
-        var unused = folder.change("learned", before -> Optional.of("{\"given\":[".getBytes(UTF_8)));
+        folder.change("learned", before -> Optional.of("{\"given\":[".getBytes(UTF_8)));
 
         start(1).learn(urls(1, 2));
 

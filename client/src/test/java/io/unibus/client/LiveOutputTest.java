@@ -285,7 +285,7 @@ final class LiveOutputTest {
         JobHandle job = scene.submit(JOB);
         world.time.pass(Duration.ofSeconds(1));
         Map<Endpoint, Long> writers = new HashMap<>();
-        var unused = new QueueReplay(scene.room, alice.identity)
+        new QueueReplay(scene.room, alice.identity)
                 .run((frame, batch, effect) ->
                         writers.put(batch.writer().sender(), batch.writer().number()));
         AtomicInteger calls = new AtomicInteger();
@@ -348,7 +348,7 @@ final class LiveOutputTest {
     }
 
     private static void pause(SimulatedPeer peer, Duration time) {
-        boolean unused = peer.process().await(() -> false, time);
+        peer.process().await(() -> false, time);
     }
 
     private static List<OutputPart> partsOf(LiveOutput output) {

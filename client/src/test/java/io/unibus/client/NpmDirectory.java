@@ -52,7 +52,7 @@ public record NpmDirectory(Path directory, Optional<Path> programs) {
         Path installed = directory.resolve("node_modules/.installed-package.json");
         Path lock = Files.createDirectories(Path.of("../target")).resolve("npm.lock");
         try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            var unused = channel.lock();
+            channel.lock();
             if (!Files.exists(installed) || Files.mismatch(wanted, installed) >= 0) {
                 installPackages();
                 Files.copy(wanted, installed, StandardCopyOption.REPLACE_EXISTING);

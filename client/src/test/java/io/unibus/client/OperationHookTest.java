@@ -126,7 +126,7 @@ final class OperationHookTest {
 
     @Test
     void closingKeepsAJobBeyondItsLeaseAndTakesNoOther() {
-        var unused = start(builder -> builder.drainOnClose(MINUTE.multipliedBy(2)));
+        start(builder -> builder.drainOnClose(MINUTE.multipliedBy(2)));
         scene.work(dave, MINUTE);
         JobHandle running = scene.submit(QueueScene.JOB.text("drained"));
         scene.submit(QueueScene.JOB.delay(Duration.ofSeconds(20)));

@@ -267,7 +267,7 @@ final class QuestionPromisesTest {
 
     @Test
     void answerThatRacesWithAskingAgainSucceedsExactlyIfItCounts() {
-        var unused = startAsking(this::refund);
+        startAsking(this::refund);
         int storedInVain = 0;
         for (int round = 0; round < 60; round++) {
             JobHandle job = scene.submit(JOB);

@@ -54,7 +54,7 @@ final class QueueAdminTest {
     private ServiceHandle work(ServiceOffer offer, Duration length) {
         SimulatedProcess process = world.bob.process();
         return scene.jobs(world.bob).work(offer, job -> {
-            boolean unused = process.await(() -> false, length);
+            process.await(() -> false, length);
         });
     }
 

@@ -32,9 +32,9 @@ final class QueueBatchingTest {
         scene.world.peers.forEach(peer -> peer.network.latency = Duration.ofMillis(10));
         SimulatedProcess worker = scene.world.bob.process();
         scene.work(scene.world.bob, job -> {
-            boolean unused = worker.await(() -> false, Duration.ofMillis(handlerMillis.remove()));
+            worker.await(() -> false, Duration.ofMillis(handlerMillis.remove()));
         });
-        long unused = millisToFirstResult(1); // by which both have read the log
+        millisToFirstResult(1); // by which both have read the log
     }
 
     @AfterEach
@@ -45,7 +45,7 @@ final class QueueBatchingTest {
     @Test
     void quickHandlersThatBeganTogetherShareOneFrame() {
         long before = scene.room.history().last();
-        long unused = millisToFirstResult(1, 5, 9, 13);
+        millisToFirstResult(1, 5, 9, 13);
 
         assertThat(scene.room.history().last() - before)
                 .as("the submits, a take and the outcomes")

@@ -127,7 +127,7 @@ final class QueueClocksTest {
         scene.work(bob, job -> {
             begins.add(time.nanos());
             if (begins.size() == 1) {
-                boolean unused = bob.process().await(() -> false, MOMENT.multipliedBy(2));
+                bob.process().await(() -> false, MOMENT.multipliedBy(2));
             }
             if (sleeps) {
                 job.sleep("nap", MINUTE);

@@ -275,7 +275,7 @@ final class QueuePromisesTest {
                 if (job.text().equals("job 2")) {
                     time.after(Duration.ofSeconds(1), bob::kill);
                 }
-                boolean unused = process.await(() -> false, MOMENT);
+                process.await(() -> false, MOMENT);
             });
             time.pass(MINUTE);
         }

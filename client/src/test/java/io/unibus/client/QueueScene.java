@@ -58,7 +58,7 @@ final class QueueScene implements AutoCloseable {
         work(peer, job -> {
             runs.add(peer.name + " " + job.attempt());
             try {
-                boolean unused = process.await(() -> false, length);
+                process.await(() -> false, length);
             } catch (ClientClosedException e) {
                 runs.add(peer.name + " "
                         + job.cancellation().orElseThrow(() -> e).code());

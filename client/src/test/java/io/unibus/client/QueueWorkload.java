@@ -127,7 +127,7 @@ final class QueueWorkload {
             job.sleep("nap", time.upTo(LEASE.multipliedBy(3)));
         }
         Duration length = time.upTo(plan == Plan.SLOW ? LEASE.multipliedBy(3) : MOMENT);
-        boolean unused = start.run().await(() -> false, plan == Plan.STUCK ? Duration.ofDays(1) : length);
+        start.run().await(() -> false, plan == Plan.STUCK ? Duration.ofDays(1) : length);
         if (plan == Plan.BAD) {
             throw JobFailureException.permanent("bad", value);
         }

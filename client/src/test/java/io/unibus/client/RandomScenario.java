@@ -193,8 +193,7 @@ final class RandomScenario implements SeededScenario {
 
     private void addReader(SimulatedPeer peer) {
         if (peer.canUse(room)) {
-            var unused = peer.subscribeAfter(
-                    room, time.random().nextInt((int) room.history().last() + 1));
+            peer.subscribeAfter(room, time.random().nextInt((int) room.history().last() + 1));
         }
     }
 

@@ -83,7 +83,7 @@ final class SimulatedCall {
             case REQUEST -> received.add(room.request(request.text(body())).text());
             case FUTURE -> {
                 var reply = room.requestAsync(request.text(body()));
-                boolean unused = process.await(reply, Duration.ofHours(1));
+                process.await(reply, Duration.ofHours(1));
                 error = reply.handle((answer, failure) -> Optional.ofNullable((CallException) failure))
                         .getNow(Optional.empty());
                 if (error.isEmpty()) {

@@ -198,7 +198,7 @@ final class SimulatedPeer {
 
     private void subscribe(BusRoom room, From from, Reader reader) {
         int number = reader.run().isEmpty() ? 0 : readers.size() - 1;
-        var unused = room.subscribe(from, message -> {
+        room.subscribe(from, message -> {
             note("reader " + number + " gets " + message.text() + " at "
                     + message.position().orElse(0));
             reader.deliveries()

@@ -133,7 +133,7 @@ final class SimulatedThreads implements AutoCloseable {
                 } catch (RuntimeException | Error e) {
                     thrown = e;
                 }
-                boolean unused = Thread.interrupted(); // as a pool does
+                Thread.interrupted(); // as a pool does
                 endedTasks++;
                 idle.push(this);
                 endTurn();

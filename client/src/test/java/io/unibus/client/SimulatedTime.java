@@ -84,7 +84,7 @@ final class SimulatedTime {
     }
 
     void pass(Duration time) {
-        boolean unused = passUntil(() -> false, time);
+        passUntil(() -> false, time);
     }
 
     /** Runs events until a condition holds, and returns false when the limit has passed first. */

@@ -92,7 +92,7 @@ final class SimulatedWorld {
 
     /** Replaces the key as another process of the owner does. */
     void rekey(SimulatedRoom room) {
-        var unused = room.control().rekeyBy(alice.identity, secrets);
+        room.control().rekeyBy(alice.identity, secrets);
         time.note("the room is in epoch " + room.control().epoch());
         node.changed(room);
     }
@@ -108,7 +108,7 @@ final class SimulatedWorld {
     void remove(SimulatedRoom room, SimulatedPeer member) {
         member.note("is removed");
         if (room.policy().encrypted()) {
-            var unused = room.control().rekeyBy(alice.identity, secrets, member.endpoint());
+            room.control().rekeyBy(alice.identity, secrets, member.endpoint());
         } else {
             room.control().leave(member.endpoint());
         }

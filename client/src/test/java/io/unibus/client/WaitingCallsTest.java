@@ -187,7 +187,7 @@ final class WaitingCallsTest {
     void callsPassOverAWorkerThatDoesNotAllowThem() {
         serve(bob, 1);
         assertThat(outcomes(burst(alice, 1), 2)).containsOnly("ok");
-        var unused = carol.in(room).serve(ServiceOffer.named("work").allow(bob.endpoint()), call -> {});
+        carol.in(room).serve(ServiceOffer.named("work").allow(bob.endpoint()), call -> {});
 
         assertThat(outcomes(burst(alice, 10), 11)).containsOnly("ok");
     }

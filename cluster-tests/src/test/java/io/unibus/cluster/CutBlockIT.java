@@ -83,7 +83,7 @@ final class CutBlockIT {
             flipSequence(data, stream, fourth, LOW_BYTE);
 
             List<String> texts = new CopyOnWriteArrayList<>();
-            var unused = room.subscribe(From.beginning(), message -> texts.add(message.text()));
+            room.subscribe(From.beginning(), message -> texts.add(message.text()));
 
             Await.until("the reader to be told", HangLimit.DURATION, () -> !losses.isEmpty());
             assertThat(losses.get(0).cause()).isEqualTo(MessageLoss.Cause.DAMAGED);
@@ -143,7 +143,7 @@ final class CutBlockIT {
             BusRoom room = rested(newRoom(client));
             flipSequence(data, "ROOM_", 4, HIGH_BYTE);
             List<String> texts = new CopyOnWriteArrayList<>();
-            var unused = room.subscribe(From.beginning(), message -> texts.add(message.text()));
+            room.subscribe(From.beginning(), message -> texts.add(message.text()));
 
             Await.until("the reader to go on", HangLimit.DURATION, () -> texts.contains("6"));
             assertThat(texts).containsExactly("1", "2", "3", "5", "6");
@@ -166,7 +166,7 @@ final class CutBlockIT {
             long last = recordOf(data, "ROOM_", TEXTS.size()).sequence();
             flipSequence(data, "ROOM_", 3, LOW_BYTE);
             List<String> texts = new CopyOnWriteArrayList<>();
-            var unused = room.subscribe(From.beginning(), message -> texts.add(message.text()));
+            room.subscribe(From.beginning(), message -> texts.add(message.text()));
 
             Await.until("the restart", HangLimit.DURATION, () -> node.log().contains("hangs in a damaged block"));
             assertThat(room.publish("7").thenApply(receipt -> receipt.position().orElseThrow()))

@@ -226,7 +226,7 @@ final class HistoryMoveIT {
                 done.complete(true);
                 return;
             }
-            var unused = room.publish(receipts.get() + PADDING)
+            room.publish(receipts.get() + PADDING)
                     .thenRun(() -> {
                         receipts.incrementAndGet();
                         sendNext(room, count, done);

@@ -164,8 +164,7 @@ final class LiveDeliveryProbe {
                             .getClusterInfo()
                             .getLeader());
                     if (!leader.equals(node.name())) {
-                        var unused = history.request(
-                                "$JS.API.STREAM.LEADER.STEPDOWN." + stream, preference, Duration.ofSeconds(2));
+                        history.request("$JS.API.STREAM.LEADER.STEPDOWN." + stream, preference, Duration.ofSeconds(2));
                         throw new SetbackException("its leader is " + leader);
                     }
                     return leader;

@@ -291,7 +291,7 @@ final class OverlappingDamageIT {
     private List<String> readThrough(String last) {
         List<String> texts = new CopyOnWriteArrayList<>();
         try (UnibusClient client = Retries.value("a connection", this::connect)) {
-            var unused = Retries.value("the room", () -> client.room(room))
+            Retries.value("the room", () -> client.room(room))
                     .subscribe(From.beginning(), message -> texts.add(message.text()));
             Await.until("message " + last, HangLimit.DURATION, () -> texts.contains(last));
         }

@@ -107,12 +107,12 @@ public final class Gateway implements AutoCloseable {
 
     /** Waits until the client is connected, or throws why it is not. */
     public void awaitConnection() {
-        UnibusClient unused = join(client);
+        join(client);
     }
 
     /** Waits until the gateway is closed, or throws why its client has ended, as when the identity is revoked. */
     public void awaitEnd() {
-        boolean unused = join(ended);
+        join(ended);
     }
 
     private static <T> T join(CompletableFuture<T> event) {
@@ -175,7 +175,7 @@ public final class Gateway implements AutoCloseable {
         Duration left = Duration.ofNanos(deadline - System.nanoTime());
         CompletableFuture<?> stored = context.unstored().flush(any -> true, left);
         context.calls().stop(deadline);
-        var unused = CompletableFuture.anyOf(stored, hurried).join();
+        CompletableFuture.anyOf(stored, hurried).join();
     }
 
     /** Lets {@link #drain} return now. */

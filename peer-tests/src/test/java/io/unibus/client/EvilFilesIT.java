@@ -166,7 +166,7 @@ final class EvilFilesIT {
     @Threat("choose a directory or replace a file by its name")
     void namesStayInTheDirectory() {
         Map.of("../x", "_._x", "-", "_", ".bashrc", "_bashrc", "a\nb", "a_b").forEach((name, safe) -> {
-            var unused = alice.files().put(FileUpload.of(name, new byte[0]));
+            alice.files().put(FileUpload.of(name, new byte[0]));
             assertThat(bob.download(name, directory))
                     .isEqualTo(directory.resolve(safe))
                     .isEmptyFile();
@@ -199,7 +199,7 @@ final class EvilFilesIT {
 
     @Test
     void uploadReportsItsHashingAndDeletesOnlyOldJournals() throws IOException {
-        var unused = stopUpload();
+        stopUpload();
         Files.createFile(directory.resolve("other"));
         for (File file : directory.toFile().listFiles()) {
             assertThat(file.setLastModified(0)).isTrue();
@@ -222,7 +222,7 @@ final class EvilFilesIT {
 
     @Test
     void transfersResume() throws IOException {
-        var unused = stopUpload();
+        stopUpload();
         String id = alice.files().put(resumable()).id();
         assertThatThrownBy(() -> bob.download(id, directory, EvilFilesIT::stopEarly))
                 .isInstanceOf(CancellationException.class);

@@ -102,7 +102,7 @@ final class EvilHistoryIT extends EvilSceneBase {
                 }
                 try (FrameSealer sealer = key.newSealer(mallory.endpoint(), mallory::sign, sessionOf(packet.data()))) {
                     // This takes the bus's id of Bob's first frame, so his job follows as number 2.
-                    var unused = sealer.seal(List.of(planted), Instant.now(), state);
+                    sealer.seal(List.of(planted), Instant.now(), state);
                     byte[] frame =
                             sealer.seal(List.of(planted), Instant.now(), state).array();
                     return List.of(packet.withData(frame), packet);

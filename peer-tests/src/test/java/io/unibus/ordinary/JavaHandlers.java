@@ -227,7 +227,7 @@ final class JavaHandlers {
 
     static String fileLock(IncomingJob job, World world) throws Exception {
         try (FileChannel file = FileChannel.open(world.path("deploy.lock"), CREATE, WRITE)) {
-            var unused = file.lock();
+            file.lock();
             act(job, world, "copy", 0);
             return finish(job, "ok");
         }

@@ -18,7 +18,7 @@ final class LargeStepWorker {
             client.room(arguments[0])
                     .jobs()
                     .work(ServiceOffer.named("pages").concurrency(8), job -> handle(job, arguments[1]));
-            var unused = System.in.readAllBytes();
+            System.in.readAllBytes();
         }
     }
 
@@ -35,8 +35,8 @@ final class LargeStepWorker {
                 outcomes.add(e.code());
             }
         }
-        var unused = job.step("last", () -> "");
-        var unusedToo = job.waitForSignal(SignalWait.named("go"));
+        job.step("last", () -> "");
+        job.waitForSignal(SignalWait.named("go"));
         job.reply(String.join(" ", outcomes));
     }
 }

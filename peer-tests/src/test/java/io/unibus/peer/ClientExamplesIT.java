@@ -88,7 +88,7 @@ final class ClientExamplesIT {
 
     @Test
     void theBotOfTheReadmeAnswersACall() throws Exception {
-        var unused = user("bob");
+        user("bob");
         Path seed = directory.resolve("bob.seed");
         Path profile = directory.resolve("bob");
         Profile.create(profile, Identity.load(seed), List.of(node.http()), List.of());
@@ -110,7 +110,7 @@ final class ClientExamplesIT {
 
     @Test
     void theWorkerOfTheReadmePaysAnApprovedRefund() throws Exception {
-        var unused = user("bob");
+        user("bob");
         Path seed = directory.resolve("bob.seed");
         Path profile = directory.resolve("bob");
         Profile.create(profile, Identity.load(seed), List.of(node.http()), List.of());
@@ -133,7 +133,7 @@ final class ClientExamplesIT {
     @Test
     void anOrchestratorThatIsKilledGoesOnWithItsJobs() throws Exception {
         Endpoint alice = new Endpoint(user("alice"));
-        var unused = user("bob");
+        user("bob");
         String one = Files.writeString(directory.resolve("one.txt"), "a b c").toString();
         String two = Files.writeString(directory.resolve("two.txt"), "d e").toString();
         try (UnibusClient bob = UnibusClient.connect(node.http(), directory.resolve("bob.seed"))) {

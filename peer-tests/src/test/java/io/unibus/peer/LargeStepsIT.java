@@ -69,7 +69,7 @@ final class LargeStepsIT {
         } catch (CallException e) {
             job.reply(e.code());
         }
-        var unused = job.waitForSignal(SignalWait.named("go"));
+        job.waitForSignal(SignalWait.named("go"));
     }
 
     private JobHandle parked(int size) {

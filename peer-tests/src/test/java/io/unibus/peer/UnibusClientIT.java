@@ -230,7 +230,7 @@ final class UnibusClientIT {
             BusRoom room, String prefix, List<String> texts, Queue<CompletableFuture<Receipt>> receipts) {
         for (String text : texts) {
             receipts.add(room.publish(prefix + text));
-            boolean unused = Thread.interrupted(); // or it would not pause
+            Thread.interrupted(); // or it would not pause
             LockSupport.parkNanos(random.nextInt(4_000_000));
         }
     }

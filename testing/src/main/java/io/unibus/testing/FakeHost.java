@@ -186,7 +186,7 @@ final class FakeHost implements RunHost {
         FakeLimits.requireDelay(duration);
         boolean isNew = find(name).isEmpty();
         if (isNew) {
-            CallPart unused = store(name, MessageType.BYTES, new byte[0]);
+            store(name, MessageType.BYTES, new byte[0]);
             sleeps.put(name, duration);
         } else if (!sleeps.containsKey(name)) {
             throw new MalformedException(

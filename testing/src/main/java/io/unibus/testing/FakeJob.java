@@ -259,7 +259,7 @@ public final class FakeJob implements IncomingJob {
 
     private synchronized void end() {
         if (cancellation.isPresent()) {
-            boolean unused = Thread.interrupted();
+            Thread.interrupted();
         }
         stepRun = new RunSteps(this, host);
         thread = Optional.empty();
@@ -396,7 +396,7 @@ public final class FakeJob implements IncomingJob {
 
     @Override
     public void storeSleep(String name, Duration duration) {
-        boolean unused = host.orLeave(name, host.sleep(name, duration));
+        host.orLeave(name, host.sleep(name, duration));
     }
 
     @Override

@@ -26,7 +26,7 @@ final class FakeLimits {
     }
 
     static void requireDelay(Duration delay) {
-        JobRequest unused = JobRequest.to("test").delay(delay);
+        JobRequest.to("test").delay(delay); // checks the delay
     }
 
     /** Returns a copy of a signal, a value or a part of live output. */

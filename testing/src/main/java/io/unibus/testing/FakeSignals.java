@@ -20,7 +20,7 @@ final class FakeSignals {
 
     /** Stores a signal, unless its sender has sent one of that name. */
     void add(JobSignal signal) {
-        SignalWait unused = SignalWait.named(signal.name());
+        SignalWait.named(signal.name()); // checks the name
         List<String> ofSender = stored.stream()
                 .filter(other -> other.sender().equals(signal.sender()))
                 .map(JobSignal::name)

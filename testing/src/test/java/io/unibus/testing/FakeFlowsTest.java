@@ -129,7 +129,7 @@ final class FakeFlowsTest {
     void endlessLoopsOfWaitsFail() {
         JobHandler handler = job -> {
             while (!job.isCancelled()) {
-                var unused = job.waitForSignal(SignalWait.named("ok").timeout(DAY));
+                job.waitForSignal(SignalWait.named("ok").timeout(DAY));
             }
         };
 

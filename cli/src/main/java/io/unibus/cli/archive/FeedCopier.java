@@ -54,7 +54,7 @@ public final class FeedCopier implements StoryFeed.Listener {
     public void follow() {
         while (stopped.getCount() > 0) {
             try {
-                boolean unused = catchUp();
+                catchUp();
                 feed.prefetch();
                 isFailing = false;
             } catch (UnreachableException | ProblemException e) {
@@ -83,7 +83,7 @@ public final class FeedCopier implements StoryFeed.Listener {
 
     private void pause() {
         try {
-            boolean unused = stopped.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            stopped.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             stop();

@@ -72,7 +72,7 @@ public final class ScriptFlow {
 
     public AttemptMessage spawn(AttemptMessage request, SocketChannel connection) throws IOException {
         try (ContentSpool body = new ContentSpool()) {
-            AttemptMessage unused = AttemptMessage.readPieces(connection, body);
+            AttemptMessage.readPieces(connection, body);
             ChildJob child = steps.spawn(request.name(), SpawnTerms.decode(termsOf(request), body));
             note(request.name(), child);
             return new AttemptMessage(Kind.OK, "", child.id());

@@ -32,7 +32,7 @@ public final class ReplyPrinter {
     /** Writes a complete value to standard output. A lost output is reported when the program ends. */
     public static void printWhole(byte[] bytes) {
         ReplyPrinter printer = toStandardOutput();
-        boolean unused = printer.print(bytes, bytes.length);
+        printer.print(bytes, bytes.length);
         printer.finish();
     }
 

@@ -23,7 +23,7 @@ final class RunningAttempts {
     /** Removes this thread. Clears an interrupt of {@link #interruptAll}, so that the outcome can still be stored. */
     synchronized void leave() {
         if (threads.remove(Thread.currentThread()) && isOver) {
-            boolean unused = Thread.interrupted();
+            Thread.interrupted();
         }
     }
 

@@ -213,7 +213,7 @@ public final class ServeCommand extends ServingCommand {
             awaitIdle(offered);
             if (isQueue) {
                 handler.endGrace();
-                boolean unused = offered.awaitIdle(HAND_BACK_LIMIT);
+                offered.awaitIdle(HAND_BACK_LIMIT);
             }
         }
     }

@@ -56,7 +56,7 @@ final class LauncherProcess {
         CompletableFuture<Void> other =
                 CompletableFuture.runAsync(wait, task -> DaemonThreads.start("gateway-end", task));
         try {
-            Object unused = CompletableFuture.anyOf(ended, other).join();
+            CompletableFuture.anyOf(ended, other).join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException failure ? failure : e;
         }

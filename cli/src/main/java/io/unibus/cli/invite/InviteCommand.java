@@ -124,7 +124,7 @@ public final class InviteCommand extends InviterCommand {
         InvitationRequest trusting = request.urls().isEmpty() && publicCa == null
                 ? request.authorities(options.node().authorities(peer.profile(), peer.node()))
                 : request;
-        boolean unused = withRooms(peer, rooms -> {
+        withRooms(peer, rooms -> {
             InvitationStrings strings = rooms.invitationStrings();
             Optional<RoomId> id = Optional.ofNullable(named).map(rooms::find);
             request.may()

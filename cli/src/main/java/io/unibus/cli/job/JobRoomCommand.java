@@ -100,7 +100,7 @@ abstract class JobRoomCommand extends BusRoomCommand {
             throw timedOut(job, e);
         }
         if (job.info().state() != JobInfo.State.DONE) {
-            JobResult unused = await(job, timeout);
+            await(job, timeout);
         }
     }
 
@@ -131,7 +131,7 @@ abstract class JobRoomCommand extends BusRoomCommand {
     private JobResult await(JobHandle job, @Nullable Duration timeout) {
         CompletableFuture<JobResult> result = job.result().copy();
         if (timeout != null) {
-            var unused = result.orTimeout(timeout.toSeconds(), TimeUnit.SECONDS);
+            result.orTimeout(timeout.toSeconds(), TimeUnit.SECONDS);
         }
         try {
             warnOfOwnService(job, result);

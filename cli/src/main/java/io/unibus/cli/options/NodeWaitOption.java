@@ -22,7 +22,7 @@ final class NodeWaitOption {
         }
         NodeWait wait = new NodeWait(limit);
         try {
-            var unused = wait.retry(peer.control()::nodes);
+            wait.retry(peer.control()::nodes);
         } catch (ClientException e) {
             return peer; // the command meets the same failure, and reports it as it does without this option
         }

@@ -203,7 +203,7 @@ public final class ListenCommand extends PeerCommand implements IExitCodeGenerat
 
     private void await(UnibusClient bus) {
         if (timeout != null) {
-            var unused = end.completeOnTimeout(End.TIMED_OUT, timeout.toSeconds(), TimeUnit.SECONDS);
+            end.completeOnTimeout(End.TIMED_OUT, timeout.toSeconds(), TimeUnit.SECONDS);
         }
         bus.run();
         end.complete(End.DONE); // after a signal

@@ -56,7 +56,7 @@ public final class TextInput {
                 return new Utf8Stream(new InputStreamReader(input, charset.newDecoder()));
             }
         }
-        boolean unused = skip(input, UTF_8_MARK);
+        skip(input, UTF_8_MARK);
         return input;
     }
 

@@ -84,7 +84,7 @@ final class RoomAllowCommand extends OneRoomCommand {
         Optional<Endpoint> endpoint = Optional.ofNullable(member).map(text -> memberIn(rooms, room, text));
         Optional<ChainState> before = rooms.verify(room).map(VerifiedChain::state);
         before.ifPresent(chain -> confirm(chain, endpoint, given));
-        var unused = rekeying(rooms, room, Set.of(), () -> {
+        rekeying(rooms, room, Set.of(), () -> {
             if (endpoint.isEmpty()) {
                 rooms.allowByDefault(room, given);
             } else if (given.equals(MemberRights.ALL) && firstLimit.hasConsent()) {

@@ -53,7 +53,7 @@ final class RoomRollbackCommand extends OneRoomCommand {
             Set<Endpoint> lost = keepMembers ? Set.of() : rollback.lostRemovals();
             boolean rekeys = hasNews && isOwner;
             if (rekeys) {
-                var unused = rekeying(rooms, room, lost, () -> rooms.rekey(room));
+                rekeying(rooms, room, lost, () -> rooms.rekey(room));
             }
             print(new Outcome(room, rollback.givenUp().size(), hasNews, rekeys, lost));
             if (hasLostTable(rollback)

@@ -14,7 +14,7 @@ public final class ExitWaits {
 
     public static void await(CountDownLatch ended, Duration limit) {
         try {
-            var unused = ended.await(limit.toMillis(), TimeUnit.MILLISECONDS);
+            ended.await(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -194,7 +194,7 @@ public interface IncomingJob {
 
     /** Runs a step like {@link #step(String, Callable)} whose work has no value. */
     default void voidStep(String name, StepAction work) throws Exception {
-        var unused = step(name, () -> {
+        step(name, () -> {
             work.run();
             return null;
         });

@@ -66,7 +66,7 @@ record JobSearch(String phase, String service, String text, int offset, int limi
         boolean isFiltered = !service.isEmpty() || !text.isEmpty();
         for (JobPhase open : List.of(JobPhase.RUNNING, JobPhase.WAITING, JobPhase.DELAYED)) {
             if (wants(open) && missing(found) > 0) {
-                int unused = collect(
+                collect(
                         queue,
                         Set.of(open),
                         isFiltered ? Integer.MAX_VALUE : offset + limit + 1,

@@ -85,7 +85,7 @@ final class ServerConnection implements AutoCloseable {
     boolean isIdle() {
         try {
             tcp.setSoTimeout(1);
-            int unused = input().read();
+            input().read();
             return false;
         } catch (IOException e) {
             return e instanceof SocketTimeoutException;

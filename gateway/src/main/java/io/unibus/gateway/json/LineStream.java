@@ -24,7 +24,7 @@ public final class LineStream extends InputStream {
 
     /** Moves to the next line that is not empty, and returns false if the source ends first. */
     public boolean nextLine() throws IOException {
-        boolean unused = nextLineOrEmpty();
+        nextLineOrEmpty();
         while (fill() && (buffer[position] == '\n' || buffer[position] == '\r')) {
             position++;
         }

@@ -52,12 +52,12 @@ final class FileOperations {
         CompletableFuture<Boolean> timer = new CompletableFuture<>();
         var unused = timer.thenRun(() -> task.cancel(true));
         if (timeout.isPresent()) {
-            var unusedTimer = timer.completeOnTimeout(true, timeout.get().toMillis(), TimeUnit.MILLISECONDS);
+            timer.completeOnTimeout(true, timeout.get().toMillis(), TimeUnit.MILLISECONDS);
         }
         request.onCutShort(() -> task.cancel(true));
         task.run();
         timer.cancel(false);
-        boolean unusedInterrupt = Thread.interrupted();
+        Thread.interrupted();
         try {
             request.succeed(task.get());
         } catch (CancellationException e) {

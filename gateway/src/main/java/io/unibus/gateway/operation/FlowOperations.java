@@ -124,7 +124,7 @@ final class FlowOperations {
     }
 
     static void output(OpenRequest request, JsonMap params) {
-        var unused = request.roomUntilItEnds(params);
+        request.roomUntilItEnds(params);
         LiveOutput output = JobOperations.find(request, params).output();
         FollowStream.pass(request, limit -> output.next(limit).map(FlowViews::part), output::close);
     }

@@ -166,6 +166,6 @@ final class IncomingStream {
 
     /** Keeps the slot of a lost call until its stream ends, which it does at the latest with the session. */
     void awaitEnd() {
-        var unused = answer.join();
+        answer.join();
     }
 }

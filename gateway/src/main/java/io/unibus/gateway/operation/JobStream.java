@@ -179,7 +179,7 @@ final class JobStream implements PartSink {
     /** Waits for the program's handler, since the next job of a group must not run beside it. */
     private void awaitStop(Duration timeout) {
         tellCancellation();
-        Runnable unused = outcome.completeOnTimeout(() -> {}, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        outcome.completeOnTimeout(() -> {}, timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
         stream.cancel();
     }

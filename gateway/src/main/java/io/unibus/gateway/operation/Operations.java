@@ -171,7 +171,7 @@ public final class Operations {
     }
 
     private static void events(OpenRequest request, JsonMap params) {
-        var unused = request.client(); // waits for the connection
+        request.client(); // waits for the connection
         request.watch(new ClientEvents.Watcher() {
             @Override
             public void event(JsonMap event) {

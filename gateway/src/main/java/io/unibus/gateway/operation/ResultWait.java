@@ -34,7 +34,7 @@ final class ResultWait {
         request.answerWith(answer, done -> JobViews.result(done, takesFiles));
         request.onCutShort(() -> {
             answer.completeExceptionally(new GatewayException("cancelled", "the request has ended"));
-            var unused = result.orTimeout(request.isCancelled() ? 0 : LINGER_SECONDS, TimeUnit.SECONDS);
+            result.orTimeout(request.isCancelled() ? 0 : LINGER_SECONDS, TimeUnit.SECONDS);
         });
         timeoutMillis(params).filter(millis -> millis < MIN_SEARCH_MILLIS).ifPresent(millis -> expire(request, millis));
     }

@@ -16,7 +16,7 @@ public final class ProcessTag {
     /** Announces a new tag until the client closes. Call it before the port is offered. */
     public static void announce(BusRoom room) {
         String name = PREFIX + HexFormat.of().toHexDigits(new SecureRandom().nextInt());
-        var unused = room.serve(
+        room.serve(
                 ServiceOffer.named(name).concurrency(1).description("Identifies this process to listeners"),
                 call -> {});
     }

@@ -65,7 +65,7 @@ public final class RemotePort {
                 FirstWorkers.of(stateDirectory.resolve("ports"), room.id(), name),
                 room::rights,
                 forms.stream().map(PortService::service).toList());
-        var unused = members.choose(() -> offering);
+        members.choose(() -> offering);
         for (InstanceInfo instance : offering) {
             for (PortService form : forms) {
                 if (members.includes(instance) && form.isOfferedBy(instance)) {

@@ -85,7 +85,7 @@ final class TcpConnection implements AutoCloseable {
     private void sendBurst(CallStream call) throws IOException {
         InputStream waiting = socket.socket().getInputStream();
         for (int length = waiting.available(); length > 0; length = waiting.available()) {
-            int unused = sendNext(ByteBuffer.allocate(Math.min(length, LARGE_BUFFER_BYTES)), call);
+            sendNext(ByteBuffer.allocate(Math.min(length, LARGE_BUFFER_BYTES)), call);
         }
     }
 

@@ -66,7 +66,7 @@ public final class TcpListener implements AutoCloseable {
     /** Returns a call whose server has accepted. No byte of the client is read before, so another instance can still be tried. */
     private OutgoingCall open(CallRequest request) {
         OutgoingCall call = port.room().call(request.halfClose());
-        var unused = call.next(length -> length == 0);
+        call.next(length -> length == 0);
         return call;
     }
 

@@ -88,7 +88,7 @@ public abstract class QueuedOutlet<T> implements Outlet {
     /** Drops what waits, and all that is added later. */
     public final synchronized void stop() {
         hasStopped = true;
-        boolean unused = settleTaken();
+        settleTaken();
         waiting.forEach(entry -> entry.written().complete(true));
         waiting.clear();
         unwritten = 0;

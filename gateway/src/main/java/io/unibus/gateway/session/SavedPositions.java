@@ -21,7 +21,7 @@ public final class SavedPositions {
         String key = room + " " + name;
         Use earlier = uses.get(key);
         if (earlier != null && earlier.isEnding().getAsBoolean()) {
-            boolean unused = earlier.freed()
+            earlier.freed()
                     .completeOnTimeout(false, HAND_OVER_SECONDS, TimeUnit.SECONDS)
                     .join();
         }

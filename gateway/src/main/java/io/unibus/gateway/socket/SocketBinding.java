@@ -66,7 +66,7 @@ final class SocketBinding implements AutoCloseable {
             }
             Files.setPosixFilePermissions(
                     draft, PosixFilePermissions.fromString(group.isPresent() ? "rw-rw----" : "rw-------"));
-            boolean unused = addToMode(draft, STICKY_BIT); // systemd-tmpfiles spares such a file
+            addToMode(draft, STICKY_BIT); // systemd-tmpfiles spares such a file
             Object key = keyOf(draft);
             return new SocketBinding(Files.move(draft, path), key, channel);
         } catch (IOException | RuntimeException e) {

@@ -79,7 +79,7 @@ public final class SocketFile implements AutoCloseable {
             SocketBinding deleted = binding;
             binding = SocketBinding.create(path, group);
             deleted.close();
-            boolean unused = binding.allowReplacement(); // a script may have deleted it for the next gateway
+            binding.allowReplacement(); // a script may have deleted it for the next gateway
             GatewayException.LOG.log(System.Logger.Level.INFO, "the socket {0} was deleted, and is back", path);
         } catch (IOException e) {
             GatewayException.LOG.log(

@@ -76,7 +76,7 @@ final class SocketProgram {
     private void awaitOutcomes(Duration limit) {
         GatewayContext context = lines.session().gateway();
         CompletableFuture<?> stored = context.unstored().flush(context.program()::equals, limit);
-        var unused = CompletableFuture.anyOf(stored, flushedElsewhere).join();
+        CompletableFuture.anyOf(stored, flushedElsewhere).join();
     }
 
     /** Ends the connection after the last answers, and returns that event. */

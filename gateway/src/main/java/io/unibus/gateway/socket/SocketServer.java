@@ -86,7 +86,7 @@ public final class SocketServer implements AutoCloseable {
 
     private void endAll(Function<SocketProgram, CompletableFuture<Boolean>> end) {
         CompletableFuture<?>[] ends = programs.stream().map(end).toArray(CompletableFuture<?>[]::new);
-        boolean unused = CompletableFuture.allOf(ends)
+        CompletableFuture.allOf(ends)
                 .thenApply(all -> true)
                 .completeOnTimeout(false, END_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();

@@ -146,7 +146,7 @@ public final class LineSession implements AutoCloseable {
         session.close();
         outlet.finish();
         try {
-            boolean unused = written.await(WRITE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            written.await(WRITE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -32,7 +32,7 @@ public final class LimitedExecutor implements Executor {
         threads.execute(() -> {
             for (Runnable next = task; next != null; next = next()) {
                 next.run();
-                boolean unused = Thread.interrupted();
+                Thread.interrupted();
             }
         });
     }

@@ -110,7 +110,7 @@ final class RunningCalls implements AutoCloseable {
         threads.shutdown();
         cancelWaitingCalls();
         try {
-            boolean unused = threads.awaitTermination(GRACE.toMillis(), TimeUnit.MILLISECONDS);
+            threads.awaitTermination(GRACE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

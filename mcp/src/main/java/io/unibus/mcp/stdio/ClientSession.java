@@ -147,7 +147,7 @@ final class ClientSession implements AutoCloseable {
         sendingEnded.countDown();
         if (!ended.await(ServerSession.EXIT_TIME.plusSeconds(5).toMillis(), TimeUnit.MILLISECONDS)) {
             close();
-            boolean unused = ended.await(LAST_ERRORS.toMillis(), TimeUnit.MILLISECONDS);
+            ended.await(LAST_ERRORS.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 

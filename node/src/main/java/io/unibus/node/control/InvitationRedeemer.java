@@ -182,7 +182,7 @@ public final class InvitationRedeemer {
             Handle handle = numbered(terms.handle().get(), number++);
             if (store.usersNamed(handle).isEmpty()) {
                 // Refused when another joiner has taken the handle, or another request has added this one.
-                var unused = store.addUser(User.active(joiner, handle, terms.role(), clock.instant()));
+                store.addUser(User.active(joiner, handle, terms.role(), clock.instant()));
             }
             user = store.findUser(joiner);
         }

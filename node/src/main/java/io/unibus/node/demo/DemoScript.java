@@ -250,7 +250,7 @@ public final class DemoScript {
     /** Publishes a message and waits until the bus has accepted it. */
     private static void publish(BusRoom room, String text) throws InterruptedException {
         try {
-            var unused = room.publish(text).get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            room.publish(text).get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             throw new StepFailedException("the bus has not taken a message within " + LIMIT.toSeconds() + " s", e);
         } catch (ExecutionException e) {

@@ -74,7 +74,7 @@ final class ReceiptRepairTest {
     }
 
     private void start() {
-        var unused = ReceiptRepair.start(histories.as(Connection.class), peers.as(Connection.class), "own.");
+        ReceiptRepair.start(histories.as(Connection.class), peers.as(Connection.class), "own.");
     }
 
     @Test

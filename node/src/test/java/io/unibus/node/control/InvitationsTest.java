@@ -122,7 +122,7 @@ final class InvitationsTest {
         invited.redeem(stolen);
         invited.redeem(earlier);
 
-        var unused = store.revokeUser(stolen, now);
+        store.revokeUser(stolen, now);
 
         assertThat(invited.redeem(stranger())).isEqualTo("invitation-void");
         assertThat(invited.redeem(bob)).isEqualTo("invitation-void");

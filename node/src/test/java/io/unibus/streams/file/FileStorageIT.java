@@ -124,7 +124,7 @@ final class FileStorageIT {
         sweepAfter(Duration.ZERO);
         sweepAfter(Duration.ofDays(1_000));
         List<String> left = new ArrayList<>();
-        var unused = storage.records().list(">", Freshness.CONFIRMED, left::add);
+        storage.records().list(">", Freshness.CONFIRMED, left::add);
         assertThat(left).isEmpty();
         assertThat(storedChunks()).isEmpty();
     }
@@ -142,7 +142,7 @@ final class FileStorageIT {
 
     private static List<String> storedChunks() {
         List<String> keys = new ArrayList<>();
-        var unused = new KeyedStream(
+        new KeyedStream(
                         new JetStreamClient(account, System::nanoTime),
                         StreamNames.FILE_CHUNKS,
                         "_FILE_CHUNKS.",

@@ -79,7 +79,7 @@ final class FileCommandsIT {
         JobHandle broken = queue.jobs().submit(request.key("broken"));
         queue.files().delete(broken.request().orElseThrow().content().fileId().orElseThrow());
 
-        var unused = scene.start("bob", "serve large copy --jobs", "--", "cat");
+        scene.start("bob", "serve large copy --jobs", "--", "cat");
         Process submit = scene.start("alice", "job submit large copy --wait");
         try (OutputStream input = submit.getOutputStream()) {
             input.write(content);

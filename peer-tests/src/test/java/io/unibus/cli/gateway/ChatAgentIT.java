@@ -51,7 +51,7 @@ class ChatAgentIT {
     private static void ponder(IncomingJob job) throws InterruptedException {
         if (job.text().equals("Take your time")) {
             job.emit("**Well**, let me");
-            boolean unused = new CountDownLatch(1).await(HangLimit.SECONDS, TimeUnit.SECONDS);
+            new CountDownLatch(1).await(HangLimit.SECONDS, TimeUnit.SECONDS);
         }
         job.reply("At once");
     }

@@ -47,7 +47,7 @@ class ChatFlowsIT {
             Endpoint stranger = Identity.generate(new SecureRandom()).endpoint();
             jobs.work("ask", job -> {
                 job.progress(job.waitForSignal(MARKUP).text());
-                var unused = job.waitForSignal(SignalWait.named("second").allow(List.of(stranger)));
+                job.waitForSignal(SignalWait.named("second").allow(List.of(stranger)));
             });
             JobHandle asking = jobs.submit(JobRequest.to("ask").key("twice"));
 

@@ -47,11 +47,10 @@ class ChatJobsIT {
     private static void refund(IncomingJob job) throws Exception {
         for (int i = 0; i < 50; i++) {
             String value = "value " + i;
-            String unused = job.step("check " + i, () -> value);
+            job.step("check " + i, () -> value);
         }
         job.join(List.of(job.spawn("mail", JobRequest.to("mail"))));
-        var unused = job.ask(
-                JobQuestion.of("approve", "Refund **" + job.text() + "**?").choices(List.of("Yes", "No")));
+        job.ask(JobQuestion.of("approve", "Refund **" + job.text() + "**?").choices(List.of("Yes", "No")));
         job.reply(job.step("receipt", () -> "x".repeat(5000)));
     }
 

@@ -83,7 +83,7 @@ class ChatQuestionsIT {
                             job,
                             JobQuestion.of("pay", "Pay **" + amount + " EUR**?").choices(CHOICES)));
             jobs.work("write", job -> {
-                var unused = job.ask(JobQuestion.of("title", job.step("draft", () -> "Which title?")));
+                job.ask(JobQuestion.of("title", job.step("draft", () -> "Which title?")));
                 throw JobFailureException.permanent("no-paper", "the printer is empty");
             });
             JobHandle ofBob = submit(jobs, "bob", "");

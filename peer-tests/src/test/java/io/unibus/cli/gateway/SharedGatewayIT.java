@@ -537,7 +537,7 @@ final class SharedGatewayIT {
         second.open("call", waiting + "'second'");
         BlockingQueue<String> runs = new LinkedBlockingQueue<>();
 
-        var unused = room.serve(ServiceOffer.named("sum").concurrency(1), call -> runs.add(call.text()));
+        room.serve(ServiceOffer.named("sum").concurrency(1), call -> runs.add(call.text()));
 
         assertThat(List.of(runs.take(), runs.take(), runs.take())).containsExactly("first", "second", "first");
     }

@@ -130,7 +130,7 @@ final class DamagedQueueIT {
                 throw JobFailureException.permanent("no", "never");
             }
         });
-        var unused = jobs.submit("run", "done").await(HangLimit.DURATION);
+        jobs.submit("run", "done").await(HangLimit.DURATION);
         assertThatThrownBy(() -> jobs.submit("run", "fails").await(HangLimit.DURATION))
                 .hasMessageContaining("never");
         assertThat(cancelled.cancel()).isTrue();
@@ -153,7 +153,7 @@ final class DamagedQueueIT {
         JobQueue jobs = alice.room(queue).jobs();
         jobs.work("fill", job -> job.reply(MessageType.TEXT, new byte[800_000]));
         for (int i = 0; i < count; i++) {
-            var unused = jobs.submit("fill", "").await(HangLimit.DURATION);
+            jobs.submit("fill", "").await(HangLimit.DURATION);
         }
     }
 
@@ -231,7 +231,7 @@ final class DamagedQueueIT {
                 .hasMessageContaining("unibus job salvage");
 
         JobQueue target = create(queue + "2").jobs();
-        var unused = alice.room(queue).salvageJobs().copyTo(target);
+        alice.room(queue).salvageJobs().copyTo(target);
 
         assertThat(requestsIn(target).stream().filter(job -> job.service().equals("wait")))
                 .map(job -> job.body().text())

@@ -15,7 +15,7 @@ final class HttpPortOptionsIT {
     void optionsMustFitThePort(@TempDir Path directory) {
         try (ServiceScene scene = new ServiceScene()) {
             for (String service : List.of("tcp/db", "a2a/agent")) {
-                var unused = scene.bob.serve(service, call -> {});
+                scene.bob.serve(service, call -> {});
             }
             Map.of(
                             "connect team db --token-file " + directory.resolve("token"),

@@ -34,7 +34,7 @@ abstract class SenderKey {
 
     private static boolean keepsPoints() {
         try {
-            var unused = Ed25519.class.getMethod("validatePublicKeyFullExport", byte[].class, int.class);
+            Ed25519.class.getMethod("validatePublicKeyFullExport", byte[].class, int.class);
             return true;
         } catch (NoSuchMethodException e) {
             return false;

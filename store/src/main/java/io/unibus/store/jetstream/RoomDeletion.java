@@ -108,7 +108,7 @@ public final class RoomDeletion {
     private boolean resolve(RoomRecord before, RoomView.ChangeObserver observer, OutcomeUnknownException unknown) {
         try {
             if (isUnchanged(before)) {
-                var unused = commits.touch(before); // the outcome is read below in any case
+                commits.touch(before); // the outcome is read below in any case
             }
             if (!isUnchanged(before)) {
                 return observer.revision().isPresent();
@@ -144,7 +144,7 @@ public final class RoomDeletion {
         Optional<Revisioned<RoomTombstone>> found = view.unclearedTombstone(room);
         found.ifPresent(tombstone -> {
             purge(buckets.writer(), room);
-            var unused = buckets.put( // if another node was faster, its tombstone is the same
+            buckets.put( // if another node was faster, its tombstone is the same
                     Bucket.ROOMS,
                     BucketKeys.room(room),
                     tombstone.value().cleared().toJson(),

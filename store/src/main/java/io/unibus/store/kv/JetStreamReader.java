@@ -129,7 +129,7 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
     private Map<String, BucketEntry> readSingly(KvBucket bucket, Collection<String> keys) {
         Map<String, BucketEntry> found = new HashMap<>();
         Set<String> open = new LinkedHashSet<>(keys);
-        boolean unused = repeat(bucket, limit -> {
+        repeat(bucket, limit -> {
             Map<String, Attempt<Optional<BucketEntry>>> answers = requestEach(
                     open, limit, key -> requestReplica(bucket, key, limit), outcome -> decodeDirect(bucket, outcome));
             answers.values().stream()

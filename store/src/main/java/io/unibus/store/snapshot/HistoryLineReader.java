@@ -55,7 +55,7 @@ final class HistoryLineReader implements HistorySource.Reader {
                 requireOrder(histories, history);
                 histories.add(history);
                 for (advance(); history.isQueue() && HistoryLine.of(line) == HistoryLine.ENTRY; advance()) {
-                    var unused = entry();
+                    entry(); // checks the line
                     progress.at(ProgressListener.Step.CHECK_HISTORIES, messages, 0);
                 }
                 long position = 0;

@@ -112,7 +112,7 @@ final class RecordCache implements AutoCloseable {
         lock.lock();
         try {
             if (versionSession != null) {
-                boolean unused = hasNewCommits(versionSession, Duration.ZERO);
+                hasNewCommits(versionSession, Duration.ZERO);
                 attributeCommits(found);
             }
         } catch (SQLException e) {

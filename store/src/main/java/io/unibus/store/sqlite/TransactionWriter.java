@@ -122,7 +122,7 @@ final class TransactionWriter {
     /** Writes all requests in one transaction. Returns false if it failed and nothing was written. */
     private boolean writeTogether(List<WriteRequest<?>> group) {
         try {
-            boolean unused = transact(
+            transact(
                     session -> {
                         for (WriteRequest<?> request : group) {
                             request.run(session);
@@ -142,7 +142,7 @@ final class TransactionWriter {
 
     private void writeAlone(WriteRequest<?> request) {
         try {
-            boolean unused = transact(
+            transact(
                     session -> {
                         request.run(session);
                         return true;

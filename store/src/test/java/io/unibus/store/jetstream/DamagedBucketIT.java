@@ -175,7 +175,7 @@ final class DamagedBucketIT {
                 if (servers.leaderOf(connection, bucket) == server) {
                     return true;
                 }
-                var unused = connection
+                connection
                         .requestWithTimeout("$JS.API.STREAM.LEADER.STEPDOWN." + bucket.stream(), request, ATTEMPT)
                         .handle((answer, failure) -> failure == null)
                         .join();

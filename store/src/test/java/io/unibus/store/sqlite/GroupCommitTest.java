@@ -37,7 +37,7 @@ final class GroupCommitTest {
             }));
             List<FutureTask<Object>> all = new ArrayList<>(writes(store, 4));
             all.add(failing);
-            long unused = transactionsOf(store, all);
+            transactionsOf(store, all);
             assertThatThrownBy(failing::get).hasRootCauseMessage("on purpose");
             assertThat(store.users()).hasSize(4);
         }

@@ -63,7 +63,7 @@ final class ExportHold implements AutoCloseable {
 
     private static List<Renewal> renewalsIn(FileStreams storage) {
         List<String> keys = new ArrayList<>();
-        var unused = storage.records().list(PREFIX + "*", Freshness.CONFIRMED, keys::add);
+        storage.records().list(PREFIX + "*", Freshness.CONFIRMED, keys::add);
         List<Renewal> renewals = new ArrayList<>();
         for (String key : keys) {
             storage.records()

@@ -98,7 +98,7 @@ public final class FileImport {
                 || (file.isComplete() && !file.descriptor().equals(status.descriptor()))) {
             conflict(key);
         } else if (file.isComplete() || write(file, chunks)) {
-            var unused = storage.update(
+            storage.update(
                     key,
                     found -> Outcome.done(found.filter(same -> same.upload().equals(file.upload())
                                     && same.phase().compareTo(FileRecord.Phase.COMPLETE) <= 0)

@@ -111,7 +111,7 @@ public final class FileIndex {
     /** Adds the records that the leader has, and a damaged replica has left out. */
     private void addSkipped(FileStreams storage) {
         Set<String> skipped = new HashSet<>();
-        var unused = storage.records().list(FileKey.PREFIX + ">", Freshness.ANY, skipped::add);
+        storage.records().list(FileKey.PREFIX + ">", Freshness.ANY, skipped::add);
         files.keySet().forEach(key -> skipped.remove(key.text()));
         if (!skipped.isEmpty()) {
             storage.findAtLeader(List.copyOf(skipped)).forEach(this::add);

@@ -153,7 +153,7 @@ public final class FileStreams {
     /** Returns the records with these names that the leader can read, as a confirmed read. A damaged replica could hide some. */
     List<FileRecord> findAtLeader(List<String> names) {
         String stream = StreamNames.FILE_RECORDS;
-        var unused = records.list(names.get(0), Freshness.CONFIRMED, key -> {}); // waits until it has all writes
+        records.list(names.get(0), Freshness.CONFIRMED, key -> {}); // waits until it has all writes
         damageOfRecords().requireWholeLeader(client, limit);
         return names.stream()
                 .flatMap(name ->
@@ -222,7 +222,7 @@ public final class FileStreams {
     Optional<byte[]> search(FileRecord file, int chunk) {
         KnownDamage known = new KnownDamage(damage, StreamNames.FILE_CHUNKS);
         known.suspect();
-        var unused = chunks.list(keyOf(file, chunk), Freshness.CONFIRMED, key -> {}); // a new leader may have lagged
+        chunks.list(keyOf(file, chunk), Freshness.CONFIRMED, key -> {}); // a new leader may have lagged
         for (int asks = 0; asks < KnownDamage.ASKS; asks++) {
             Optional<byte[]> found = read(file, chunk);
             if (found.isPresent()) {
@@ -245,7 +245,7 @@ public final class FileStreams {
     List<ChunkRange> missing(FileRecord file, Freshness freshness) {
         BitSet missing = new BitSet();
         missing.set(0, file.reservation().chunks());
-        var unused = chunks.list(
+        chunks.list(
                 file.upload() + ".>",
                 freshness,
                 key -> missing.clear(Integer.parseInt(key.substring(key.lastIndexOf('.') + 1))));

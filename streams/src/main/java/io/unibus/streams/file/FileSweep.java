@@ -64,7 +64,7 @@ final class FileSweep {
     /** Reads the changes and forgets all graces, for a node that does not lead. */
     void follow(Instant now) {
         held.run(List.of(), now);
-        var unused = index.read(storage, Freshness.ANY);
+        index.read(storage, Freshness.ANY);
     }
 
     /** Purges the chunks of deleted files, unless an export may be reading them. */

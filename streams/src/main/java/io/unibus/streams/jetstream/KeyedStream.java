@@ -256,7 +256,7 @@ public final class KeyedStream {
             Set<Integer> open = IntStream.range(from, Math.min(all.size(), from + atOnce))
                     .boxed()
                     .collect(Collectors.toCollection(TreeSet::new));
-            var unused = exchange(replies -> {
+            exchange(replies -> {
                 open.forEach(index -> replies.send(
                         index, all.get(index).getKey(), null, all.get(index).getValue()));
                 while (!open.isEmpty()) {

@@ -43,7 +43,7 @@ record LeaderGet(ApiAnswer message, ApiAnswer state) {
         while (message == null || state == null) {
             Message reply = replies.next();
             ApiAnswer answer = ApiAnswer.of(reply);
-            var unused = answer.unlessAbsent();
+            answer.unlessAbsent(); // throws if the answer is an error
             if (replies.requestOf(reply) == MESSAGE) {
                 message = message == null ? answer : message;
             } else if (LeaderAnswer.isCurrent(answer)) {

@@ -92,7 +92,7 @@ final class DeposedLeaderIT {
     }
 
     private static void put(JetStreamClient client, int value) {
-        var unused = answerOf(() -> {
+        answerOf(() -> {
             values(client).put(Map.of("key", new byte[] {(byte) value}));
             return true;
         });

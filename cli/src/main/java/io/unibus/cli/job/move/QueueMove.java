@@ -7,7 +7,6 @@ import io.unibus.client.BusRoom;
 import io.unibus.client.CallException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.job.JobContent;
-import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSchedule;
 import io.unibus.client.job.RoomValues;
@@ -158,7 +157,7 @@ public final class QueueMove {
         Long version = copies.remove(name);
         try {
             if (version != null) {
-                boolean unused = target.values().delete(name, OptionalLong.of(version));
+                target.values().delete(name, OptionalLong.of(version));
             }
         } catch (ProblemException e) {
             if (!e.hasCode("value-changed")) { // then it is no longer this move's
@@ -193,10 +192,10 @@ public final class QueueMove {
                 throw new ObstacleException(CHANGED);
             }
             makeUpForMissedTick(requireUnchanged(schedule), copy, request);
-            boolean unused = old.jobs().unschedule(name);
+            old.jobs().unschedule(name);
         } catch (RuntimeException e) {
             if (namesake.isEmpty() && refusalIn(e).isPresent()) { // or it would tick in both queues
-                boolean unused = target.jobs().unschedule(name);
+                target.jobs().unschedule(name);
             }
             throw e;
         }
@@ -218,7 +217,7 @@ public final class QueueMove {
         if (original.next().isBefore(copy.next())) {
             String tick = old.id() + " " + original.next() + " " + original.name();
             String key = "missed-tick-" + UUID.nameUUIDFromBytes(tick.getBytes(StandardCharsets.UTF_8));
-            JobHandle unused = target.jobs().submit(request.key(key).at(original.next()));
+            target.jobs().submit(request.key(key).at(original.next()));
         }
     }
 

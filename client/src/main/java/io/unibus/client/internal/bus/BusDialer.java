@@ -103,7 +103,7 @@ final class BusDialer {
                     running.add(next);
                     next.start(threads, login, ends::release);
                 }
-                boolean unused = ends.tryAcquire(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                ends.tryAcquire(LOOK_MILLIS, TimeUnit.MILLISECONDS);
                 for (BusAttempt attempt : List.copyOf(running)) {
                     attempt.failure().ifPresent(failure -> drop(attempt, failure));
                 }

@@ -137,7 +137,7 @@ public final class BusSession implements AutoCloseable {
             }
             // On slow links a confirmation is late now and then. Later requests go on to the next node, but this one
             // knows no other yet.
-            boolean unused = new RequestRetries(runtime, LATE_QUORUM).ask(nodes::fetch);
+            new RequestRetries(runtime, LATE_QUORUM).ask(nodes::fetch);
         }
         maintenance.request();
     }

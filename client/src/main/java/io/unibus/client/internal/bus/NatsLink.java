@@ -190,7 +190,7 @@ public final class NatsLink implements BusLink {
         for (int from = 0; from < rooms.size(); from += GrantRequest.MAX_ROOMS) {
             List<RoomId> part = rooms.subList(from, Math.min(rooms.size(), from + GrantRequest.MAX_ROOMS));
             GrantRequest request = new GrantRequest(info.getServerId(), info.getClientId(), part);
-            boolean unused = publish(BusSubjects.grantRequests(self), "", request.toBytes()); // repeated while denied
+            publish(BusSubjects.grantRequests(self), "", request.toBytes()); // repeated while denied
         }
     }
 
@@ -302,7 +302,7 @@ public final class NatsLink implements BusLink {
         /** Empties the queue of a subscription, and returns whether that is still active. */
         private static boolean dequeue(Subscription subscription) throws InterruptedException {
             try {
-                var unused = subscription.nextMessage(NO_WAIT);
+                subscription.nextMessage(NO_WAIT);
                 return true;
             } catch (IllegalStateException e) {
                 return false;

@@ -84,7 +84,7 @@ public final class NodeFinder {
         }
         // A node without a majority lists only its own side. The fetch also shows a proxy that only pretends to be
         // ready.
-        boolean unused = fetch();
+        fetch();
         return true;
     }
 

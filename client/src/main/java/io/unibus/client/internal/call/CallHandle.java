@@ -122,7 +122,7 @@ abstract class CallHandle implements CallStream {
             }
             flush.run();
             try {
-                boolean unused = clock.runtime().await(change, LONGEST_WAIT);
+                clock.runtime().await(change, LONGEST_WAIT);
             } catch (ClientClosedException e) {
                 abort(new CallException(
                         CallException.CANCELLED, "the thread that waited for the call was interrupted"));

@@ -141,7 +141,7 @@ final class CallReceiver {
 
     private void enqueue(SealedFrame announcement) {
         synchronized (lock) {
-            boolean unused = enqueue(announcement.array(), () -> receiveAnnouncement(announcement));
+            enqueue(announcement.array(), () -> receiveAnnouncement(announcement));
         }
     }
 

@@ -64,7 +64,7 @@ final class CallerHandle extends CallHandle implements OutgoingCall {
     public void awaitEnd() {
         await(() -> {
             while (side.in.hasWaiting()) {
-                var unused = side.take();
+                side.take();
             }
             return side.isOver();
         });

@@ -254,13 +254,13 @@ public final class RoomCalls {
             requireRight(offer, /* takesJobs= */ false);
             return services.add(offer, handler);
         });
-        boolean unused = parts.runtime().await(this::hasSentAll, LINK_LIMIT);
+        parts.runtime().await(this::hasSentAll, LINK_LIMIT);
         return service;
     }
 
     /** Offers a {@linkplain ServiceRights#isHidden(String) hidden} service until all calls end. It does not wait for the link. */
     public void serveHidden(ServiceOffer offer, CallHandler handler) {
-        var unused = whileOpen(() -> services.add(offer, handler));
+        whileOpen(() -> services.add(offer, handler));
     }
 
     /** Returns whether a member offers a hidden service, as far as is known now. */
@@ -311,7 +311,7 @@ public final class RoomCalls {
                         .executor(ClientRuntime.Work.CALLS)
                         .execute(() -> call.failure()
                                 .ifPresentOrElse(result::completeExceptionally, () -> result.complete(call.reply()))));
-        var unused = result.exceptionally(failure -> {
+        result.exceptionally(failure -> {
             handle.cancel();
             return null;
         });

@@ -236,7 +236,7 @@ final class ServiceTable {
         Optional<CallException> error = thrown.map(HandlerErrors::errorFor);
         synchronized (lock) {
             call.runOn(null);
-            boolean unused = Thread.interrupted();
+            Thread.interrupted();
             service.slots.release(); // before the end goes out, so that the caller's next call finds the place free
             count(call, -1);
             service.buffers.ifPresent(buffers -> buffers.remove(call));

@@ -328,7 +328,7 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
 
     private synchronized void keep(List<EpochFrameKey> opened) {
         if (keys.size() >= MAX_KEYS && !latest.policy().isQueue()) {
-            var unused = forgetPastKeys(); // not wiped, since a reader may be using one
+            forgetPastKeys(); // not wiped, since a reader may be using one
         }
         for (EpochFrameKey key : opened) {
             if (closed || keys.putIfAbsent(key.epoch(), key) != null) {

@@ -99,7 +99,7 @@ final class FileSeals implements AutoCloseable {
 
     /** Returns what the node states of a file whose descriptor is missing or does not open. */
     StoredFile outline(FileStatus status) {
-        boolean unused = frames.members()
+        frames.members()
                 .learn(
                         room.epochs().sealingState().head().number(),
                         room.runtime().nanoTime());

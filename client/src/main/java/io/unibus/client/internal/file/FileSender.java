@@ -160,7 +160,7 @@ final class FileSender {
         CompletableFuture<Void> deleted = CompletableFuture.runAsync(
                 () -> room.storage().delete(id), room.runtime().executor(ClientRuntime.Work.CALLS));
         if (!Thread.currentThread().isInterrupted()) {
-            boolean unused = room.runtime().await(deleted, Duration.ofSeconds(5));
+            room.runtime().await(deleted, Duration.ofSeconds(5));
         }
     }
 }

@@ -52,7 +52,7 @@ final class FileTransfer implements AutoCloseable {
 
     /** Makes a request without an answer, like {@link #ask}. */
     void tell(Consumer<HttpFileStorage> request) {
-        var unused = ask(storage -> {
+        ask(storage -> {
             request.accept(storage);
             return true;
         });
@@ -104,7 +104,7 @@ final class FileTransfer implements AutoCloseable {
             requireRunning();
         } while (!runtime.await(inFlight.element(), CHECK_INTERVAL));
         byte[] chunk = BoundedWaits.valueOf(inFlight.element());
-        var unused = inFlight.remove();
+        inFlight.remove();
         return chunk;
     }
 

@@ -56,7 +56,7 @@ final class StalledUploads {
         own.removeIf(file ->
                 file.reservation().size() != wanted.size() || file.reservation().isHeld() != wanted.isHeld());
         for (int look = 0; look < LOOKS && !own.isEmpty(); look++) {
-            boolean unused = room.runtime().await(() -> false, PAUSE);
+            room.runtime().await(() -> false, PAUSE);
             own.removeIf(this::hasMoved);
         }
         own.sort(Comparator.comparing(FileStatus::storedAt));

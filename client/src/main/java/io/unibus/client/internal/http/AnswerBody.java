@@ -56,7 +56,7 @@ public final class AnswerBody {
                 throw unclearLength();
             }
         }
-        var unused = AnswerHead.readHeaders(in);
+        AnswerHead.readHeaders(in);
     }
 
     private long readChunkLength() throws IOException {

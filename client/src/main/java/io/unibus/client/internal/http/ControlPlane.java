@@ -23,7 +23,7 @@ public interface ControlPlane {
     /** Returns {@link #clock}, after a request if it has jumped since the last one. */
     default CheckedClock settledClock() {
         if (!clock().isSettled()) {
-            var unused = nodes();
+            nodes(); // any request sets the clock
         }
         return clock();
     }

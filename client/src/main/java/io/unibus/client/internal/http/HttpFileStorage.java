@@ -44,7 +44,7 @@ public final class HttpFileStorage {
     }
 
     public void attach(FileId id, long position) {
-        var unused = send("POST", "/" + id + "/attach", json -> json.field("position", position));
+        send("POST", "/" + id + "/attach", json -> json.field("position", position));
     }
 
     public FileStatus status(FileId id) {
@@ -66,7 +66,7 @@ public final class HttpFileStorage {
     /** Deletes a file, unless it is gone. */
     public void delete(FileId id) {
         try {
-            var unused = http.sendRepeatable("DELETE", path + "/" + id, JSON, new byte[0]);
+            http.sendRepeatable("DELETE", path + "/" + id, JSON, new byte[0]);
         } catch (ProblemException e) {
             if (!e.hasCode("file-not-found")) {
                 throw e;

@@ -102,7 +102,7 @@ public final class HttpQueueStorage implements QueueStorage {
     }
 
     private static byte[] withoutManifest(InputStream upload) {
-        var unused = ManifestHead.read(upload, Integer.MAX_VALUE, pin -> {});
+        ManifestHead.read(upload, Integer.MAX_VALUE, pin -> {});
         try {
             return upload.readAllBytes();
         } catch (IOException e) {
@@ -123,7 +123,7 @@ public final class HttpQueueStorage implements QueueStorage {
             byte[] bytes = new byte[upload.lengthOf(part)];
             rest.get(bytes);
             String target = path + "/checkpoints?upload=" + upload.id() + "&size=" + upload.size() + "&part=" + part;
-            var unused = transfer(part, () -> http.sendRepeatable("POST", target, CheckpointUpload.MEDIA_TYPE, bytes));
+            transfer(part, () -> http.sendRepeatable("POST", target, CheckpointUpload.MEDIA_TYPE, bytes));
         }
     }
 

@@ -114,7 +114,7 @@ final class KnownNodes {
                     .toList();
             Optional<NodeHttp> ready = remembered.isEmpty() ? Optional.empty() : NodeRace.readyOf(remembered);
             ready.ifPresent(node -> {
-                var unused = node.get("/nodes");
+                node.get("/nodes");
                 adopt(node);
             });
             return ready.isPresent();

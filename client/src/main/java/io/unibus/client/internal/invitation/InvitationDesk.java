@@ -161,7 +161,7 @@ public final class InvitationDesk implements InvitationStrings {
                 request.uses(),
                 token.expiresAt(),
                 request.isForGuests());
-        RegisteredInvitation unused = NodePolling.answered(() -> parts.routes().register(terms));
+        NodePolling.answered(() -> parts.routes().register(terms));
         return terms;
     }
 
@@ -208,7 +208,7 @@ public final class InvitationDesk implements InvitationStrings {
     @Override
     public InvitationInfo awaitChange(InvitationInfo known, Duration limit) {
         AtomicReference<InvitationInfo> latest = new AtomicReference<>(known);
-        boolean unused = NodePolling.until(limit, () -> {
+        NodePolling.until(limit, () -> {
             InvitationInfo info = serve(known.id());
             latest.set(info);
             return info.state() != known.state() || !info.joined().equals(known.joined());

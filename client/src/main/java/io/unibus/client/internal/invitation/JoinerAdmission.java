@@ -205,7 +205,7 @@ final class JoinerAdmission {
     /** Tells the node that a record has ended, so that it refuses joiners at once. */
     void report(InvitationRecord record) {
         try {
-            RegisteredInvitation unused = parts.routes().end(record.id(), record.status());
+            parts.routes().end(record.id(), record.status());
         } catch (ProblemException e) {
             if (!e.hasCode("invitation-unknown")) {
                 throw e;

@@ -195,7 +195,7 @@ final class JoinerSide {
             return Optional.of(token.expired());
         }
         try {
-            RedeemAnswer unused = ask(token);
+            ask(token);
             return Optional.empty();
         } catch (ProblemException e) {
             if (isRefusal(e)) {

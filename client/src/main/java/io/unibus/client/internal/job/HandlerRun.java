@@ -70,7 +70,7 @@ public final class HandlerRun {
         Throwable thrown = thrownBy(handler, job).orElse(null);
         synchronized (this) {
             thread = null;
-            boolean unused = Thread.interrupted();
+            Thread.interrupted();
             if (cancellation.isPresent()) {
                 return Optional.empty();
             }

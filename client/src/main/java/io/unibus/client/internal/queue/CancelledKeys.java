@@ -48,7 +48,7 @@ final class CancelledKeys {
                 .toList();
         try {
             CompletableFuture<?> all = CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new));
-            boolean unused = log.host().runtime().await(all, PATIENCE);
+            log.host().runtime().await(all, PATIENCE);
         } finally {
             ends.forEach(end -> end.cancel(false));
         }

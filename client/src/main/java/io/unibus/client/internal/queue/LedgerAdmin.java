@@ -77,7 +77,7 @@ final class LedgerAdmin implements QueueAdmin {
         if (obstacles.apply(first).noneMatch(obstacle -> obstacle.kind() == StartObstacle.Kind.NOT_TAKEN)) {
             return first;
         }
-        boolean unused = log.host().runtime().await(() -> false, ObstacleRules.TAKE_TIME);
+        log.host().runtime().await(() -> false, ObstacleRules.TAKE_TIME);
         return look(query);
     }
 

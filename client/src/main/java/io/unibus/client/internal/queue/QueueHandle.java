@@ -168,14 +168,14 @@ final class QueueHandle implements JobHandle {
 
     @Override
     public CompletableFuture<JobResult> result() {
-        boolean unused = endsPause();
+        endsPause();
         LedgerJob known = latest();
         return SlotWatch.noted(results, known.terms().service(), results.resultOf(known));
     }
 
     @Override
     public LiveOutput output() {
-        boolean unused = endsPause();
+        endsPause();
         return output.apply(latest());
     }
 

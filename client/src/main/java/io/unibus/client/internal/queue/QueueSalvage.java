@@ -216,7 +216,7 @@ public final class QueueSalvage implements JobSalvage {
 
     private static void putIfAbsent(RoomValues target, String name, QueueContent content) {
         try {
-            long unused = target.put(name, content.type(), content.bytes(), OptionalLong.of(RoomValues.ABSENT));
+            target.put(name, content.type(), content.bytes(), OptionalLong.of(RoomValues.ABSENT));
         } catch (ProblemException e) {
             if (!e.hasCode("value-changed")) {
                 throw e;
@@ -247,7 +247,7 @@ public final class QueueSalvage implements JobSalvage {
                 if (!taken.contains(schedule.name())) {
                     JobRequest request =
                             requestOf(schedule.source(), reader.readSubmissions(List.of(schedule.source())), 0);
-                    var unused = target.schedule(schedule.name(), schedule.cron(), ZoneId.of(schedule.zone()), request);
+                    target.schedule(schedule.name(), schedule.cron(), ZoneId.of(schedule.zone()), request);
                 }
             }
         } catch (BulkSubmitException e) {

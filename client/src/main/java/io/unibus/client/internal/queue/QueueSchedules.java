@@ -58,8 +58,7 @@ final class QueueSchedules {
         QueueContent content = log.files().store(request, BoundedWaits.TIMEOUT);
         QueueRecord.Schedule record = new QueueRecord.Schedule(
                 name, stored.line(), stored.zone(), JobRequests.toRecord(request.at(first), content, now));
-        boolean unused = QueueRefusals.isApplied(
-                log, submitter.write(replacing(record), content).verdict());
+        QueueRefusals.isApplied(log, submitter.write(replacing(record), content).verdict());
         return idling.atEnd(state ->
                         Optional.ofNullable(state.schedules().get(name)).map(views::scheduleOf))
                 .orElseThrow(() ->

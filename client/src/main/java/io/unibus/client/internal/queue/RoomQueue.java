@@ -158,7 +158,7 @@ public final class RoomQueue implements JobEngine, QueueAdmin.Provider {
     @Override
     public void applyLink() {
         idling.awaitStart();
-        var unused = log.writer().writeAndAwait(new PendingWrite());
+        log.writer().writeAndAwait(new PendingWrite());
     }
 
     @Override

@@ -62,7 +62,7 @@ final class SalvageReader implements AutoCloseable {
                 }
                 lost--;
                 if (frame.position() == ledger.state().position() + 1) {
-                    var unused = ledger.apply(frame.bytes(), batchOf(frame));
+                    ledger.apply(frame.bytes(), batchOf(frame));
                 } else {
                     SalvageLedger after = estimate == null ? estimateFrom(ledger) : estimate;
                     batchOf(frame).ifPresent(batch -> after.apply(batch, frame.position()));

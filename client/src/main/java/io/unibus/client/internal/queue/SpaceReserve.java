@@ -49,7 +49,7 @@ final class SpaceReserve {
     RecordVerdict write(QueueRecord.Signal signal) {
         return writeUnlessEarly(signal)
                 .or(() -> {
-                    boolean unused = log.host().runtime().await(() -> !isRunning(signal), PARKING_TIME);
+                    log.host().runtime().await(() -> !isRunning(signal), PARKING_TIME);
                     return writeUnlessEarly(signal);
                 })
                 .orElseThrow(() -> QueueRefusals.noSpaceForEarlySignal(log));

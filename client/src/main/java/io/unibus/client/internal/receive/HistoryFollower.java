@@ -139,7 +139,7 @@ public final class HistoryFollower implements LaneFollower {
 
     /** Asks a node in the background where the history begins and ends, and reads up to there. Never blocks. */
     public void checkEnd() {
-        long unused = askForCheck();
+        askForCheck();
     }
 
     private long askForCheck() {

@@ -101,7 +101,7 @@ public final class HistoryInput implements FrameInput {
             isInDoubt = false;
         }
         if (isInDoubt || end.get().position() < position) {
-            long unused = verify(end.get());
+            verify(end.get());
         }
         return end.get();
     }

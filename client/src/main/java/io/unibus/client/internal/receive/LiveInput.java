@@ -84,7 +84,7 @@ public final class LiveInput implements FrameInput {
             parts.reports().refused(FrameRefusal.HEAD_UNKNOWN, frame, detail);
         }
         waitingSince = OptionalLong.empty();
-        boolean unused = parts.dispatcher().deliver(messages, parts.dispatcher().subscribers());
+        parts.dispatcher().deliver(messages, parts.dispatcher().subscribers());
     }
 
     private boolean mayWait() {

@@ -74,7 +74,7 @@ public final class MessageDispatcher {
     public void run(Runnable handler) {
         running.incrementAndGet();
         try {
-            boolean unused = call(handler);
+            call(handler);
         } finally {
             running.decrementAndGet();
         }
@@ -83,7 +83,7 @@ public final class MessageDispatcher {
     /** Runs a handler, reports what it throws, and returns whether it has thrown nothing. */
     private boolean call(Runnable handler) {
         Optional<Throwable> failure = ClientFailures.thrownBy(handler);
-        boolean unused = Thread.interrupted(); // an interrupt of this handler does not concern the next message
+        Thread.interrupted(); // an interrupt of this handler does not concern the next message
         failure.ifPresent(reports::handlerFailed);
         return failure.isEmpty();
     }

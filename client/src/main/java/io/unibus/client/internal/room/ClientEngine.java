@@ -166,7 +166,7 @@ public final class ClientEngine {
     /** Throws the fault with which a task has ended the client, if one has. */
     private void requireNoFault() {
         try {
-            boolean unused = ended.getNow(true);
+            ended.getNow(true);
         } catch (CompletionException e) {
             if (e.getCause() instanceof Error error) {
                 throw error;
@@ -372,7 +372,7 @@ public final class ClientEngine {
 
     private void waitQuietly(BooleanSupplier condition, Duration limit) {
         try {
-            boolean unused = runtime.await(condition, limit);
+            runtime.await(condition, limit);
         } catch (ClientClosedException e) {
             ClientLog.debug("the wait for the end of the client was interrupted");
         }

@@ -69,7 +69,7 @@ final class InvitationQueue {
 
     /** Waits until none is left, or the time is over. */
     void awaitEmpty(Duration limit) {
-        boolean unused = runtime.await(this::isEmpty, limit);
+        runtime.await(this::isEmpty, limit);
     }
 
     private synchronized boolean isEmpty() {

@@ -253,7 +253,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
     public CompletableFuture<Receipt> publish(FrameMessage message) {
         epochs.ifPresent(known -> known.ownRights().requireSend());
         if (room.policy().isQueue()) {
-            var unused = jobs();
+            jobs(); // starts to follow the queue
         }
         return messages.publish(message);
     }
@@ -310,7 +310,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
     /** Waits until the bus has granted the room, for some seconds at most. */
     public void awaitGrant() {
         messages.resume();
-        boolean unused = client.runtime().await(() -> messages.isGranted() || isClosed(), GRANT_LIMIT);
+        client.runtime().await(() -> messages.isGranted() || isClosed(), GRANT_LIMIT);
     }
 
     /**
@@ -419,7 +419,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
         others.remove(self);
         Supplier<Set<Endpoint>> outdated = () -> sightings.outdated(
                 others, state.head().number(), RECENT_ACTIVITY, client.runtime().nanoTime());
-        boolean unused = client.runtime().await(() -> outdated.get().isEmpty(), REMOVAL_CONFIRMATION_LIMIT);
+        client.runtime().await(() -> outdated.get().isEmpty(), REMOVAL_CONFIRMATION_LIMIT);
         return outdated.get();
     }
 

@@ -91,7 +91,7 @@ public final class RoomDirectory {
         if (opensAll) {
             update(listing::readAll);
             unverified.awaitEmpty(INVITATIONS_AT_START);
-            boolean unused = client.runtime().await(() -> openings.get() == 0 || table.isStopped(), OPENING_LIMIT);
+            client.runtime().await(() -> openings.get() == 0 || table.isStopped(), OPENING_LIMIT);
         }
     }
 

@@ -128,7 +128,7 @@ public final class RoomLane implements GrantedSubject {
 
         @Override
         public void confirmChain() {
-            long unused = chain.confirm();
+            chain.confirm();
         }
     }
 

@@ -129,7 +129,7 @@ final class RoomOpener {
         ChainPreview preview =
                 chains.preview(id, signer.endpoint(), known).orElseThrow(() -> RoomChains.notAdopted(id));
         ChainState state = preview.chain().state();
-        ChainMember unused = self(state);
+        self(state); // throws unless an owner has added this member
         List<ChainMember> members = List.copyOf(state.members().values());
         return new Offer(
                 listed, new RoomInvitation(id, state.subject(), preview.inviter(), members), Optional.of(preview));

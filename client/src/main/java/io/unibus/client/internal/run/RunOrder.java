@@ -187,7 +187,7 @@ final class RunOrder {
     void awaitTurn(RunOperation operation) {
         try {
             if (!operation.turn.isDone()) {
-                boolean unused = threads.await(operation.turn, BoundedWaits.FOR_EVER);
+                threads.await(operation.turn, BoundedWaits.FOR_EVER);
             }
         } catch (ClientException e) {
             cancel(operation, job.isCancelled() ? ended() : e);
@@ -248,7 +248,7 @@ final class RunOrder {
     private void dropInner(RunOperation step, Cause cause) {
         step.isSealed = true;
         for (RunOperation inner : open.inside(step)) {
-            boolean unused = drop(inner, lost(), cause);
+            drop(inner, lost(), cause);
         }
     }
 
@@ -395,8 +395,7 @@ final class RunOrder {
                 reopened.forEach(this::skip);
                 return true;
             }
-            boolean unused = start(
-                    operation -> operation.kind.isWait() && !known.isClosedBy(operation.id, RunEvent.Kind.CANCEL));
+            start(operation -> operation.kind.isWait() && !known.isClosedBy(operation.id, RunEvent.Kind.CANCEL));
             Optional<RunOperation> held = open.in(State.DONE)
                     .filter(operation -> operation.kind.isWait()
                             && known.closingOf(operation.id).isEmpty())
@@ -465,7 +464,7 @@ final class RunOrder {
     @GuardedBy("this")
     private void watch(RunHost.State state) {
         if (state == RunHost.State.IDLE) {
-            int unused = events.send(); // the host replays no run in which a step has failed
+            events.send(); // the host replays no run in which a step has failed
         }
         List<String> waits = pendingNames();
         Watch next = new Watch(waits, state, host.watch(waits, state));
@@ -487,7 +486,7 @@ final class RunOrder {
                 advance();
                 return;
             }
-            int unused = events.send();
+            events.send();
             questions = List.copyOf(withdrawn);
             fallAsleep();
         }
@@ -513,7 +512,7 @@ final class RunOrder {
 
     /** Holds a thread until the attempt has ended, so that its end counts neither as a result nor as a failure. */
     private void awaitParked() {
-        boolean unused = awaitQuietly(parked, BoundedWaits.FOR_EVER);
+        awaitQuietly(parked, BoundedWaits.FOR_EVER);
     }
 
     /** Returns false if the limit passes before an event, an interrupt and the end of the attempt. */
@@ -553,7 +552,7 @@ final class RunOrder {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                RuntimeException unused = fail(e);
+                fail(e);
             }
         });
     }
@@ -595,7 +594,7 @@ final class RunOrder {
         for (long waited = 0;
                 waited < RunHolds.TIMEOUT_MILLIS && isExpected(name);
                 waited += threads.turn().toMillis()) {
-            boolean unused = threads.await(new CompletableFuture<>(), threads.turn());
+            threads.await(new CompletableFuture<>(), threads.turn());
         }
         return query(operations -> operations.named(name)).filter(operation -> operation.kind == Kind.QUESTION);
     }

@@ -187,7 +187,7 @@ public final class RunSteps {
 
     private void awaitTurnToThrow(RunOperation operation, Throwable thrown) {
         if (interruptsCancel && operation.refusal.isEmpty() && StepFailures.isInterrupt(thrown)) {
-            boolean unused = order.cancel(
+            order.cancel(
                     operation, new CallException(CallException.CANCELLED, "'" + operation.name + "' was interrupted"));
         } else {
             order.done(operation, 0, Optional.of(thrown));
@@ -328,7 +328,7 @@ public final class RunSteps {
 
     /** Implements {@link IncomingJob#sleep}. */
     public void sleep(String name, Duration duration) {
-        boolean unused = await(name, Kind.WAIT, stored -> host.sleep(stored, duration));
+        await(name, Kind.WAIT, stored -> host.sleep(stored, duration));
     }
 
     /** Implements {@link IncomingJob#spawn}. */
@@ -384,7 +384,7 @@ public final class RunSteps {
         order.awaitTurn(operation);
         while (ended.isEmpty()) {
             try {
-                int unused = order.send();
+                order.send();
                 failures.store();
                 ended = poll.apply(operation.stored);
             } catch (RuntimeException e) {

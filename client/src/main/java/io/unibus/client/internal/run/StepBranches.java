@@ -73,7 +73,7 @@ final class StepBranches {
 
     private static <T> void runAndReport(FutureTask<T> task, CompletableFuture<FutureTask<T>> first) {
         task.run();
-        boolean unused = Thread.interrupted(); // the thread goes back to its pool
+        Thread.interrupted(); // the thread goes back to its pool
         first.complete(task);
     }
 
@@ -105,7 +105,7 @@ final class StepBranches {
 
     private static Optional<Throwable> errorOf(FutureTask<?> ended) {
         try {
-            var unused = ended.get();
+            ended.get();
             return Optional.empty();
         } catch (ExecutionException | InterruptedException | RuntimeException | StackOverflowError e) {
             // A task that has ended does not notice an interrupt. It prints its error, which can throw too.

@@ -148,7 +148,7 @@ final class StepFailures {
     void store() {
         for (Unstored next = unstored.peek(); next != null; next = unstored.peek()) {
             try {
-                CallPart unused = store(next.name(), next.failure(), next.innerCounts());
+                store(next.name(), next.failure(), next.innerCounts());
             } catch (CallException e) {
                 if (!isRefusal(e)) {
                     throw e;

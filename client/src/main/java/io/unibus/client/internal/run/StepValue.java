@@ -40,7 +40,7 @@ public interface StepValue<T> {
             @Override
             public CallPart write(T value) {
                 CallPart json = new CallPart(MessageType.JSON, JsonValues.encode(codec, value));
-                var unused = read(json); // a stored value that does not fit would also fail each retry
+                read(json); // a stored value that does not fit would also fail each retry
                 return json;
             }
 

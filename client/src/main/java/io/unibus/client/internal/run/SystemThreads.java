@@ -36,7 +36,7 @@ final class SystemThreads implements RunThreads {
     @Override
     public boolean await(CompletableFuture<?> event, Duration limit) {
         try {
-            var unused = event.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            event.get(limit.toNanos(), TimeUnit.NANOSECONDS);
             return true;
         } catch (TimeoutException | ExecutionException e) {
             return event.isDone();

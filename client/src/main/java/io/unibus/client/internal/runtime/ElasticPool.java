@@ -86,6 +86,6 @@ public final class ElasticPool implements Executor {
     }
 
     void awaitEnd(long nanos) throws InterruptedException {
-        boolean unused = threads.awaitTermination(nanos, TimeUnit.NANOSECONDS);
+        threads.awaitTermination(nanos, TimeUnit.NANOSECONDS);
     }
 }

@@ -33,7 +33,7 @@ final class HandOffQueue extends LinkedBlockingQueue<Runnable> {
     @Override
     public synchronized void put(Runnable task) {
         if (!offer(task)) {
-            boolean unused = super.offer(task);
+            super.offer(task);
         }
     }
 

@@ -122,7 +122,7 @@ final class ListenerThread {
     private synchronized void finish() {
         events.remove();
         ended++;
-        boolean unused = Thread.interrupted();
+        Thread.interrupted();
         notifyAll();
     }
 }

@@ -45,7 +45,7 @@ final class RelayExecutor implements Executor {
         for (Runnable task = waiting.poll(); task != null; task = waiting.poll()) {
             wakeOne();
             task.run();
-            boolean unused = Thread.interrupted(); // which does not concern the next task
+            Thread.interrupted(); // which does not concern the next task
         }
     }
 }

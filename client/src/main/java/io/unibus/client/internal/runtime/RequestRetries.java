@@ -46,7 +46,7 @@ public final class RequestRetries {
                     throw e;
                 }
             }
-            boolean unused = runtime.await(isStopped, backoff.next());
+            runtime.await(isStopped, backoff.next());
         }
     }
 }

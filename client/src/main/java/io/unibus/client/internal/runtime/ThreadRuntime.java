@@ -157,7 +157,7 @@ public final class ThreadRuntime implements ClientRuntime {
     @Override
     public boolean await(CompletableFuture<?> event, Duration limit) {
         try {
-            var unused = event.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            event.get(limit.toNanos(), TimeUnit.NANOSECONDS);
             return true;
         } catch (TimeoutException | ExecutionException | CancellationException e) {
             return event.isDone();

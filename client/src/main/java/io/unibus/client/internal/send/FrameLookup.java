@@ -73,7 +73,7 @@ final class FrameLookup {
                     isIdTaken |= hasId;
                     if (codec.claimedEpoch(frame.bytes()).compareTo(first.epoch()) > 0) {
                         hasLaterEpoch = true;
-                        boolean unused = isEpochOver(decoder, frame); // only such frames can end the epoch
+                        isEpochOver(decoder, frame); // only such frames can end the epoch
                     }
                 }
                 if (!page.hasMore()) {
@@ -96,7 +96,7 @@ final class FrameLookup {
 
     private boolean isEpochOver(HistoryDecoder decoder, StoredFrame frame) {
         try {
-            var unused = decoder.decode(frame, FramePlace.of(frame, true, nanoTime.getAsLong()));
+            decoder.decode(frame, FramePlace.of(frame, true, nanoTime.getAsLong()));
             return false;
         } catch (FrameRefusedException e) {
             return e.reason() == FrameRefusal.EPOCH_OVER;

@@ -26,7 +26,7 @@ public final class JoinedNames {
 
     /** Keeps only the first name, since programs use later invitations unseen. */
     public void save(Endpoint self, Handle handle) {
-        var unused = folder.change(
+        folder.change(
                 self.nkey(),
                 before -> before.or(() -> Optional.of(handle.value().getBytes(StandardCharsets.UTF_8))));
     }

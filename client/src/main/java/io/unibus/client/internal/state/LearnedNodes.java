@@ -82,7 +82,7 @@ public final class LearnedNodes implements NodeMemory {
                 }));
         try {
             if (!Arrays.equals(folder.read(DOCUMENT).orElse(null), document.orElse(null))) { // without the lock
-                var unused = folder.change(DOCUMENT, before -> document);
+                folder.change(DOCUMENT, before -> document);
             }
         } catch (StateDirectoryException e) {
             ClientLog.debug("cannot keep the learned nodes: {0}", e.getMessage());

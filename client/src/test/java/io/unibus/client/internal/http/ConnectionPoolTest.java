@@ -130,7 +130,7 @@ final class ConnectionPoolTest {
             strings = {HELLO + "HTTP/1.1 408 Timeout||", "HTTP/1.1 200 OK|Connection: Close|Content-Length: 5||hello"})
     void connectionThatItsServerGivesUpIsNotUsedAgain(String last) throws Exception {
         Socket first = usedOnce(last);
-        var unused = usedOnce(HELLO);
+        usedOnce(HELLO);
 
         long begin = System.nanoTime();
         assertThat(first.getInputStream().read()).isEqualTo(-1);
@@ -141,7 +141,7 @@ final class ConnectionPoolTest {
     @Test
     void writeGetsANewConnectionIfTheIdleOneWasClosed() throws Exception {
         usedOnce(HELLO).close();
-        var unused = usedOnce(HELLO);
+        usedOnce(HELLO);
 
         assertThat(accepted).hasSize(2);
     }

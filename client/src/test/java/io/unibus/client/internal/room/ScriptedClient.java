@@ -120,7 +120,7 @@ final class ScriptedClient {
     static void subscribe(JoinedRoom room, Consumer<String> handler) {
         ReadStart now = new ReadStart(
                 ReadStart.Kind.NOW, MessagePosition.endOf(0), Duration.ZERO, Optional.empty(), Optional.empty());
-        Runnable unused = room.messages()
+        room.messages()
                 .input()
                 .subscribe(
                         now,

@@ -37,12 +37,12 @@ public final class ManualRuntime implements ClientRuntime {
 
     /** Runs tasks until none is ready. No time passes. */
     public void runReady() {
-        boolean unused = await(() -> false, Duration.ZERO);
+        await(() -> false, Duration.ZERO);
     }
 
     /** Lets time pass, and runs what becomes due. */
     public void pass(Duration time) {
-        boolean unused = await(() -> false, time);
+        await(() -> false, time);
     }
 
     /** Sets the clock of the day forward or back, and not the monotonic one. */

@@ -146,7 +146,7 @@ final class SplicePump {
         source.suspendReads();
         try {
             sink.shutdownWrites();
-            boolean unused = sink.flush(); // if the end of TLS does not fit now, closing tells the peer
+            sink.flush(); // if the end of TLS does not fit now, closing tells the peer
         } catch (IOException e) {
             sinkFailed = true;
         }

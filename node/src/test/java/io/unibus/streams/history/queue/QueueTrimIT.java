@@ -209,13 +209,13 @@ final class QueueTrimIT {
         atEveryRequest(
                 () -> {
                     if (lapses) {
-                        var unused = expiry.changeFor(queue.stream.catalog());
+                        expiry.changeFor(queue.stream.catalog());
                         nanos += CatalogExpiry.UPLOAD_LIFETIME.toNanos();
                     }
                     trim(queue.stream, LATER);
                 },
                 stream -> {
-                    var unused = upload(stream, 8, 1L, 4L, 5L, 7L);
+                    upload(stream, 8, 1L, 4L, 5L, 7L);
                 },
                 () -> assertWhole(queue.stream, 1L, 4L, 5L, 7L));
     }
@@ -316,7 +316,7 @@ final class QueueTrimIT {
     void holdsAndIncompleteUploadsLapse() {
         upload(queue.append(1, 20));
         byte[] part = new byte[CheckpointUpload.PART_BYTES];
-        var unused = access(queue.stream).store(ALICE, new CheckpointUpload("ab".repeat(16), 2 * part.length), 0, part);
+        access(queue.stream).store(ALICE, new CheckpointUpload("ab".repeat(16), 2 * part.length), 0, part);
         trim(queue.stream, NOW);
         assertThat(queue.keys(QueueKeys.ALL_PARTS)).hasSize(2);
 

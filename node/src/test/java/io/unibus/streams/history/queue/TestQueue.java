@@ -97,7 +97,7 @@ public final class TestQueue {
 
     List<String> keys(String filter) {
         List<String> keys = new ArrayList<>();
-        var unused = stream.list(filter, keys::add);
+        stream.list(filter, keys::add);
         return keys;
     }
 

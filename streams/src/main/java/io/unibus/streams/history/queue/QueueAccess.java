@@ -300,7 +300,7 @@ public final class QueueAccess {
     private boolean hasAllParts(CheckpointUpload upload) {
         Set<String> listed = new HashSet<>();
         if (upload.parts() > 1) {
-            var unused = stream.list(QueueKeys.partsOf(upload.id()), listed::add);
+            stream.list(QueueKeys.partsOf(upload.id()), listed::add);
         }
         return IntStream.range(0, upload.parts() - 1)
                 .mapToObj(part -> QueueKeys.part(upload.id(), part))

@@ -19,7 +19,7 @@ record StrayCheckpoint(ManifestHead head, CheckpointUpload upload) {
     /** Returns the uploads that begin with a manifest, and that a catalog does not list. */
     static List<StrayCheckpoint> findAll(QueueCatalog catalog, QueueStream stream) {
         Map<String, Integer> parts = new TreeMap<>();
-        var unused = stream.list(QueueKeys.ALL_PARTS, key -> parts.merge(QueueKeys.uploadOf(key), 1, Integer::sum));
+        stream.list(QueueKeys.ALL_PARTS, key -> parts.merge(QueueKeys.uploadOf(key), 1, Integer::sum));
         return parts.entrySet().stream()
                 .filter(upload -> catalog.completed(upload.getKey()).isEmpty())
                 .flatMap(upload -> find(stream, upload.getKey(), upload.getValue() - 1).stream())

@@ -50,7 +50,7 @@ public final class TrimHold implements AutoCloseable {
 
     private void change(UnaryOperator<QueueCatalog> change) {
         try {
-            var unused = stream.update(change);
+            stream.update(change);
         } catch (StreamUnavailableException e) {
             log.debug("the hold on a queue was not changed: {}", e.getMessage());
         }

@@ -198,7 +198,7 @@ final class SharedHeads implements HistorySequencer.HeadLoader, AutoCloseable {
                 index.reported(room, before, head);
                 fresh.remove(room.id());
             }
-            long unused = watch.awaitMillis(room.shard());
+            watch.awaitMillis(room.shard());
             return HistorySequencer.Loading.LOADED;
         } finally {
             if (deadline.hasPassed()) {

@@ -137,7 +137,7 @@ final class SharedKeeper implements AutoCloseable {
             if (!visit(room, /* mustRead= */ true)) {
                 // Both throw unless the fault is this room's alone.
                 store.confirmWritable();
-                long unused = streams.lastSequence(shard, Deadline.in(LIMIT, nanoTime));
+                streams.lastSequence(shard, Deadline.in(LIMIT, nanoTime));
                 log.warn("the history of room {} cannot be read, trying again in a minute", room.id());
                 isIncomplete = true;
             }

@@ -46,7 +46,7 @@ public record KnownDamage(StreamDamage all, String stream) {
     /** Throws as {@link #believe} does. It sends a request only while the damage is curable. */
     public void requireWholeLeader(JetStreamClient client, Duration limit) {
         if (isCurable()) {
-            var unused = believe(client.status(stream, limit));
+            believe(client.status(stream, limit));
         }
     }
 }

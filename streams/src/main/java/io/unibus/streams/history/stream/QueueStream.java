@@ -82,7 +82,7 @@ public interface QueueStream {
 
     private boolean hasAny(String filter) {
         Set<String> keys = new HashSet<>();
-        var unused = list(filter, keys::add);
+        list(filter, keys::add);
         return !keys.isEmpty();
     }
 

@@ -83,7 +83,7 @@ final class SharedCopies implements HistoryCopies {
     /** Finds out after the failure of a history whether its whole shard has failed. */
     void failed(RoomId room) {
         if (has(room) && !silent.containsKey(placed(room).room().shard())) {
-            var unused = lastSequence(placed(room).room().shard());
+            lastSequence(placed(room).room().shard());
         }
     }
 
@@ -108,7 +108,7 @@ final class SharedCopies implements HistoryCopies {
     /** Asks again once the shard has answered: a server that has not opened it yet also says that there is no record. */
     private Optional<HistoryExtent> extentOfListed(RoomId id) {
         return extent(id).or(() -> {
-            long unused = streams.lastSequence(placed(id).room().shard(), deadline());
+            streams.lastSequence(placed(id).room().shard(), deadline()); // waits for the shard
             return extent(id);
         });
     }
@@ -147,7 +147,7 @@ final class SharedCopies implements HistoryCopies {
 
     @Override
     public void delete(RoomId room) {
-        var unused = TransferStreams.copying(room, () -> {
+        TransferStreams.copying(room, () -> {
             streams.delete(placed(room).room(), deadline());
             return room;
         });

@@ -114,7 +114,7 @@ final class TransferStreams implements HistoryCopies {
         if (Thread.currentThread().isInterrupted()) {
             throw error;
         }
-        var unused = names();
+        names(); // throws if all histories fail
         Throwable reason = error.getCause() instanceof StreamUnavailableException cause ? cause : error;
         return new HistoryFailure(room, String.valueOf(reason.getMessage()));
     }

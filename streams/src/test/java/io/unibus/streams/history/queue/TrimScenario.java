@@ -158,7 +158,7 @@ final class TrimScenario {
         long cut = lastCut() - (time.fault(4) ? (long) FRAMES_PER_CUT * time.below(10) : 0);
         boolean isDue = cut > streams.storedCatalog().newest() || (cut > 0 && time.fault(2));
         if (isDue && upload(member, cut, pinsAt(cut)) && time.fault(5)) {
-            var unused = upload(member, cut, List.of());
+            upload(member, cut, List.of());
         }
     }
 
@@ -205,7 +205,7 @@ final class TrimScenario {
                 checkFrames("an export", taken, copied);
             }
         }
-        var unused = streams.update(catalog -> catalog.withoutHold(id));
+        streams.update(catalog -> catalog.withoutHold(id));
     }
 
     private QueueAccess access() {

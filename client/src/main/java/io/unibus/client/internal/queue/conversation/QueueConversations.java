@@ -255,7 +255,7 @@ public final class QueueConversations implements TurnStore {
         wasOpen.forEach((name, isOpen) -> {
             if (isOpen) {
                 values.putTombstone(name);
-                var unused = log.writer().writeAndAwait(PendingWrite.of(new QueueRecord.Cancel(name.job())));
+                log.writer().writeAndAwait(PendingWrite.of(new QueueRecord.Cancel(name.job())));
             }
         });
         for (int round = 0; round < MAX_DELETIONS; round++) {

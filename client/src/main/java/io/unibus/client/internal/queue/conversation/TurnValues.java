@@ -172,7 +172,7 @@ final class TurnValues {
 
     /** Deletes those values that are known to be of turns, unless they have changed. */
     void sweep(List<LedgerValue> old) {
-        boolean unused = delete(old, /* evenIfLost= */ false);
+        delete(old, /* evenIfLost= */ false);
     }
 
     /** Deletes values in their order, unless they have changed or have another type. Returns whether it has tried any. */

@@ -126,8 +126,7 @@ final class TurnWriter {
                 LoadedTurn.blank(new TurnName(TurnName.conversationOf(job), number, keep, job.id()), job, record);
         byte[] bytes = bytesOf(record);
         // After a conflict, another run of this job has stored the same turn.
-        boolean unused =
-                space.writeWithin(ConversationLimit.NEW_TURN, turn, bytes.length, () -> values.store(turn, bytes));
+        space.writeWithin(ConversationLimit.NEW_TURN, turn, bytes.length, () -> values.store(turn, bytes));
     }
 
     /** Applies a change to the turn of a job, which may have ended. It writes nothing if the turn stays the same. */
@@ -137,7 +136,7 @@ final class TurnWriter {
         CompletableFuture<Boolean> previous = lastChanges.put(job.id(), end);
         try {
             if (previous != null) {
-                boolean unused = log.host().runtime().await(previous, BoundedWaits.TIMEOUT);
+                log.host().runtime().await(previous, BoundedWaits.TIMEOUT);
             }
             for (int conflicts = 0; !patiently(job, () -> tryChange(load(job), change)); conflicts++) {
                 if (conflicts == MAX_CONFLICTS) {

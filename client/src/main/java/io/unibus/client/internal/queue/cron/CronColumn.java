@@ -68,7 +68,7 @@ enum CronColumn {
         try {
             String rewritten =
                     Stream.of(shortened.split(",", -1)).map(this::unwrap).collect(Collectors.joining(","));
-            var unused = parse(rewritten);
+            parse(rewritten); // checks the result
             return rewritten.equals(upper) ? typed : rewritten;
         } catch (IllegalArgumentException e) {
             return typed;

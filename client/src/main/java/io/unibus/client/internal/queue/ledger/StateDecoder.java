@@ -41,7 +41,7 @@ final class StateDecoder {
 
     static long linkOf(byte[] bytes) {
         BinaryInput in = new BinaryInput(ByteBuffer.wrap(bytes));
-        long unusedPosition = in.number();
+        in.number(); // skips the position
         return in.number();
     }
 

@@ -98,7 +98,7 @@ public final class QueueFrameOpener implements AutoCloseable {
         }
         FrameRules.requireHeadOfEpoch(header, chain);
         FrameRules.requireMember(header, chain);
-        boolean unused = epochs.fetchKey(header.epoch());
+        epochs.fetchKey(header.epoch());
         // To pass the frame without its key would give this reader another state than the others.
         return open(
                 frame,

@@ -78,7 +78,7 @@ public interface QueueHost {
     /** Throws {@code queue-not-upgraded}, unless the queue is upgraded or a node shows that it has just been. */
     default void requireFlows(String what) {
         if (!hasFlows()) {
-            boolean unused = epochs().fetchLink(
+            epochs().fetchLink(
                             epochs().sealingState().head().number() + 1,
                             runtime().nanoTime());
         }

@@ -58,7 +58,7 @@ final class FollowedRuns {
         if (run.key().token() <= lastToken()) {
             return;
         }
-        boolean unused = endLastRun();
+        endLastRun();
         UnreadRun next = new UnreadRun(run);
         next.restarts =
                 hasBrokenOff || run.attempt() > last.map(JobRun::attempt).orElse(1);

@@ -108,7 +108,7 @@ final class OutputStore {
             waiters.computeIfAbsent(query.run(), first -> new ArrayList<>()).add(news);
         }
         try {
-            boolean unused = runtime.await(news, OutputQuery.LONGEST_WAIT);
+            runtime.await(news, OutputQuery.LONGEST_WAIT);
             return pageFor(query);
         } finally {
             news.complete(true);

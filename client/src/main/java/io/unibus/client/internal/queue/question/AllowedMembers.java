@@ -81,7 +81,7 @@ public final class AllowedMembers {
 
     private static List<Endpoint> lookUp(String name, QueueHost host) {
         if (named(name, host).size() != 1) { // the members may have just changed
-            boolean unused = host.epochs()
+            host.epochs()
                     .fetchLink(
                             host.epochs().sealingState().head().number() + 1,
                             host.runtime().nanoTime());

@@ -207,7 +207,7 @@ public final class OpenQuestions {
         }
         AllowedMembers.requireRenewable(open.question(), log.host());
         // A repeated request has a new name, so that it wakes a job whose last worker was too old to follow it.
-        boolean unused = handle.signal(
+        handle.signal(
                 open.question().renewalSignal() + "-" + (open.seen().signals().size() + 1), "");
     }
 

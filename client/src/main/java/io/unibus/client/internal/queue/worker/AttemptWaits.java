@@ -84,7 +84,7 @@ final class AttemptWaits implements RunThreads {
     /** Returns the time in milliseconds since 1970. */
     long now() {
         if (!log.host().knowsTime()) { // the host may have slept, which the next answer of a node tells
-            boolean unused = await(log.reader().catchUp());
+            await(log.reader().catchUp());
         }
         return log.host().runtime().millis();
     }
@@ -110,7 +110,7 @@ final class AttemptWaits implements RunThreads {
             if (event.isDone()) {
                 requireUndecided();
             } else {
-                boolean unused = await(event, BoundedWaits.FOR_EVER);
+                await(event, BoundedWaits.FOR_EVER);
             }
             return BoundedWaits.valueOf(event);
         } finally {

@@ -76,7 +76,7 @@ final class ChildResults {
                     bytes += positions.add(result.position())
                             ? log.live().state().space().chargeOf(result.position())
                             : 0;
-                    var unused = reads.computeIfAbsent(child.id(), first -> waits.read(result));
+                    reads.computeIfAbsent(child.id(), first -> waits.read(result));
                 }
             }
         }

@@ -119,7 +119,7 @@ final class IdleRuns {
             long millis = log.host().runtime().millis();
             for (QueueAttempt attempt : List.copyOf(urgent)) {
                 if (attempt.watch.isOpen() && !attempt.decided().isDone()) {
-                    long unused = review(attempt, now, millis); // the next pass sets the alarm
+                    review(attempt, now, millis); // the next pass sets the alarm
                 }
             }
         }

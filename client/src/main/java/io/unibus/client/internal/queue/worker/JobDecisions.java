@@ -185,7 +185,7 @@ final class JobDecisions {
                 warnOfOrder();
                 return;
             }
-            var unused = steps.storeStep(EVENT_STEP + (countOf(EVENT_STEP) + 1), QuestionDecision.TYPE, new byte[0]);
+            steps.storeStep(EVENT_STEP + (countOf(EVENT_STEP) + 1), QuestionDecision.TYPE, new byte[0]);
         }
     }
 
@@ -219,7 +219,7 @@ final class JobDecisions {
             return;
         }
         if (hasSpareStep(OWN_STEP) && fits(note.map(RecordNote::size).orElse(0))) {
-            var unused = steps.storeStep(OWN_STEP + (countOf(OWN_STEP) + 1), RecordNote.TYPE, new byte[0]);
+            steps.storeStep(OWN_STEP + (countOf(OWN_STEP) + 1), RecordNote.TYPE, new byte[0]);
         } else {
             warnOfSpace();
         }

@@ -93,7 +93,7 @@ final class QuestionWaits {
     }
 
     private void withdraw(StoredQuestion question) {
-        var unused = steps.store(question.decisionStep(), new QuestionDecision.Withdrawn(incoming.attempt()).toBytes());
+        steps.store(question.decisionStep(), new QuestionDecision.Withdrawn(incoming.attempt()).toBytes());
     }
 
     /** Closes the question in a step that the handler no longer asks. An answer is kept, since the handler may come back to it. */
@@ -202,7 +202,7 @@ final class QuestionWaits {
                 || waits.query(LedgerJob::stepCount) + SignalTimeOuts.STEPS_OF_WAIT >= QueueLimits.MAX_STEPS) {
             return question;
         }
-        var unused = waits.fetch(requests.get(0)); // checks its signature
+        waits.fetch(requests.get(0)); // checks its signature
         JobQuestion terms =
                 timeout.map(limit -> question.terms().timeout(limit)).orElse(question.terms());
         return store(
@@ -260,7 +260,7 @@ final class QuestionWaits {
                 heard,
                 asked,
                 deadline);
-        var unused = incoming.storeStep(question.step(), StoredQuestion.TYPE, question.toBytes());
+        incoming.storeStep(question.step(), StoredQuestion.TYPE, question.toBytes());
         return question;
     }
 

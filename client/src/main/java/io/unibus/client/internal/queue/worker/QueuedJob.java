@@ -132,7 +132,7 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
             decisions.requireNotDecided();
         }
         if (attempt.hasPast) {
-            var unused = host.past(); // fetches it now, so that no timer of the handler runs meanwhile
+            host.past(); // fetches it now, so that no timer of the handler runs meanwhile
         }
         handler.handle(this);
         host.warnOfForgottenChildren();
@@ -416,7 +416,7 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
 
     @Override
     public void storeSleep(String name, Duration duration) {
-        boolean unused = host.orLeave(name, host.sleep(name, duration));
+        host.orLeave(name, host.sleep(name, duration));
     }
 
     @Override

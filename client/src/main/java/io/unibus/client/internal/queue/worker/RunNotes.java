@@ -57,7 +57,7 @@ final class RunNotes {
                 new TreeMap<>(Comparator.comparingLong(Place::token).thenComparingInt(Place::number));
         for (RecordNote note : notes) {
             BinaryInput in = note.read();
-            JoinFailures unused = JoinFailures.read(in);
+            JoinFailures.read(in);
             long run = in.isAtEnd() ? token : in.number();
             if (run != token) {
                 in.repeat(() -> {

@@ -50,7 +50,7 @@ final class JobLedgerTest {
     }
 
     private void finish(Endpoint sender, String job, long ticket, Optional<String> error) {
-        var unused = write(sender, new JobRecord.Done(job, ticket, error, MessageType.TEXT, new byte[0]));
+        write(sender, new JobRecord.Done(job, ticket, error, MessageType.TEXT, new byte[0]));
     }
 
     private JobInfo info(String job) {
