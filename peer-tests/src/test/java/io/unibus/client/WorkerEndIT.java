@@ -107,7 +107,9 @@ final class WorkerEndIT {
 
         worker.toHandle().destroy();
 
-        assertThat(worker.getErrorStream()).asString(UTF_8).contains("outcome of job " + job.id() + " of offline");
+        assertThat(worker.getErrorStream())
+                .asString(UTF_8)
+                .contains("outcome of job " + job.id() + " (service offline, attempt 1)");
     }
 
     static final class Worker {
