@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
+import io.nats.client.api.StreamInfoOptions;
 import io.unibus.store.records.Bucket;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -22,9 +23,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("alone")
 final class InterruptedMigrationIT {
     private static final int RECORDS = 40_000;
-    /** More records than nodes write to the bucket of the rooms while there are no rooms. */
-    private static final int RECORDS_OF_NODES = 20;
-
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     @RegisterExtension
@@ -86,15 +84,16 @@ final class InterruptedMigrationIT {
 
     /**
      * Returns whether the bucket has the first rooms. Asks the bus, since a node may show them only after the
-     * migration, which needs the whole machine.
+     * migration, which needs the whole machine. The bucket gets the links before their rooms, so its size says nothing.
      */
     private static boolean holdsRooms(Connection control) {
+        StreamInfoOptions rooms = StreamInfoOptions.filterSubjects("$KV." + Bucket.ROOMS.bucketName() + ".room.*");
         try {
-            return control.jetStreamManagement()
-                            .getStreamInfo(Bucket.ROOMS.stream())
-                            .getStreamState()
-                            .getMsgCount()
-                    > RECORDS_OF_NODES;
+            return !control.jetStreamManagement()
+                    .getStreamInfo(Bucket.ROOMS.stream(), rooms)
+                    .getStreamState()
+                    .getSubjects()
+                    .isEmpty();
         } catch (IOException | JetStreamApiException e) {
             return false;
         }
