@@ -2,7 +2,7 @@ package io.unibus.client.internal.queue.conversation;
 
 import io.unibus.client.internal.queue.record.QueueShares;
 
-/** How much of a queue all conversations together may take after a write. The limit depends on what is written. */
+/** The part of a queue that all conversations together may take after a write. It depends on what is written. */
 enum ConversationLimit {
     /** A new turn of an agent that drops its oldest conversations, and so leaves space for agents that do not. */
     DROPPING_TURN(5),
