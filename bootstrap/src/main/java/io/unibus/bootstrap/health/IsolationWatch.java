@@ -34,6 +34,9 @@ public final class IsolationWatch implements AutoCloseable {
     /** The limit on a node that has routes to a majority, whose writes may only be slow. */
     private static final Duration PATIENT_LIMIT = Duration.ofSeconds(4);
 
+    /** The time within which a server closes the routes of a cut, one after the other. Until then, they show no majority. */
+    private static final long CLOSING_MILLIS = 1_000;
+
     /** The time in which a client that was sent away finds another node. */
     private static final Duration DISMISSAL = Duration.ofSeconds(10);
 
@@ -171,9 +174,9 @@ public final class IsolationWatch implements AutoCloseable {
 
     private boolean confirm() {
         long begun = timing.nanoTime().getAsLong();
-        if (buckets.confirm(
-                CONFIRMING.get(nextBucket),
-                reachesMajority && suspectSince.isPresent() ? PATIENT_LIMIT : CONFIRM_LIMIT)) {
+        boolean mayBeSlow =
+                reachesMajority && suspectSince.stream().anyMatch(since -> timing.millisSince(since) >= CLOSING_MILLIS);
+        if (buckets.confirm(CONFIRMING.get(nextBucket), mayBeSlow ? PATIENT_LIMIT : CONFIRM_LIMIT)) {
             recordWrite(begun);
             return true;
         }

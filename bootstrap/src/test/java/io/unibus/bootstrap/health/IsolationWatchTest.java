@@ -98,6 +98,22 @@ final class IsolationWatchTest {
     }
 
     @Test
+    void routesThatCloseOneAfterTheOtherDoNotDelayTheIsolation() throws InterruptedException {
+        watch.opened();
+        buckets.silence = time::pass;
+        loseQuorum(1, "UNREACHABLE UNREACHABLE");
+        assertThat(isIsolatedAfter(1)).isFalse();
+        Duration firstClosed = time.elapsed();
+
+        loseQuorum(0, "UNREACHABLE UNREACHABLE");
+        time.pass(Duration.ofMillis(500));
+        watch.check();
+
+        assertThat(service).isEqualTo(PeerService.NONE);
+        assertThat(time.elapsed().minus(firstClosed)).isEqualTo(Duration.ofSeconds(1));
+    }
+
+    @Test
     void nodeIsIsolatedIfNoAnswerPassesItsRoutes() throws InterruptedException {
         watch.opened();
         loseQuorum(2, "REACHABLE REACHABLE");
