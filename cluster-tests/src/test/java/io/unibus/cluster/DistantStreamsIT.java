@@ -16,6 +16,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -38,8 +39,10 @@ final class DistantStreamsIT {
         Cluster cluster = scenario.aCluster()
                 .withPartitions()
                 .with("--history-streams", "1")
-                .start()
-                .awaitReady();
+                .prepare();
+        useCubic(cluster);
+        cluster.start();
+        cluster.awaitReady();
         cluster.awaitReplicas(cluster.size());
         UnibusClient writer = connect(cluster.node(1));
         cluster.slowAll();
@@ -66,6 +69,19 @@ final class DistantStreamsIT {
             }
         }
         cluster.heal();
+    }
+
+    /** Follows the manual for distant hosts. A namespace inherits the machine's congestion control, which can be BBR. */
+    private static void useCubic(Cluster cluster) {
+        ClusterNetwork network = cluster.network();
+        for (ClusterNode node : cluster.nodes()) {
+            for (ClusterNode other : cluster.others(node)) {
+                String host = network.clusterAddress(other.number()).split(":", -1)[0];
+                List<String> command = new ArrayList<>(network.on(node.number()));
+                command.addAll(List.of("ip", "route", "add", host, "dev", "eth0", "congctl", "cubic"));
+                Command.run(command);
+            }
+        }
     }
 
     private static BusRoom roomWithMessage(UnibusClient client) {
