@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
  */
 class JavadocTest {
     private static final Pattern THIRD_PERSON = Pattern.compile("[A-Z][a-z]*s");
+    private static final Pattern TWO_COMMENTS = Pattern.compile("\\*/\\R\\s*/\\*\\*");
     private static final String CALLBACK = "Called when ";
     private static final Set<String> NO_VERBS = Set.of("This", "Its", "As", "Whose", "Always", "Unless", "Times", "Us");
     private static final Set<String> QUESTIONS =
@@ -54,6 +55,17 @@ class JavadocTest {
             DocTrees docs = DocTrees.instance(task);
             for (CompilationUnitTree file : task.parse()) {
                 new Reader(docs, file).scan(file, null);
+            }
+        }
+        assertThat(faults).isEmpty();
+    }
+
+    /** A newer JDK refuses to compile such a comment, and JDK 17 accepts it. */
+    @Test
+    void noJavadocIsSeparatedFromItsDeclarationByAnother() throws IOException {
+        for (Path source : sources()) {
+            if (TWO_COMMENTS.matcher(Files.readString(source)).find()) {
+                faults.add(source.getFileName().toString());
             }
         }
         assertThat(faults).isEmpty();

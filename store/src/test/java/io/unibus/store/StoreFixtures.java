@@ -96,7 +96,6 @@ public final class StoreFixtures {
         return done(state.rekey(new RekeyRequest(state.room().epoch().next(), keys, remove), now));
     }
 
-    /** Returns the id of an invitation; ids are ordered like their numbers. */
     /** Creates a room with a history of an hour, and resizes it to two. */
     public static RoomState resizedRoom(Store store, RoomId id, Endpoint owner) {
         RoomPolicy policy = ENCRYPTED.withHistory(new HistoryPolicy(Duration.ofHours(1), 1 << 20));
@@ -107,6 +106,7 @@ public final class StoreFixtures {
         return store.commit(LinkFixtures.linked(resize)).orElseThrow();
     }
 
+    /** Returns the id of an invitation; ids are ordered like their numbers. */
     public static InvitationId invitationId(int number) {
         return new InvitationId("%064x".formatted(number));
     }
