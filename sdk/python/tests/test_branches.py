@@ -370,9 +370,9 @@ class RacesTest(QuietTest):
 
 
 def past_of(events: str, stored: str = "") -> RunPast:
-    """Reads events such as ``begin a 0, end a 20``. The replay has begun ``a``."""
+    """Reads events such as ``begin a 0, end a 20``. A second beginning ends with the first new operation. The replay has begun ``a``."""
     parts: list[Any] = [each.split() for each in events.split(",")]
-    past = RunPast(stored, [RunEvent(kind, f"1 {name}", int(age)) for kind, name, age in parts])
+    past = RunPast(stored, [RunEvent(kind, f"1 {name}", int(age), counts=f"1 {new[0]}" if new else "") for kind, name, age, *new in parts])
     past.begin("1 a")
     return past
 
@@ -392,6 +392,7 @@ class HoldBoundsTest(Test):
     def test_step_under_a_deadline_that_has_passed_at_once_is_held_for_the_age_of_that_run(self) -> None:
         self.assertEqual(self.holds(past_of("begin a 5000, begin b 5001, end a 5100")), (6.001, 0.1))
         self.assertEqual(self.holds(past_of("begin a 5000, begin b 5000, end a 5100")), (0.1, 0.1))
+        self.assertEqual(self.holds(past_of("begin a 0, begin c 5000, begin a 5000 c, begin b 5001, end a 5100")), (6.001, 0.1))
 
     def test_step_that_succeeds_closes_the_retry_that_a_crash_has_left_open(self) -> None:
         host = mock.Mock(past=RunPast((), [RunEvent("begin", "1 a", 0), RunEvent("fail", "1 a", 5), RunEvent("begin", "2 a", 6)]))
@@ -400,6 +401,28 @@ class HoldBoundsTest(Test):
         events.close("end", mock.Mock(id="1 a", kind="step"))
         events.send()
         host.note.assert_called_once_with([RunEvent("end", "2 a", 0)])
+
+    def test_unclosed_step_notes_a_second_beginning_after_a_new_one(self) -> None:
+        host = mock.Mock(past=past_of("begin a 0, begin b 0, begin c 0, begin d 0, end d 0, begin e 0, begin e 0"))
+        host.is_stopping.return_value = False
+        events = RunEvents(host, 0.0)
+        for second, name in enumerate(("b", "new", "c", "d", "e")):
+            host.clock.now.return_value = second
+            events.begin(mock.Mock(id=f"1 {name}", outer=(), is_loose=False))
+        events.send()
+        host.note.assert_called_once_with([RunEvent("begin", "1 new", 1000), RunEvent("begin", "1 c", 1000, counts="1 new")])
+
+    def test_second_beginning_counts_once_the_events_of_the_earlier_run_have_happened(self) -> None:
+        past = past_of("begin a 0, begin b 2000, begin c 3000, begin a 3000 c, begin d 3100, end a 3500")
+        self.assertEqual(self.holds(past), (math.inf, 3.5))
+        past.begin("1 b")
+        self.assertEqual([event.use for event in past.missed_by("1 a")], ["1 d"])
+        self.assertEqual(self.holds(past), (math.inf, 0.5))
+
+    def test_overtaken_step_puts_the_replay_out_of_order(self) -> None:
+        past = past_of("begin a 0, begin b 100, begin c 200, end b 300, begin a 300 b")
+        past.begin("1 b")
+        self.assertEqual(past.hold_of("1 b", ["1 a", "1 b"], is_step=True, is_limited=bool), 0.2)
 
     def test_step_behind_a_semaphore_is_out_of_order(self) -> None:
         self.assertEqual(self.holds(past_of("begin a 0, begin b 50, end a 3000"), is_limited=True), (3, 3))

@@ -9,14 +9,19 @@ import { linesOf, type Past } from './scripted.js';
 const HOUR = 3_600_000;
 const HOLD = ['runs.note held true', 'runs.note held false'];
 
-/** Makes a past whose steps are stored if they have an `end`. `+a` begins, `-a` ends, `!a` fails, and a number lets milliseconds pass. */
+/**
+ * Makes a past whose steps are stored if they have an `end`. `+a` begins, `-a` ends, `!a` fails, and a number lets milliseconds pass.
+ * `+a<b` is a second beginning in a run whose first new operation is `b`.
+ */
 function pastOf(...script: (string | number)[]): Past {
   const past: Past = { steps: ['other'], events: [] };
   let ageMs = HOUR;
   for (const item of script) {
     if (typeof item === 'number') ageMs += item;
     for (const word of typeof item === 'string' ? item.split(' ') : []) {
-      past.events.push({ kind: { '+': 'begin', '-': 'end' }[word.charAt(0)] ?? 'fail', use: `1 ${word.slice(1)}`, age_ms: ageMs });
+      const [name, firstNew] = word.slice(1).split('<');
+      const kind = { '+': 'begin', '-': 'end' }[word.charAt(0)] ?? 'fail';
+      past.events.push({ kind, use: `1 ${name}`, age_ms: ageMs, ...(firstNew && { counts: `1 ${firstNew}` }) });
       if (word.startsWith('-')) past.steps.push(word.slice(1));
     }
   }
@@ -63,11 +68,34 @@ test('holds: a late beginning keeps the hold of a step in order, but not out of 
   assert.equal((await replayOf(past, (job) => Promise.all([inTurn('a', 'b')(job), job.step('c', String)]))).at(-1), 'finish ["done","c"]');
 });
 
+test('holds: an unclosed step notes one second beginning after a new one', async () => {
+  const past = pastOf('+b -b +a +c +c');
+  const lines = await replayOf(past, ({ step }) => Promise.all(['new', 'a', 'b', 'c'].map((name) => step(name, String))));
+  assert.match(lines.join(), /runs\.note begin 1 new, begin 1 a(?!, begin)/);
+});
+
+test('holds: a step is not held for those that have overtaken it', async () => {
+  assert.deepEqual(await replayOf(pastOf('+a', 60, '+b', HOUR, '-b +a<b -a'), inTurn('a', 'b')), ['finish done']);
+});
+
+test('holds: an overtaken step still waits for the timer of an earlier run', async () => {
+  const lines = await replayOf(pastOf('+a', 60, '+b -b +new -new +a<new -a'), async ({ step }) => {
+    await step('new', String);
+    return Promise.race([step('a', String), pause(300).then(() => step('b', String))]);
+  });
+  assert.equal(lines.at(-1), 'finish b');
+});
+
 test('holds: a deadline over two steps passes again, although it first did so just after the second had begun', async () => {
-  const lines = await replayOf(pastOf('+a', 600, '-a +b', 10, '+late -late', 20, '-b'), async (job) =>
-    job.step(await Promise.race([inTurn('a', 'b')(job), pause(610, 'late')]), () => 'new'),
-  );
-  assert.equal(lines.at(-1), 'finish late');
+  for (const past of [
+    pastOf('+a', 600, '-a +b', 10, '+late -late', 20, '-b'),
+    pastOf('+b +a', 600, '-a +b<a', 10, '+late -late', 20, '-b'),
+  ]) {
+    const lines = await replayOf(past, async (job) =>
+      job.step(await Promise.race([inTurn('a', 'b')(job), pause(610, 'late')]), () => 'new'),
+    );
+    assert.equal(lines.at(-1), 'finish late');
+  }
 });
 
 test('holds: a step that never ended works after a short hold', async () => {

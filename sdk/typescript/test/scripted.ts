@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import type { WorkerJob } from 'unibus';
 import { open, socketPath, until } from './fixture.js';
 
-export type Event = { kind: string; use: string; age_ms: number; loose?: boolean };
+export type Event = { kind: string; use: string; age_ms: number; loose?: boolean; counts?: string };
 type Params = { name?: string; text?: string; events?: Event[]; held?: boolean; error?: { code: string } };
 export type Past = { steps: string[]; events: Event[] };
 

@@ -25,6 +25,8 @@ class RunEvents:
         self._timed_out: dict[str, RunOperation] = {}
         self._cancelled: dict[str, RunOperation] = {}  # since the last event of another kind
         self._unanswered: list[RunOperation] = []  # begun since the handler last got the outcome of its latest operation
+        self._first_new: str | None = None  # the id of the first operation that the past lacks
+        self._noted_age_ms = 0
         self._has_stopped = False
         self._stopped_at = math.inf
 
@@ -46,10 +48,14 @@ class RunEvents:
             if self._past.beginning(overdue.id) and self._past.beginning(operation.id):
                 self.replayed_timeout = self.replayed_timeout or overdue.stored
         self._unanswered.append(operation)
+        outer = operation.outer[-1].id if operation.outer else None
+        is_loose = operation.is_loose and not (overdue and overdue.is_loose)
         if self.is_noting() and not self._past.beginning(operation.id):
-            is_loose = operation.is_loose and not (overdue and overdue.is_loose)
-            self._unsent.append(RunEvent("begin", operation.id, self._age(), operation.outer[-1].id if operation.outer else None, is_loose))
+            self._unsent.append(RunEvent("begin", operation.id, self._age(), outer, is_loose))
             self.has_decided |= overdue is not None
+            self._first_new = self._first_new or operation.id
+        elif self._first_new and self.is_noting() and self._past.may_begin_again(operation.id):
+            self._unsent.append(RunEvent("begin", operation.id, self._noted_age_ms, outer, is_loose, counts=self._first_new))
         self._past.begin(operation.id)
         self._happen("begin", operation)
 
@@ -113,4 +119,6 @@ class RunEvents:
         self.last_kind, self._last_operation, self.last_time = kind, operation, self._host.clock.now()
 
     def _age(self) -> int:
-        return int((self._host.clock.now() - self._start) * 1000)
+        """Returns the age for an event that is noted now."""
+        self._noted_age_ms = int((self._host.clock.now() - self._start) * 1000)
+        return self._noted_age_ms

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 
 LATE_SECONDS = 0.05
 """What happens after this long without an event may follow a timer or a pause."""
@@ -15,8 +15,11 @@ _UNTIL_TIMEOUT = math.inf
 class RunHolds:
     """Knows the events of earlier runs by their places, and shares the places of beginnings and closings with `RunPast`."""
 
-    def __init__(self, ages_ms: Iterable[int], begins: Mapping[str, int], closings: Mapping[str, int]) -> None:
+    def __init__(
+        self, ages_ms: Iterable[int], begins: Mapping[str, int], closings: Mapping[str, int], start_of: Callable[[str], int]
+    ) -> None:
         self._begins = begins
+        self._start_of = start_of
         self._closings = closings
         self._ages_ms = list(ages_ms)
         self._times_ms = _on_one_clock(self._ages_ms)
@@ -33,7 +36,7 @@ class RunHolds:
 
         `is_limited` says that a task of the run waits at a semaphore, which a held step may occupy. The replay then counts as out of order.
         """
-        is_in_order = not is_limited and all(self._begins.get(other, math.inf) < missed[0] for other in open_ids)
+        is_in_order = not is_limited and all(other in self._begins and self._start_of(other) < missed[0] for other in open_ids)
         first_took = self._first_took(id, is_stored) if is_step else _UNTIL_TIMEOUT
         if self._has_late_beginning(missed):
             if is_in_order:
@@ -61,11 +64,11 @@ class RunHolds:
     def _time_open(self, id: str) -> float:
         if id not in self._closings:
             return _UNTIL_TIMEOUT
-        return (self._times_ms[self._closings[id]] - self._times_ms[self._begins[id]]) / 1000
+        return (self._times_ms[self._closings[id]] - self._times_ms[self._start_of(id)]) / 1000
 
     def _may_end_deadline(self, place: int, head: str) -> bool:
         """Returns whether a beginning has come next after that of the head, but not at once, as after a timer around several steps."""
-        is_next = place == self._begins[head] + 1 and self._ages_ms[place] != self._ages_ms[place - 1]
+        is_next = place == self._start_of(head) + 1 and self._ages_ms[place] != self._ages_ms[place - 1]
         return is_next and place in self._begins.values()
 
     def _has_late_beginning(self, places: Iterable[int]) -> bool:

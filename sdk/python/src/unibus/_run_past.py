@@ -34,12 +34,13 @@ class RunPast:
         """The names that this run has stored, until its order has taken them."""
         self._events = events
         self._begins: dict[str, int] = {}
+        self._overtaken: dict[str, range] = {}  # from the first event that has overtaken an operation to its second beginning
         self._closings: dict[str, int] = {}
         self._keeps: dict[str, int] = {}
         self._inner: dict[str, list[str]] = {}
         self._taken: set[str] = set()  # the ids that are void, or that this run has used
         self._awaited: list[int] = []
-        self._holds = RunHolds((event.age_ms for event in events), self._begins, self._closings)
+        self._holds = RunHolds((event.age_ms for event in events), self._begins, self._closings, self._start_of)
         if events:
             self._read()
 
@@ -59,6 +60,10 @@ class RunPast:
 
     def beginning(self, id: str) -> RunEvent | None:
         return self._events[self._begins[id]] if id in self._begins else None
+
+    def may_begin_again(self, id: str) -> bool:
+        """Returns whether an operation has a noted beginning, but neither a closing nor a second beginning."""
+        return id in self._begins and id not in self._closings and id not in self._overtaken
 
     def closing(self, id: str) -> RunEvent | None:
         return self._events[self._closings[id]] if id in self._closings else None
@@ -106,9 +111,16 @@ class RunPast:
         """Ends the hold of an operation, which then misses nothing."""
         self._holds.release(id)
 
+    def _start_of(self, id: str) -> int:
+        """Returns the place from which an operation counts as open: its second beginning, once only overtaking events lie before that."""
+        first, overtaken = self._begins[id], self._overtaken.get(id)
+        if overtaken is None or bisect.bisect_right(self._awaited, first) < bisect.bisect_left(self._awaited, overtaken.start):
+            return first
+        return overtaken.stop
+
     def _missed_places(self, id: str) -> Iterator[int]:
         if id in self._begins and not self._holds.is_released(id):
-            first = bisect.bisect_right(self._awaited, self._begins[id])
+            first = bisect.bisect_right(self._awaited, self._start_of(id))
             last = bisect.bisect_left(self._awaited, self._closings.get(id, len(self._events)))
             inside = self._inside([id]) if first < last else ()
             for index in range(first, last):
@@ -160,6 +172,7 @@ class RunPast:
             self.forget(inner)
 
     def forget(self, id: str) -> None:
+        self._overtaken.pop(id, None)
         for places in (self._begins, self._closings, self._keeps):
             self._stop_awaiting(places.pop(id, None))
 
@@ -168,6 +181,8 @@ class RunPast:
         for place, event in enumerate(self._events):
             if event.kind == "skip":
                 self.forget(event.use)
+            elif event.kind == "begin" and self.may_begin_again(event.use):
+                self._overtaken[event.use] = range(self._begins.get(event.counts, place), place)
             elif event.kind in by_kind:
                 by_kind[event.kind].setdefault(event.use, place)
         for id, place in self._begins.items():

@@ -15,7 +15,7 @@ export const LEAST_HOLD_MS = 100;
 export function holdOf(head: RunOperation, missed: readonly Entry[], open: readonly RunOperation[], past: RunPast): number | undefined {
   if (past.isCancelled(head.id)) return UNBOUNDED;
   const firstPlace = missed[0]?.place ?? 0;
-  const isInOrder = open.every(({ id }) => (past.beginningOf(id)?.place ?? firstPlace) < firstPlace);
+  const isInOrder = open.every(({ id }) => (past.startOf(id)?.place ?? firstPlace) < firstPlace);
   const firstTookMs = durationOf(head, past);
   const missesLateBeginning = missed.some(({ isLate }) => isLate);
   if (missesLateBeginning && isInOrder) return UNBOUNDED;
@@ -29,7 +29,7 @@ export function holdOf(head: RunOperation, missed: readonly Entry[], open: reado
 
 /** Returns whether a beginning has come next after that of the head, but not at once. A timer around several steps can fire so soon. */
 function mayEndDeadline({ event, place }: Entry, head: RunOperation, past: RunPast): boolean {
-  const own = past.beginningOf(head.id);
+  const own = past.startOf(head.id);
   return event.kind === 'begin' && place - 1 === own?.place && event.ageMs !== own.event.ageMs;
 }
 
@@ -40,6 +40,6 @@ function durationOf({ kind, id, stored }: RunOperation, past: RunPast): number {
 }
 
 function timeOpen(id: string, past: RunPast): number {
-  const [beginning, closing] = [past.beginningOf(id), past.closingOf(id)];
+  const [beginning, closing] = [past.startOf(id), past.closingOf(id)];
   return beginning && closing ? closing.timeMs - beginning.timeMs : UNBOUNDED;
 }

@@ -7,6 +7,7 @@ export interface RunEvent {
   ageMs: number;
   outer?: string | undefined;
   loose?: boolean;
+  /** In a second beginning, this is the id of the first new operation of its run. */
   counts?: string | undefined;
   error?: string;
 }

@@ -11,6 +11,9 @@ export class RunNotes {
   readonly #decisions = new Set<RunEvent>();
   #last: RunEvent | undefined;
   #closedMs: number | undefined;
+  /** The id of the first operation that the past lacks. */
+  #firstNew: string | undefined;
+  #notedMs = 0;
 
   constructor(host: RunHost, past: RunPast) {
     this.#host = host;
@@ -46,14 +49,24 @@ export class RunNotes {
     const event = { ...fields, ageMs: this.ageMs };
     this.#last = event;
     this.#past.repeat(event.kind, event.use);
-    if (this.#closedMs !== undefined || this.#past.has(event.kind, event.use)) return;
+    if (this.#closedMs !== undefined) return;
+    if (!this.#past.has(event.kind, event.use)) {
+      this.#note(event);
+      if (decides) this.#decisions.add(event);
+      if (event.kind === 'begin') this.#firstNew ??= event.use;
+    } else if (event.kind === 'begin' && this.#firstNew && this.#past.mayBeginAgain(event.use)) {
+      this.#note({ ...event, ageMs: this.#notedMs, counts: this.#firstNew });
+    }
+  }
+
+  #note(event: RunEvent): void {
     this.#unsent.push(event);
-    if (decides) this.#decisions.add(event);
+    this.#notedMs = event.ageMs;
   }
 
   skip(id: string): void {
     this.#past.forget(id);
-    this.#unsent.push({ kind: 'skip', use: id, ageMs: this.ageMs });
+    this.#note({ kind: 'skip', use: id, ageMs: this.ageMs });
   }
 
   send(): void {

@@ -17,7 +17,10 @@ export interface Entry {
   isAwaited: boolean;
 }
 
-type Noted = { begin?: Entry; closing?: Entry; keep?: Entry };
+type Noted = { begin?: Entry; closing?: Entry; keep?: Entry; overtaken?: Overtaken };
+
+/** `again` is the second beginning of an operation. `earlier` has the events between its first one and those that have overtaken it. */
+type Overtaken = { again: Entry; earlier: Entry[] };
 
 function entriesOf(events: readonly RunEvent[]): Entry[] {
   let [timeMs, lastAgeMs] = [0, 0];
@@ -30,7 +33,7 @@ function entriesOf(events: readonly RunEvent[]): Entry[] {
   });
 }
 
-function roleOf(kind: RunEvent['kind']): keyof Noted {
+function roleOf(kind: RunEvent['kind']): 'begin' | 'closing' | 'keep' {
   return kind === 'begin' || kind === 'keep' ? kind : 'closing';
 }
 
@@ -70,6 +73,7 @@ export class RunPast {
     for (const entry of this.#entries) {
       const { kind, use: id } = entry.event;
       if (kind === 'skip') this.#noted.delete(id);
+      else if (kind === 'begin' && this.mayBeginAgain(id)) this.#addSecondBeginning(entry);
       else this.#noted.set(id, { [roleOf(kind)]: entry, ...this.#noted.get(id) });
     }
     for (const [id, { begin }] of this.#noted) {
@@ -78,6 +82,12 @@ export class RunPast {
     }
     this.#findVoid();
     for (const [id, { begin }] of this.#noted) this.#setAwaited(id, !this.#void.has(id) && !begin?.event.loose);
+  }
+
+  #addSecondBeginning(again: Entry): void {
+    const { use: id, counts: firstNew = '' } = again.event;
+    const earlier = this.#entries.slice(this.beginningOf(id)?.place, (this.beginningOf(firstNew) ?? again).place).slice(1);
+    this.#noted.set(id, { ...this.#noted.get(id), overtaken: { again, earlier } });
   }
 
   #findVoid(): void {
@@ -124,6 +134,19 @@ export class RunPast {
 
   beginningOf(id: string): Readonly<Entry> | undefined {
     return this.#noted.get(id)?.begin;
+  }
+
+  /** Returns whether an operation has a noted beginning, but neither a closing nor a second beginning. */
+  mayBeginAgain(id: string): boolean {
+    const { begin, closing, overtaken } = this.#noted.get(id) ?? {};
+    return begin !== undefined && !closing && !overtaken;
+  }
+
+  /** Returns the event from which an operation counts as open. That is its second beginning, once only overtaking events lie before that. */
+  startOf(id: string): Readonly<Entry> | undefined {
+    const { begin, overtaken } = this.#noted.get(id) ?? {};
+    while (overtaken?.earlier.at(-1)?.isAwaited === false) overtaken.earlier.pop();
+    return overtaken?.earlier.length === 0 ? overtaken.again : begin;
   }
 
   closingOf(id: string): Readonly<Entry> | undefined {
@@ -203,7 +226,7 @@ export class RunPast {
 
   /** Returns the events in the span of an open operation that have yet to happen. */
   missedBy(id: string): Readonly<Entry>[] {
-    const { begin, closing } = this.#noted.get(id) ?? {};
+    const [begin, closing] = [this.startOf(id), this.#noted.get(id)?.closing];
     if (!begin || this.#letGo.has(id)) return [];
     while (this.#entries[this.#awaitedEnd - 1]?.isAwaited === false) this.#awaitedEnd--;
     const awaited = this.#entries.slice(begin.place, closing?.place ?? this.#awaitedEnd).filter(({ isAwaited }) => isAwaited);

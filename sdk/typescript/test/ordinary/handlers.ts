@@ -82,6 +82,19 @@ export async function settledBatch(job: WorkerJob, world: World): Promise<string
   return finish(job);
 }
 
+/** The pauses stand for a random jitter, which lets the last two calls begin first in the first run of the second attempt. */
+export async function jitteredBatch(job: WorkerJob, world: World): Promise<string> {
+  const limit = limitOf(2);
+  const jitters = job.attempt === 2 && world.isFirst(job, 'retry') ? [900, 900, 600, 600] : [0, 0, 600, 600];
+  async function call(i: number): Promise<void> {
+    if (i === 0 && job.attempt === 1) throw await pause(100, new BusyError());
+    await pause(400);
+    world.record(job, `call ${i}`);
+  }
+  await Promise.all(jitters.map((ms, i) => pause(ms).then(() => limit(() => job.step(`call ${i}`, () => call(i))))));
+  return finish(job);
+}
+
 export async function ampleTimer(job: WorkerJob, world: World): Promise<string> {
   const limit = limitOf(2);
   async function charge(i: number): Promise<void> {

@@ -379,6 +379,55 @@ final class BranchPromisesTest {
     }
 
     @Test
+    void stepIsNotHeldForThoseThatHaveOvertakenItInALaterRun() {
+        List<Duration> durations = new ArrayList<>();
+        JobHandle job = start(run -> {
+            if (run.attempt() == 1) {
+                var unused = fork(() -> run.step("early", effect("early", MOMENT)));
+                throw new CallException("flaky", "the run ends before its step");
+            }
+            long start = world.time.nanos();
+            if (durations.isEmpty()) { // as when a jitter decides who gets the only permit of a semaphore
+                pause(Duration.ofMillis(300));
+                run.step("late", effect("late", Duration.ofSeconds(8)));
+                act(run, "early");
+            } else {
+                act(run, "early");
+                act(run, "late");
+            }
+            durations.add(Duration.ofNanos(world.time.nanos() - start));
+        });
+
+        job.await(LONG);
+        assertThat(durations).hasSize(2).last().matches(time -> time.toMillis() < 100);
+        assertThat(effects).containsExactly("early", "late");
+    }
+
+    @Test
+    void overtakenStepStillWaitsForTheTimerOfAnEarlierRun() {
+        JobHandle job = start(run -> {
+            if (run.attempt() == 2) { // its first event is older than all of the first attempt
+                pause(Duration.ofSeconds(3));
+                act(run, "warm up");
+            }
+            FutureTask<String> card = fork(() -> run.step("card", effect("card", Duration.ofMillis(2_500))));
+            try {
+                get(card, Duration.ofSeconds(2));
+                act(run, "ship");
+            } catch (TimeoutException e) {
+                act(run, "invoice");
+            }
+            if (run.attempt() == 1) {
+                throw new CallException("flaky", "the run ends before its step");
+            }
+            get(card, LONG);
+        });
+
+        job.await(LONG);
+        assertThat(effects).containsExactly("invoice", "card", "warm up");
+    }
+
+    @Test
     void deadlineOverTwoStepsHasOneOutcomeIfItPassesJustAfterTheSecondHasBegun() {
         List<Duration> firstSteps = new ArrayList<>();
         JobHandle job = start(run -> {

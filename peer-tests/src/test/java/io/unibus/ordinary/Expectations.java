@@ -65,6 +65,11 @@ final class Expectations {
             handler("callerRunsPool").onlyIn(JAVA).effects(12, "upload").but(MAY_STALL),
             handler("readThenStep").effects(12, "upload").but(MAY_STALL),
             handler("settledBatch").effects(12, "call").attempts(2, 2).but(MAY_STALL),
+            handler("jitteredBatch")
+                    .onlyIn(TYPESCRIPT)
+                    .effects(4, "call")
+                    .attempts(2, 2)
+                    .but(MAY_STALL),
             handler("ampleTimer")
                     .effects("prepare")
                     .effects(6, "card")

@@ -40,8 +40,10 @@ final class RunPast {
         /** The milliseconds between the event before it and its beginning. */
         long quiet;
 
-        /** The milliseconds from its beginning to its closing. It is never 0, which would mean no hold at all. */
-        long duration = ENDLESS;
+        /** The places of its second beginning, and of the first event that has overtaken it. */
+        int again = NONE;
+
+        int overtakenFrom = NONE;
 
         /** True if it began after a quiet, also one at the start of a later run. */
         boolean isLate;
@@ -75,8 +77,10 @@ final class RunPast {
     /** The operations that began before this place overlap with one whose hold has ended, so they have left their order too. */
     private int batchEnd = -1;
 
+    private long[] times = {};
+
     void load(List<String> stored, List<RunEvent> events) {
-        long[] times = timesOf(events);
+        times = timesOf(events);
         addSteps(0, stored);
         for (int place = 0; place < events.size(); place++) {
             add(events.get(place), place);
@@ -86,7 +90,6 @@ final class RunPast {
                     ? 0
                     : span.beginning.age() - events.get(span.from - 1).age();
             span.isLate = span.from > 0 && times[span.from] - times[span.from - 1] >= TIMER_MILLIS;
-            span.duration = span.to == NONE ? ENDLESS : Math.max(1, times[span.to] - times[span.from]);
             String outer = span.beginning.outer();
             while (!outer.isEmpty() && span.outer.add(outer)) {
                 outer = spanOf(outer).map(next -> next.beginning.outer()).orElse("");
@@ -123,7 +126,14 @@ final class RunPast {
 
     private void add(RunEvent event, int place) {
         switch (event.kind()) {
-            case BEGIN -> spans.putIfAbsent(event.operation(), new Span(event, place));
+            case BEGIN -> {
+                Span first = spans.putIfAbsent(event.operation(), new Span(event, place));
+                if (first != null && first.again == NONE) {
+                    first.again = place;
+                    first.overtakenFrom =
+                            spanOf(event.counts()).map(span -> span.from).orElse(place);
+                }
+            }
             case SKIP -> spans.remove(event.operation());
             case KEEP -> spanOf(event.operation()).ifPresent(span -> span.keep = Optional.of(event));
             case END, FAIL, CANCEL ->
@@ -239,6 +249,17 @@ final class RunPast {
         return spans.containsKey(id);
     }
 
+    /** Returns whether an operation has a noted beginning, but neither a closing nor a second beginning. */
+    boolean mayBeginAgain(String id) {
+        return spanOf(id).filter(span -> span.to == NONE && span.again == NONE).isPresent();
+    }
+
+    /** Returns the place from which an operation counts as open. That is its second beginning, once only overtaking events lie before that. */
+    private int startOf(Span span) {
+        Integer next = awaited.higherKey(span.from);
+        return span.again < span.to && (next == null || next >= span.overtakenFrom) ? span.again : span.from;
+    }
+
     Optional<RunEvent> closingOf(String id) {
         return spanOf(id).flatMap(span -> span.closing);
     }
@@ -281,7 +302,7 @@ final class RunPast {
     List<RunEvent> missedBy(RunOperation operation) {
         List<RunEvent> missed = new ArrayList<>();
         spanOf(operation.id).filter(own -> !own.isReleased).ifPresent(own -> {
-            awaited.subMap(own.from, own.to).forEach((place, span) -> {
+            awaited.subMap(startOf(own), own.to).forEach((place, span) -> {
                 if (!span.outer.contains(operation.id)) {
                     missed.add(place == span.from ? span.beginning : span.closing.orElseThrow());
                 }
@@ -299,11 +320,12 @@ final class RunPast {
         Span own = spanOf(head.id).orElseThrow();
         boolean isStep = head.kind == RunOperation.Kind.STEP;
         boolean isInOrder = haveAllBegunBefore(missed.get(0), open);
-        long duration = !isStep ? ENDLESS : own.to == NONE && !isStored(head) ? SHORT_HOLD_MILLIS : own.duration;
+        long timeOpen = own.to == NONE ? ENDLESS : Math.max(1, times[own.to] - times[startOf(own)]); // 0 means no hold
+        long duration = !isStep ? ENDLESS : own.to == NONE && !isStored(head) ? SHORT_HOLD_MILLIS : timeOpen;
         if (missed.stream()
                 .anyMatch(event ->
                         event.kind() == Kind.BEGIN && spanOf(event.operation()).orElseThrow().isLate)) {
-            return isInOrder ? ENDLESS : isStep ? duration : Math.max(own.duration, SHORT_HOLD_MILLIS);
+            return isInOrder ? ENDLESS : isStep ? duration : Math.max(timeOpen, SHORT_HOLD_MILLIS);
         }
         if (own.from < batchEnd && (isStep || !isInOrder)) {
             return 0;
@@ -316,9 +338,10 @@ final class RunPast {
 
     /** Returns whether a beginning has come next after that of the head, but not at once. A timer around several steps can fire so soon. */
     private boolean mayEndDeadline(RunEvent event, Span head) {
+        int start = startOf(head);
         return event.kind() == Kind.BEGIN
-                && spanOf(event.operation()).orElseThrow().from == head.from + 1
-                && event.age() != head.beginning.age();
+                && spanOf(event.operation()).orElseThrow().from == start + 1
+                && times[start + 1] != times[start];
     }
 
     private boolean haveAllBegunBefore(RunEvent event, OpenOperations open) {
@@ -326,7 +349,7 @@ final class RunPast {
         int place = event.kind() == Kind.BEGIN ? span.from : span.to;
         return open.all()
                 .allMatch(operation ->
-                        spanOf(operation.id).filter(own -> own.from < place).isPresent());
+                        spanOf(operation.id).filter(own -> startOf(own) < place).isPresent());
     }
 
     /** Ends the hold of an operation, and extends the batch by all that overlap with it. Nothing is skipped, so outcomes keep their order. */

@@ -39,6 +39,10 @@ final class RunRecorder {
     /** The ids of the operations that the last native time-out around steps has left, and that a replay would hold. */
     private List<String> timedOut = List.of();
 
+    /** The id of the first operation that the past lacks. */
+    private Optional<String> firstNew = Optional.empty();
+
+    private long notedAge;
     private int decisions;
     private int savedDecisions;
     private boolean isStopped;
@@ -90,6 +94,11 @@ final class RunRecorder {
         }
         String outer = operation.outer.isEmpty() ? "" : operation.outer.get(0).id;
         note(new RunEvent(Kind.BEGIN, operation.id, age(), outer, isLoose, "", ""), followsTimer && !isLoose);
+        if (firstNew.isEmpty() && !past.hasBegun(operation.id)) {
+            firstNew = Optional.of(operation.id);
+        } else if (firstNew.isPresent() && past.mayBeginAgain(operation.id) && !isStopped) {
+            unsent.add(new RunEvent(Kind.BEGIN, operation.id, notedAge, outer, isLoose, firstNew.get(), ""));
+        }
     }
 
     private boolean hasRunAlone(RunOperation step) {
@@ -168,6 +177,7 @@ final class RunRecorder {
         isAfterFailure = event.kind() == Kind.FAIL || (isAfterFailure && event.kind() == Kind.BEGIN);
         if (past.happen(event) && !isStopped) {
             unsent.add(event);
+            notedAge = event.age();
             decisions += decides ? 1 : 0;
         }
     }
