@@ -15,6 +15,7 @@ final class Expectation {
     int jobs = 2;
     int slots = 16;
     boolean parksAtOnce;
+    boolean blocksWorker;
     String result = "ok";
     int leastAttempts = 1;
     int mostAttempts = 1;
@@ -46,6 +47,12 @@ final class Expectation {
     /** Sets the option in this tree. The releases lack it. */
     Expectation parkAtOnce() {
         parksAtOnce = true;
+        return this;
+    }
+
+    /** Starts its trials only when the earlier ones have ended, whose timers it would delay. */
+    Expectation blocksWorker() {
+        blocksWorker = true;
         return this;
     }
 

@@ -181,9 +181,6 @@ final class Expectations {
                     .effects("work")
                     .attempts(2, 2)
                     .but(CUT_SHORT),
-            handler("catchAllLoop")
-                    .backlog(2, 1)
-                    .but(always(ENDLESS_REFUSALS, EFFECTS).on(ON_0_5, ON_0_6, FROM_0_5, FROM_0_6)),
 
             // Races whose winner pauses. With the API of 0.5.0, only threads could decide them in Java.
             handler("raceAfterPause")
@@ -201,7 +198,13 @@ final class Expectations {
             handler("secondDeadline")
                     .onlyIn(PYTHON, TYPESCRIPT)
                     .effects("order")
-                    .but(MAY_ORDER_TWICE));
+                    .but(MAY_ORDER_TWICE),
+
+            // A loop that holds the event loop of a released worker for seconds
+            handler("catchAllLoop")
+                    .backlog(2, 1)
+                    .blocksWorker()
+                    .but(always(ENDLESS_REFUSALS, EFFECTS).on(ON_0_5, ON_0_6, FROM_0_5, FROM_0_6)));
 
     private Expectations() {}
 }

@@ -103,13 +103,16 @@ final class OrdinaryHandlersIT {
         return System.getProperty(property, name).equalsIgnoreCase(name);
     }
 
-    /** Runs all trials side by side. Each setup has queues of its own. */
+    /** Runs the trials side by side. Each setup has queues of its own. */
     private List<Verdict> run(Language language, List<Expectation> lines) throws Exception {
         // A wait hears only the job's submitter and the owners, and some handlers signal their own jobs.
         UnibusClient owner = bus.connect("worker", UnibusClientBuilder::stateless);
         Map<Setup, BusRoom> queues = new EnumMap<>(Setup.class);
         List<Future<Verdict>> trials = new ArrayList<>();
         for (Expectation line : lines) {
+            if (line.blocksWorker) {
+                awaitAll(trials);
+            }
             for (Setup setup : Setup.values()) {
                 if (lines.indexOf(line) % SERVICES_PER_QUEUE == 0) {
                     queues.put(setup, createQueue(owner));
@@ -123,6 +126,10 @@ final class OrdinaryHandlersIT {
                 pace(line, Duration.ofNanos(System.nanoTime() - start));
             }
         }
+        return awaitAll(trials);
+    }
+
+    private static List<Verdict> awaitAll(List<Future<Verdict>> trials) throws Exception {
         List<Verdict> verdicts = new ArrayList<>();
         for (Future<Verdict> trial : trials) {
             verdicts.add(trial.get());
