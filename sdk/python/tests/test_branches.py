@@ -370,9 +370,11 @@ class RacesTest(QuietTest):
 
 
 def past_of(events: str, stored: str = "") -> RunPast:
-    """Reads events such as ``begin a 0, end a 20``. A second beginning ends with the first new operation. The replay has begun ``a``."""
+    """Reads events such as ``begin a 0, end a 20``. A further name stands for ``counts``. The replay has begun ``a``."""
     parts: list[Any] = [each.split() for each in events.split(",")]
-    past = RunPast(stored, [RunEvent(kind, f"1 {name}", int(age), counts=f"1 {new[0]}" if new else "") for kind, name, age, *new in parts])
+    past = RunPast(
+        stored, [RunEvent(kind, f"1 {name}", int(age), counts=f"1 {other[0]}" if other else "") for kind, name, age, *other in parts]
+    )
     past.begin("1 a")
     return past
 
@@ -418,6 +420,32 @@ class HoldBoundsTest(Test):
         past.begin("1 b")
         self.assertEqual([event.use for event in past.missed_by("1 a")], ["1 d"])
         self.assertEqual(self.holds(past), (math.inf, 0.5))
+
+    def test_beginning_that_directly_follows_a_repeated_outcome_is_not_late(self) -> None:
+        self.assertEqual(self.holds(past_of("begin a 0, begin b 200 c, end a 3000")), (3, 1))
+        for seconds, counts in (0.049, "1 a"), (0.05, ""):
+            host = mock.Mock(past=past_of("begin a 0, end a 0"))
+            host.clock.now.return_value, host.is_stopping.return_value = 0.0, False
+            events = RunEvents(host, 0.0)
+            events.close("end", mock.Mock(id="1 a", kind="step"))
+            host.clock.now.return_value = seconds
+            for name in "bc":
+                events.begin(mock.Mock(id=f"1 {name}", outer=(), is_loose=False))
+            events.send()
+            self.assertEqual([event.counts for event in host.note.call_args.args[0]], [counts, ""])
+
+    def test_beginning_after_a_repeated_timer_stays_late(self) -> None:
+        host = mock.Mock(past=past_of("begin a 0, end a 0"))
+        host.clock.now.return_value, host.is_stopping.return_value = 0.0, False
+        events = RunEvents(host, 0.0)
+        slow, alert, fallback = (mock.Mock(id=f"1 {name}", kind="step", outer=(), is_loose=False) for name in ("slow", "a", "fallback"))
+        events.begin(slow)
+        host.clock.now.return_value = 3.0
+        events.begin(alert)
+        events.close("end", alert)
+        events.begin(fallback)
+        events.send()
+        host.note.assert_called_once_with([RunEvent("begin", "1 slow", 0), RunEvent("begin", "1 fallback", 3000)])
 
     def test_overtaken_step_puts_the_replay_out_of_order(self) -> None:
         past = past_of("begin a 0, begin b 100, begin c 200, end b 300, begin a 300 b")

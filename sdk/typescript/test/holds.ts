@@ -11,7 +11,7 @@ const HOLD = ['runs.note held true', 'runs.note held false'];
 
 /**
  * Makes a past whose steps are stored if they have an `end`. `+a` begins, `-a` ends, `!a` fails, and a number lets milliseconds pass.
- * `+a<b` is a second beginning in a run whose first new operation is `b`.
+ * `+a<b` is a beginning that has the id of `b` in `counts`.
  */
 function pastOf(...script: (string | number)[]): Past {
   const past: Past = { steps: ['other'], events: [] };
@@ -19,9 +19,9 @@ function pastOf(...script: (string | number)[]): Past {
   for (const item of script) {
     if (typeof item === 'number') ageMs += item;
     for (const word of typeof item === 'string' ? item.split(' ') : []) {
-      const [name, firstNew] = word.slice(1).split('<');
+      const [name, other] = word.slice(1).split('<');
       const kind = { '+': 'begin', '-': 'end' }[word.charAt(0)] ?? 'fail';
-      past.events.push({ kind, use: `1 ${name}`, age_ms: ageMs, ...(firstNew && { counts: `1 ${firstNew}` }) });
+      past.events.push({ kind, use: `1 ${name}`, age_ms: ageMs, ...(other && { counts: `1 ${other}` }) });
       if (word.startsWith('-')) past.steps.push(word.slice(1));
     }
   }
@@ -84,6 +84,29 @@ test('holds: an overtaken step still waits for the timer of an earlier run', asy
     return Promise.race([step('a', String), pause(300).then(() => step('b', String))]);
   });
   assert.equal(lines.at(-1), 'finish b');
+});
+
+test('holds: a beginning that directly follows a repeated outcome is not late', async () => {
+  assert.deepEqual(await replayOf(pastOf('+a +b -a', 60, '+c<a -c -b'), inTurn('b', 'a', 'c')), [...HOLD, 'finish done']);
+});
+
+test('holds: a timer that leads to a stored step and then to a new one fires in each replay', async () => {
+  const winners: string[] = [];
+  await new FakeJob('').run(async (job) => {
+    if (winners.length === 0) {
+      winners.push(await job.step('alert', () => 'none'));
+      await job.sleep('first replay', 1);
+    }
+    const work = job
+      .step('prepare', () => pause(400, ''))
+      .then(() => Promise.all(['x', 'y'].map((name) => job.step(name, () => pause(1200, '')))));
+    const winner = await Promise.race([work.then(() => 'work'), pause(1500, 'timer')]);
+    winners.push(winner);
+    if (winner === 'timer') await inTurn('alert', 'fallback')(job);
+    await work;
+    await job.sleep('second replay', 1);
+  });
+  assert.deepEqual(winners, ['none', 'timer', 'timer']);
 });
 
 test('holds: a deadline over two steps passes again, although it first did so just after the second had begun', async () => {

@@ -27,6 +27,8 @@ class RunEvents:
         self._unanswered: list[RunOperation] = []  # begun since the handler last got the outcome of its latest operation
         self._first_new: str | None = None  # the id of the first operation that the past lacks
         self._noted_age_ms = 0
+        self._repeated_outcome = ("", -math.inf)  # its id and time, until a noted event has followed it
+        self._has_repeated_timer = False  # a late beginning was repeated since the last noted event, so the next noted one stays late
         self._has_stopped = False
         self._stopped_at = math.inf
 
@@ -51,20 +53,26 @@ class RunEvents:
         outer = operation.outer[-1].id if operation.outer else None
         is_loose = operation.is_loose and not (overdue and overdue.is_loose)
         if self.is_noting() and not self._past.beginning(operation.id):
-            self._unsent.append(RunEvent("begin", operation.id, self._age(), outer, is_loose))
+            prompter, repeated_at = self._repeated_outcome
+            counts = prompter if not self._has_repeated_timer and self._host.clock.now() - repeated_at < LATE_SECONDS else ""
+            self._note("begin", operation.id, outer=outer, loose=is_loose, counts=counts)
             self.has_decided |= overdue is not None
             self._first_new = self._first_new or operation.id
         elif self._first_new and self.is_noting() and self._past.may_begin_again(operation.id):
             self._unsent.append(RunEvent("begin", operation.id, self._noted_age_ms, outer, is_loose, counts=self._first_new))
+        if self._past.beginning(operation.id) and self.last_kind and self._is_late():
+            self._has_repeated_timer = True
         self._past.begin(operation.id)
         self._happen("begin", operation)
 
     def close(self, kind: EventKind, operation: RunOperation, *, has_rival: bool = False, counts: str = "") -> None:
         if self.is_noting() and not self._past.closing(operation.id):
-            self._unsent.append(RunEvent(kind, operation.id, self._age(), counts=counts))
+            self._note(kind, operation.id, counts=counts)
             self.has_decided |= kind == "cancel" or (has_rival and (kind == "fail" or operation.is_wait))
+        elif kind != "cancel":
+            self._repeated_outcome = operation.id, self._host.clock.now()
         if kind == "end" and self.is_noting() and (retry := self._past.unclosed_retry_of(operation.id)):
-            self._unsent.append(RunEvent("end", retry, self._age()))  # later replays know a stored step by its last try
+            self._note("end", retry)  # later replays know a stored step by its last try
         if kind == "cancel" and operation.kind == "step" and self._past.closed_as(operation.id, "cancel") and self._is_late():
             self.replayed_timeout = self.replayed_timeout or operation.stored
         if kind != "cancel" and not self._has_stopped and self._unanswered[-1:] == [operation]:
@@ -74,11 +82,11 @@ class RunEvents:
 
     def keep(self, step: RunOperation, counts: str, error: str) -> None:
         if self.is_noting():
-            self._unsent.append(RunEvent("keep", step.id, self._age(), counts=counts, error=error))
+            self._note("keep", step.id, counts=counts, error=error)
             self.has_decided = True
 
     def skip(self, id: str) -> None:
-        self._unsent.append(RunEvent("skip", id, self._age()))
+        self._note("skip", id)
         self._past.forget(id)
 
     def timed_out_ids(self) -> list[str]:
@@ -118,7 +126,7 @@ class RunEvents:
                 self._timed_out = self._cancelled
         self.last_kind, self._last_operation, self.last_time = kind, operation, self._host.clock.now()
 
-    def _age(self) -> int:
-        """Returns the age for an event that is noted now."""
+    def _note(self, kind: EventKind, id: str, *, outer: str | None = None, loose: bool = False, counts: str = "", error: str = "") -> None:
         self._noted_age_ms = int((self._host.clock.now() - self._start) * 1000)
-        return self._noted_age_ms
+        self._repeated_outcome, self._has_repeated_timer = ("", -math.inf), False
+        self._unsent.append(RunEvent(kind, id, self._noted_age_ms, outer, loose, counts, error))

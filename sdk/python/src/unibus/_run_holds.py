@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping
 
 LATE_SECONDS = 0.05
 """What happens after this long without an event may follow a timer or a pause."""
@@ -29,23 +29,34 @@ class RunHolds:
     def is_released(self, id: str) -> bool:
         return id in self._released
 
+    def follows_quiet(self, place: int) -> bool:
+        return self._times_ms[place] - (self._times_ms[place - 1] if place else 0) >= LATE_SECONDS * 1000
+
     def seconds_of(
-        self, id: str, missed: Sequence[int], open_ids: Iterable[str], *, is_step: bool, is_stored: bool, is_limited: bool
+        self,
+        id: str,
+        first_missed: int,
+        open_ids: Iterable[str],
+        *,
+        misses_late_beginning: bool,
+        is_step: bool,
+        is_stored: bool,
+        is_limited: bool,
     ) -> float | None:
         """Returns how long an operation without a noted cancel is held from its beginning, or nothing if its batch is no longer held.
 
         `is_limited` says that a task of the run waits at a semaphore, which a held step may occupy. The replay then counts as out of order.
         """
-        is_in_order = not is_limited and all(other in self._begins and self._start_of(other) < missed[0] for other in open_ids)
+        is_in_order = not is_limited and all(other in self._begins and self._start_of(other) < first_missed for other in open_ids)
         first_took = self._first_took(id, is_stored) if is_step else _UNTIL_TIMEOUT
-        if self._has_late_beginning(missed):
+        if misses_late_beginning:
             if is_in_order:
                 return _UNTIL_TIMEOUT
             return first_took if is_step else max(self._time_open(id), _SHORT_HOLD_SECONDS)
         if self._begins[id] < self._batch_end and (is_step or not is_in_order):
             return None
-        if is_in_order and self._may_end_deadline(missed[0], id):
-            return max(first_took, self._ages_ms[missed[0]] / 1000 + _SHORT_HOLD_SECONDS)
+        if is_in_order and self._may_end_deadline(first_missed, id):
+            return max(first_took, self._ages_ms[first_missed] / 1000 + _SHORT_HOLD_SECONDS)
         return first_took if is_in_order else min(first_took, _SHORT_HOLD_SECONDS)
 
     def release(self, id: str) -> None:
@@ -70,11 +81,6 @@ class RunHolds:
         """Returns whether a beginning has come next after that of the head, but not at once, as after a timer around several steps."""
         is_next = place == self._start_of(head) + 1 and self._ages_ms[place] != self._ages_ms[place - 1]
         return is_next and place in self._begins.values()
-
-    def _has_late_beginning(self, places: Iterable[int]) -> bool:
-        times = self._times_ms
-        late = {place for place in places if times[place] - (times[place - 1] if place else 0) >= LATE_SECONDS * 1000}
-        return bool(late) and not late.isdisjoint(self._begins.values())
 
 
 def _on_one_clock(ages_ms: Iterable[int]) -> list[int]:

@@ -105,11 +105,24 @@ class RunPast:
         if self.closed_as(id, "cancel"):
             return math.inf
         missed, is_stored = list(self._missed_places(id)), self._is_stored(id)
-        return self._holds.seconds_of(id, missed, open_ids, is_step=is_step, is_stored=is_stored, is_limited=is_step and is_limited())
+        is_late = any(self._is_late_beginning(place) for place in missed)
+        return self._holds.seconds_of(
+            id,
+            missed[0],
+            open_ids,
+            misses_late_beginning=is_late,
+            is_step=is_step,
+            is_stored=is_stored,
+            is_limited=is_step and is_limited(),
+        )
 
     def release(self, id: str) -> None:
         """Ends the hold of an operation, which then misses nothing."""
         self._holds.release(id)
+
+    def _is_late_beginning(self, place: int) -> bool:
+        event = self._events[place]
+        return event.kind == "begin" and not event.counts and self._holds.follows_quiet(place)
 
     def _start_of(self, id: str) -> int:
         """Returns the place from which an operation counts as open: its second beginning, once only overtaking events lie before that."""

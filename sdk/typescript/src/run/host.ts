@@ -7,7 +7,7 @@ export interface RunEvent {
   ageMs: number;
   outer?: string | undefined;
   loose?: boolean;
-  /** In a second beginning, this is the id of the first new operation of its run. */
+  /** A first beginning may name an operation whose outcome was repeated just before. A second one names its run's first new operation. */
   counts?: string | undefined;
   error?: string;
 }

@@ -1,6 +1,6 @@
 import { RunClock } from './clock.js';
 import type { RunEvent, RunHost } from './host.js';
-import type { RunPast } from './past.js';
+import { LATE_MS, type RunPast } from './past.js';
 
 /** Notes the events of this run that the past lacks, and sends them to the host. */
 export class RunNotes {
@@ -14,6 +14,10 @@ export class RunNotes {
   /** The id of the first operation that the past lacks. */
   #firstNew: string | undefined;
   #notedMs = 0;
+  /** The last outcome that was not noted, since it only repeats the past, until a noted event has followed it. */
+  #repeatedOutcome: RunEvent | undefined;
+  /** Is true if a late beginning was repeated since the last noted event. The next noted one then stays late in its place. */
+  #hasRepeatedTimer = false;
 
   constructor(host: RunHost, past: RunPast) {
     this.#host = host;
@@ -47,21 +51,34 @@ export class RunNotes {
 
   add(fields: Omit<RunEvent, 'ageMs'>, { decides = false } = {}): void {
     const event = { ...fields, ageMs: this.ageMs };
+    const followsQuiet = this.#last !== undefined && event.ageMs - this.#last.ageMs >= LATE_MS;
     this.#last = event;
     this.#past.repeat(event.kind, event.use);
     if (this.#closedMs !== undefined) return;
     if (!this.#past.has(event.kind, event.use)) {
+      if (event.kind === 'begin') this.#beginNew(event);
       this.#note(event);
       if (decides) this.#decisions.add(event);
-      if (event.kind === 'begin') this.#firstNew ??= event.use;
-    } else if (event.kind === 'begin' && this.#firstNew && this.#past.mayBeginAgain(event.use)) {
-      this.#note({ ...event, ageMs: this.#notedMs, counts: this.#firstNew });
+    } else if (event.kind === 'begin') {
+      this.#hasRepeatedTimer ||= followsQuiet;
+      if (this.#firstNew && this.#past.mayBeginAgain(event.use))
+        this.#unsent.push({ ...event, ageMs: this.#notedMs, counts: this.#firstNew });
+    } else if (event.kind === 'end' || event.kind === 'fail') {
+      this.#repeatedOutcome = event;
     }
+  }
+
+  #beginNew(event: RunEvent): void {
+    this.#firstNew ??= event.use;
+    const outcome = this.#repeatedOutcome;
+    if (outcome && !this.#hasRepeatedTimer && event.ageMs - outcome.ageMs < LATE_MS) event.counts = outcome.use;
   }
 
   #note(event: RunEvent): void {
     this.#unsent.push(event);
     this.#notedMs = event.ageMs;
+    this.#repeatedOutcome = undefined;
+    this.#hasRepeatedTimer = false;
   }
 
   skip(id: string): void {

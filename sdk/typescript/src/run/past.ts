@@ -29,7 +29,7 @@ function entriesOf(events: readonly RunEvent[]): Entry[] {
     const quietMs = isOfNextRun ? event.ageMs : event.ageMs - lastAgeMs;
     timeMs += quietMs;
     lastAgeMs = event.ageMs;
-    return { event, place, timeMs, isLate: event.kind === 'begin' && quietMs >= LATE_MS, isAwaited: false };
+    return { event, place, timeMs, isLate: event.kind === 'begin' && !event.counts && quietMs >= LATE_MS, isAwaited: false };
   });
 }
 

@@ -95,6 +95,25 @@ export async function jitteredBatch(job: WorkerJob, world: World): Promise<strin
   return finish(job);
 }
 
+/** The card succeeds only in the second attempt. The third gives the permit to the upload first. */
+export async function jitteredReceipt(job: WorkerJob, world: World): Promise<string> {
+  const limit = limitOf(1);
+  async function charge(): Promise<void> {
+    await pause(100);
+    if (job.attempt === 1) throw new BusyError();
+    world.record(job, 'card');
+  }
+  async function pay(): Promise<void> {
+    if (job.attempt === 3) await pause(300);
+    await limit(() => job.step('card', charge));
+    await act(job, world, 'receipt');
+  }
+  await job.waitForSignal('go');
+  await Promise.all([pay(), limit(() => act(job, world, 'upload', 300))]);
+  if (job.attempt === 2) throw new BusyError();
+  return 'ok';
+}
+
 export async function ampleTimer(job: WorkerJob, world: World): Promise<string> {
   const limit = limitOf(2);
   async function charge(i: number): Promise<void> {

@@ -428,6 +428,40 @@ final class BranchPromisesTest {
     }
 
     @Test
+    void beginningThatDirectlyFollowsARepeatedOutcomeIsNotLate() {
+        List<Duration> durations = new ArrayList<>();
+        JobHandle job = start(run -> {
+            long start = world.time.nanos();
+            Callable<String> upload = () -> run.step("upload", () -> {
+                pause(Duration.ofMillis(200));
+                if (run.attempt() == 1) {
+                    throw new CallException("flaky", "only in the first attempt");
+                }
+                return "";
+            });
+            FutureTask<String> uploading = new FutureTask<>(upload);
+            if (durations.isEmpty()) {
+                pause(Duration.ofMillis(100L * run.attempt()));
+                uploading = fork(upload);
+            } else { // as when this branch gets the only permit of a semaphore first
+                uploading.run();
+            }
+            act(run, "card");
+            if (run.attempt() == 1) {
+                act(run, "note");
+                throw new CallException("flaky", "the run ends before its step");
+            }
+            act(run, "receipt");
+            act(run, "note");
+            get(uploading, LONG);
+            durations.add(Duration.ofNanos(world.time.nanos() - start));
+        });
+
+        job.await(LONG);
+        assertThat(durations).hasSize(2).last().matches(time -> time.toMillis() < 2_000);
+    }
+
+    @Test
     void deadlineOverTwoStepsHasOneOutcomeIfItPassesJustAfterTheSecondHasBegun() {
         List<Duration> firstSteps = new ArrayList<>();
         JobHandle job = start(run -> {

@@ -70,6 +70,11 @@ final class Expectations {
                     .effects(4, "call")
                     .attempts(2, 2)
                     .but(MAY_STALL),
+            handler("jitteredReceipt")
+                    .onlyIn(TYPESCRIPT)
+                    .effects("card", "receipt", "upload")
+                    .attempts(3, 3)
+                    .but(MAY_STALL),
             handler("ampleTimer")
                     .effects("prepare")
                     .effects(6, "card")

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
  * @param age of the run, in milliseconds
  * @param outer the id of the innermost step around an operation that begins
  * @param isLoose whether a replay does not wait for an operation that begins
- * @param counts those of the names inside a step that a replay does not run. In a second beginning, it is the id of the first new
- *     operation of its run.
+ * @param counts those of the names inside a step that a replay does not run. In a first beginning, it is the id of an operation
+ *     whose outcome was repeated just before. In a second one, it is the id of the first new operation of its run.
  * @param error the delay, the code and the message of a kept error, each on a line
  */
 public record RunEvent(

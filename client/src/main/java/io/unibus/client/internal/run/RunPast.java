@@ -89,7 +89,9 @@ final class RunPast {
             span.quiet = span.from == 0
                     ? 0
                     : span.beginning.age() - events.get(span.from - 1).age();
-            span.isLate = span.from > 0 && times[span.from] - times[span.from - 1] >= TIMER_MILLIS;
+            span.isLate = span.from > 0
+                    && span.beginning.counts().isEmpty()
+                    && times[span.from] - times[span.from - 1] >= TIMER_MILLIS;
             String outer = span.beginning.outer();
             while (!outer.isEmpty() && span.outer.add(outer)) {
                 outer = spanOf(outer).map(next -> next.beginning.outer()).orElse("");

@@ -42,6 +42,12 @@ final class RunRecorder {
     /** The id of the first operation that the past lacks. */
     private Optional<String> firstNew = Optional.empty();
 
+    /** The last outcome that was not noted, since it only repeats the past, until a noted event has followed it. */
+    private Optional<RunEvent> repeatedOutcome = Optional.empty();
+
+    /** True if a late beginning was repeated since the last noted event. The next noted one then stays late in its place. */
+    private boolean hasRepeatedTimer;
+
     private long notedAge;
     private int decisions;
     private int savedDecisions;
@@ -93,7 +99,11 @@ final class RunRecorder {
             caught.clear();
         }
         String outer = operation.outer.isEmpty() ? "" : operation.outer.get(0).id;
-        note(new RunEvent(Kind.BEGIN, operation.id, age(), outer, isLoose, "", ""), followsTimer && !isLoose);
+        String prompter = repeatedOutcome
+                .filter(outcome -> !hasRepeatedTimer && age() - outcome.age() < RunPast.TIMER_MILLIS)
+                .map(RunEvent::operation)
+                .orElse("");
+        note(new RunEvent(Kind.BEGIN, operation.id, age(), outer, isLoose, prompter, ""), followsTimer && !isLoose);
         if (firstNew.isEmpty() && !past.hasBegun(operation.id)) {
             firstNew = Optional.of(operation.id);
         } else if (firstNew.isPresent() && past.mayBeginAgain(operation.id) && !isStopped) {
@@ -173,12 +183,19 @@ final class RunRecorder {
     }
 
     private void note(RunEvent event, boolean decides) {
+        boolean followsQuiet = last.isPresent() && event.age() - ageOfLastEvent() >= RunPast.TIMER_MILLIS;
         last = Optional.of(event);
         isAfterFailure = event.kind() == Kind.FAIL || (isAfterFailure && event.kind() == Kind.BEGIN);
         if (past.happen(event) && !isStopped) {
             unsent.add(event);
             notedAge = event.age();
+            repeatedOutcome = Optional.empty();
+            hasRepeatedTimer = false;
             decisions += decides ? 1 : 0;
+        } else if (event.kind() == Kind.BEGIN) {
+            hasRepeatedTimer |= followsQuiet;
+        } else if (event.kind() == Kind.END || event.kind() == Kind.FAIL) {
+            repeatedOutcome = last;
         }
     }
 
