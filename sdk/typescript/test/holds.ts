@@ -109,6 +109,13 @@ test('holds: a timer that leads to a stored step and then to a new one fires in 
   assert.deepEqual(winners, ['none', 'timer', 'timer']);
 });
 
+test('holds: out of order, a stored step without a closing waits only briefly for a late beginning', async () => {
+  const past = pastOf('+a', 60, '+b -b');
+  past.steps.push('a');
+  const lines = await replayOf(past, (job) => Promise.all([inTurn('a', 'b')(job), job.step('new', String)]));
+  assert.equal(lines.at(-1), 'finish ["done",""]');
+});
+
 test('holds: a deadline over two steps passes again, although it first did so just after the second had begun', async () => {
   for (const past of [
     pastOf('+a', 600, '-a +b', 10, '+late -late', 20, '-b'),

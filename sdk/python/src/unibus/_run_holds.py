@@ -52,6 +52,8 @@ class RunHolds:
         if misses_late_beginning:
             if is_in_order:
                 return _UNTIL_TIMEOUT
+            if is_step and is_stored and id not in self._closings:
+                return (self._times_ms[-1] - self._times_ms[self._start_of(id)]) / 1000 + _SHORT_HOLD_SECONDS
             return first_took if is_step else max(self._time_open(id), _SHORT_HOLD_SECONDS)
         if self._begins[id] < self._batch_end and (is_step or not is_in_order):
             return None

@@ -19,6 +19,8 @@ export function holdOf(head: RunOperation, missed: readonly Entry[], open: reado
   const firstTookMs = durationOf(head, past);
   const missesLateBeginning = missed.some(({ isLate }) => isLate);
   if (missesLateBeginning && isInOrder) return UNBOUNDED;
+  const isStoredWithoutClosing = head.kind === 'step' && past.isStored(head.stored) && !past.closingOf(head.id);
+  if (missesLateBeginning && isStoredWithoutClosing) return past.timeSinceStartOf(head.id) + SHORT_HOLD_MS;
   if (missesLateBeginning) return head.kind === 'step' ? firstTookMs : Math.max(timeOpen(head.id, past), SHORT_HOLD_MS);
   const isWaitInOrder = head.kind !== 'step' && isInOrder;
   if (past.isInFreedBatch(head.id) && !isWaitInOrder) return undefined;

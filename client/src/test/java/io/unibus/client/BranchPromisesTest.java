@@ -462,6 +462,29 @@ final class BranchPromisesTest {
     }
 
     @Test
+    void storedStepWithoutAClosingWaitsOnlyBrieflyForALateBeginningOutOfOrder() {
+        List<Duration> durations = new ArrayList<>();
+        JobHandle job = start(run -> {
+            long start = world.time.nanos();
+            FutureTask<String> early = fork(() -> run.step("early", effect("early", Duration.ofMillis(500))));
+            if (run.attempt() == 1) {
+                pause(Duration.ofMillis(100));
+                run.step("late", effect("late", Duration.ZERO));
+                throw new CallException("flaky", "only in the first attempt");
+            }
+            FutureTask<String> other = fork(() -> act(run, "other"));
+            get(early, LONG); // as when these two have all permits of a semaphore
+            act(run, "late");
+            get(other, LONG);
+            durations.add(Duration.ofNanos(world.time.nanos() - start));
+        });
+
+        job.await(LONG);
+        assertThat(durations).hasSize(2).allMatch(time -> time.toMillis() < 2_000);
+        assertThat(effects).containsExactlyInAnyOrder("early", "late", "other");
+    }
+
+    @Test
     void deadlineOverTwoStepsHasOneOutcomeIfItPassesJustAfterTheSecondHasBegun() {
         List<Duration> firstSteps = new ArrayList<>();
         JobHandle job = start(run -> {

@@ -327,7 +327,13 @@ final class RunPast {
         if (missed.stream()
                 .anyMatch(event ->
                         event.kind() == Kind.BEGIN && spanOf(event.operation()).orElseThrow().isLate)) {
-            return isInOrder ? ENDLESS : isStep ? duration : Math.max(timeOpen, SHORT_HOLD_MILLIS);
+            if (isInOrder) {
+                return ENDLESS;
+            }
+            if (own.to == NONE && isStored(head)) {
+                return times[times.length - 1] - times[startOf(own)] + SHORT_HOLD_MILLIS;
+            }
+            return isStep ? duration : Math.max(timeOpen, SHORT_HOLD_MILLIS);
         }
         if (own.from < batchEnd && (isStep || !isInOrder)) {
             return 0;
