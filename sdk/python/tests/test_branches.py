@@ -475,6 +475,15 @@ class HoldBoundsTest(Test):
             self.assertEqual(self.holds(past, "b", is_step=False), (math.inf, None))
             self.assertEqual(self.holds(past, "d"), (0.2, 0.2))
 
+    def test_step_that_began_before_the_released_one_keeps_its_hold_in_order(self) -> None:
+        for closing, holds in ("end", (1.5, None)), ("fail", (None, None)):
+            past = past_of(f"begin a 0, begin b 400, begin c 400, {closing} b 420, end a 1500")
+            past.begin("1 b")
+            if closing == "end":
+                past.release("1 b")
+            past.close("1 b", has_ended=True)
+            self.assertEqual(self.holds(past), holds)
+
 
 class ReplayTest(QuietTest):
     @asynchronous

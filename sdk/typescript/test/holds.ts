@@ -116,6 +116,15 @@ test('holds: out of order, a stored step without a closing waits only briefly fo
   assert.equal(lines.at(-1), 'finish ["done",""]');
 });
 
+test('holds: a timer passes again, although a step of another branch first began just before it', async () => {
+  const lines = await replayOf(pastOf('+slow', 400, '+other +late -late', 20, '-other', HOUR, '-slow'), async ({ step }) => {
+    const timed = Promise.race([step('slow', String), pause(400, 'late')]);
+    await step('other', String);
+    return step(await timed, () => 'new');
+  });
+  assert.equal(lines.at(-1), 'finish late');
+});
+
 test('holds: a deadline over two steps passes again, although it first did so just after the second had begun', async () => {
   for (const past of [
     pastOf('+a', 600, '-a +b', 10, '+late -late', 20, '-b'),

@@ -25,6 +25,7 @@ class RunHolds:
         self._times_ms = _on_one_clock(self._ages_ms)
         self._released: set[str] = set()
         self._batch_end = -1  # the operations that began before this place have left their noted order
+        self._batch_start = 0  # the steps that began before this place keep their holds in order, since a timer may be running around them
 
     def is_released(self, id: str) -> bool:
         return id in self._released
@@ -55,15 +56,17 @@ class RunHolds:
             if is_step and is_stored and id not in self._closings:
                 return (self._times_ms[-1] - self._times_ms[self._start_of(id)]) / 1000 + _SHORT_HOLD_SECONDS
             return first_took if is_step else max(self._time_open(id), _SHORT_HOLD_SECONDS)
-        if self._begins[id] < self._batch_end and (is_step or not is_in_order):
+        if self._begins[id] < self._batch_end and (not is_in_order or (is_step and self._begins[id] >= self._batch_start)):
             return None
         if is_in_order and self._may_end_deadline(first_missed, id):
             return max(first_took, self._ages_ms[first_missed] / 1000 + _SHORT_HOLD_SECONDS)
         return first_took if is_in_order else min(first_took, _SHORT_HOLD_SECONDS)
 
-    def release(self, id: str) -> None:
+    def release(self, id: str, *, has_recovered: bool) -> None:
         """Ends the hold of an operation, and marks the batch of those that overlap it. Nothing is skipped, so outcomes keep their order."""
         self._released.add(id)
+        start = 0 if has_recovered else self._begins[id]  # what a failure has caused will not happen
+        self._batch_start = min(self._batch_start, start) if start < self._batch_end else start
         end = self._closings.get(id, len(self._times_ms))
         if end > self._batch_end:
             for other, begin in self._begins.items():  # in the order of their places

@@ -118,7 +118,7 @@ class RunPast:
 
     def release(self, id: str) -> None:
         """Ends the hold of an operation, which then misses nothing."""
-        self._holds.release(id)
+        self._holds.release(id, has_recovered=False)
 
     def _is_late_beginning(self, place: int) -> bool:
         event = self._events[place]
@@ -162,7 +162,7 @@ class RunPast:
     def close(self, id: str, *, has_ended: bool = False) -> None:
         tries = [id]
         if has_ended and self.closed_as(id, "fail"):
-            self.release(id)
+            self._holds.release(id, has_recovered=True)
             while (later := _next_try(tries[-1])) in self._begins:
                 tries.append(later)
         for each in (*tries, *self._inside(tries)):

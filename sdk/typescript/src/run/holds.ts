@@ -22,8 +22,8 @@ export function holdOf(head: RunOperation, missed: readonly Entry[], open: reado
   const isStoredWithoutClosing = head.kind === 'step' && past.isStored(head.stored) && !past.closingOf(head.id);
   if (missesLateBeginning && isStoredWithoutClosing) return past.timeSinceStartOf(head.id) + SHORT_HOLD_MS;
   if (missesLateBeginning) return head.kind === 'step' ? firstTookMs : Math.max(timeOpen(head.id, past), SHORT_HOLD_MS);
-  const isWaitInOrder = head.kind !== 'step' && isInOrder;
-  if (past.isInFreedBatch(head.id) && !isWaitInOrder) return undefined;
+  const keepsHold = isInOrder && (head.kind !== 'step' || past.beganBeforeFreedBatch(head.id));
+  if (past.isInFreedBatch(head.id) && !keepsHold) return undefined;
   const [first] = missed;
   if (isInOrder && first && mayEndDeadline(first, head, past)) return Math.max(firstTookMs, first.event.ageMs + SHORT_HOLD_MS);
   return isInOrder ? firstTookMs : Math.min(firstTookMs, SHORT_HOLD_MS);

@@ -64,6 +64,8 @@ export class RunPast {
   readonly #letGo = new Set<string>();
   /** The operations that began before this place have left their noted order. */
   #batchEnd = 0;
+  /** The steps that began before this place keep their holds while the replay is in order, since a timer may be running around them. */
+  #batchStart = 0;
 
   constructor({ steps, events }: History) {
     this.#knowsSteps = steps !== undefined;
@@ -202,7 +204,8 @@ export class RunPast {
     if (roleOf(kind) !== 'closing') return;
     this.release(id);
     if (kind !== 'end' || entry?.event.kind !== 'fail') return;
-    this.letGo(id); // what the failure has caused will not happen
+    this.letGo(id);
+    this.#batchStart = 0; // what the failure has caused will not happen
     for (let later = nextTry(id); this.#noted.has(later); later = nextTry(later)) this.release(later);
   }
 
@@ -214,6 +217,8 @@ export class RunPast {
   /** Ends the hold of an operation, and frees the batch of those that overlap. Nothing is forgotten, so outcomes keep their order. */
   letGo(id: string): void {
     this.#letGo.add(id);
+    const start = this.beginningOf(id)?.place ?? 0;
+    this.#batchStart = start < this.#batchEnd ? Math.min(this.#batchStart, start) : start;
     let end = this.closingOf(id)?.place ?? this.#entries.length;
     if (end <= this.#batchEnd) return;
     for (const { begin, closing } of this.#noted.values()) if (begin && closing && begin.place < end) end = Math.max(end, closing.place);
@@ -222,6 +227,10 @@ export class RunPast {
 
   isInFreedBatch(id: string): boolean {
     return (this.beginningOf(id)?.place ?? this.#batchEnd) < this.#batchEnd;
+  }
+
+  beganBeforeFreedBatch(id: string): boolean {
+    return (this.beginningOf(id)?.place ?? 0) < this.#batchStart;
   }
 
   forget(id: string): void {

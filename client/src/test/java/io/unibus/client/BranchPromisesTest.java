@@ -485,6 +485,28 @@ final class BranchPromisesTest {
     }
 
     @Test
+    void timerHasOneOutcomeIfItFiresJustAfterOtherBranchesHaveBegunSteps() {
+        JobHandle job = start(run -> {
+            long start = world.time.nanos();
+            FutureTask<String> slow = fork(() -> run.step("slow", effect("slow", Duration.ofSeconds(1))));
+            pause(Duration.ofMillis(effects.isEmpty() ? 380 : 0)); // as a step before it takes no time in a replay
+            var unused = fork(() -> run.step("other", effect("other", Duration.ofMillis(50))));
+            var unusedToo = fork(() -> run.step("third", effect("third", Duration.ofMillis(50))));
+            try {
+                get(slow, Duration.ofMillis(400).minusNanos(world.time.nanos() - start));
+                act(run, "ship");
+            } catch (TimeoutException e) {
+                act(run, "refund");
+                get(slow, LONG);
+            }
+            act(run, "close");
+        });
+
+        job.await(LONG);
+        assertThat(effects).containsExactly("refund", "other", "third", "slow", "close");
+    }
+
+    @Test
     void deadlineOverTwoStepsHasOneOutcomeIfItPassesJustAfterTheSecondHasBegun() {
         List<Duration> firstSteps = new ArrayList<>();
         JobHandle job = start(run -> {

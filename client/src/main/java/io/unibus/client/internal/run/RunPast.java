@@ -77,6 +77,9 @@ final class RunPast {
     /** The operations that began before this place overlap with one whose hold has ended, so they have left their order too. */
     private int batchEnd = -1;
 
+    /** The steps that began before this place keep their holds while the replay is in order, since a timer may be running around them. */
+    private int batchStart;
+
     private long[] times = {};
 
     void load(List<String> stored, List<RunEvent> events) {
@@ -239,6 +242,7 @@ final class RunPast {
         String id = closing.operation();
         if (closing.kind() == Kind.END && isClosedBy(id, Kind.FAIL)) {
             release(id);
+            batchStart = 0; // what the failure has caused will not happen
             awaited.values()
                     .removeIf(span -> Stream.concat(Stream.of(span.beginning.operation()), span.outer.stream())
                             .anyMatch(other -> RunEvent.nameIn(other).equals(RunEvent.nameIn(id))));
@@ -335,7 +339,7 @@ final class RunPast {
             }
             return isStep ? duration : Math.max(timeOpen, SHORT_HOLD_MILLIS);
         }
-        if (own.from < batchEnd && (isStep || !isInOrder)) {
+        if (own.from < batchEnd && (!isInOrder || (isStep && own.from >= batchStart))) {
             return 0;
         }
         if (isInOrder && mayEndDeadline(missed.get(0), own)) {
@@ -364,6 +368,7 @@ final class RunPast {
     void release(String id) {
         Span own = spanOf(id).orElseThrow();
         own.isReleased = true;
+        batchStart = own.from < batchEnd ? Math.min(batchStart, own.from) : own.from;
         if (own.to > batchEnd) {
             batchEnd = own.to;
             for (Span span : spans.values()) {
