@@ -460,7 +460,8 @@ class HoldBoundsTest(Test):
         self.assertEqual(self.holds(past_of("begin a 0, begin b 0, end a 300"), is_step=False), (math.inf, 1))
         self.assertEqual(self.holds(past_of("begin a 0, begin b 0", stored="a")), (math.inf, 1))
         self.assertEqual(self.holds(past_of("begin a 0, begin b 0")), (1, 1))
-        self.assertEqual(self.holds(past_of("begin a 100, begin b 200, end b 600", stored="a")), (math.inf, 1.5))
+        self.assertEqual(self.holds(past_of("begin a 100, begin b 200, end b 600", stored="a")), (math.inf, 1.6))
+        self.assertEqual(self.holds(past_of("begin a 10000, begin b 12000", stored="a")), (math.inf, math.inf))
 
     def test_duration_spans_runs(self) -> None:
         self.assertEqual(self.holds(past_of("begin a 500, begin b 500, end b 900, end a 200")), (0.6, 0.6))

@@ -110,10 +110,10 @@ test('holds: a timer that leads to a stored step and then to a new one fires in 
 });
 
 test('holds: out of order, a stored step without a closing waits only briefly for a late beginning', async () => {
-  const past = pastOf('+a', 60, '+b -b');
+  const past = pastOf(-HOUR, '+a', 60, '+b -b');
   past.steps.push('a');
   const lines = await replayOf(past, (job) => Promise.all([inTurn('a', 'b')(job), job.step('new', String)]));
-  assert.equal(lines.at(-1), 'finish ["done",""]');
+  assert.deepEqual(lines, [...HOLD, 'runs.note begin 1 new, end 1 a', 'steps.store new', 'finish ["done",""]']);
 });
 
 test('holds: a timer passes again, although a step of another branch first began just before it', async () => {

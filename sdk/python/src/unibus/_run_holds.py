@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 
 LATE_SECONDS = 0.05
 """What happens after this long without an event may follow a timer or a pause."""
 LEAST_HOLD_SECONDS = 0.1
 _SHORT_HOLD_SECONDS = 1.0
+_YOUNG_SECONDS = 5.0  # a hold for older events would become the step's duration, and so delay each later replay
 _UNTIL_TIMEOUT = math.inf
 
 
@@ -36,7 +37,7 @@ class RunHolds:
     def seconds_of(
         self,
         id: str,
-        first_missed: int,
+        missed: Sequence[int],
         open_ids: Iterable[str],
         *,
         misses_late_beginning: bool,
@@ -48,18 +49,19 @@ class RunHolds:
 
         `is_limited` says that a task of the run waits at a semaphore, which a held step may occupy. The replay then counts as out of order.
         """
-        is_in_order = not is_limited and all(other in self._begins and self._start_of(other) < first_missed for other in open_ids)
+        is_in_order = not is_limited and all(other in self._begins and self._start_of(other) < missed[0] for other in open_ids)
         first_took = self._first_took(id, is_stored) if is_step else _UNTIL_TIMEOUT
         if misses_late_beginning:
             if is_in_order:
                 return _UNTIL_TIMEOUT
-            if is_step and is_stored and id not in self._closings:
-                return (self._times_ms[-1] - self._times_ms[self._start_of(id)]) / 1000 + _SHORT_HOLD_SECONDS
+            age = max(self._ages_ms[place] for place in missed) / 1000
+            if is_step and is_stored and id not in self._closings and age < _YOUNG_SECONDS:
+                return age + _SHORT_HOLD_SECONDS
             return first_took if is_step else max(self._time_open(id), _SHORT_HOLD_SECONDS)
         if self._begins[id] < self._batch_end and (not is_in_order or (is_step and self._begins[id] >= self._batch_start)):
             return None
-        if is_in_order and self._may_end_deadline(first_missed, id):
-            return max(first_took, self._ages_ms[first_missed] / 1000 + _SHORT_HOLD_SECONDS)
+        if is_in_order and self._may_end_deadline(missed[0], id):
+            return max(first_took, self._ages_ms[missed[0]] / 1000 + _SHORT_HOLD_SECONDS)
         return first_took if is_in_order else min(first_took, _SHORT_HOLD_SECONDS)
 
     def release(self, id: str, *, has_recovered: bool) -> None:

@@ -108,7 +108,7 @@ class RunPast:
         is_late = any(self._is_late_beginning(place) for place in missed)
         return self._holds.seconds_of(
             id,
-            missed[0],
+            missed,
             open_ids,
             misses_late_beginning=is_late,
             is_step=is_step,

@@ -7,6 +7,8 @@ import type { Entry, RunPast } from './past.js';
 const UNBOUNDED = Number.POSITIVE_INFINITY;
 /** The hold of a head for prompt events in a replay that is out of order, and that of a step whose work never ended. */
 const SHORT_HOLD_MS = 1000;
+/** A hold for older events is left to its time-out. It would become the step's duration, and so delay each later replay. */
+const YOUNG_MS = 5000;
 
 /** A hold ends only after this long without an event. */
 export const LEAST_HOLD_MS = 100;
@@ -20,7 +22,8 @@ export function holdOf(head: RunOperation, missed: readonly Entry[], open: reado
   const missesLateBeginning = missed.some(({ isLate }) => isLate);
   if (missesLateBeginning && isInOrder) return UNBOUNDED;
   const isStoredWithoutClosing = head.kind === 'step' && past.isStored(head.stored) && !past.closingOf(head.id);
-  if (missesLateBeginning && isStoredWithoutClosing) return past.timeSinceStartOf(head.id) + SHORT_HOLD_MS;
+  const ageMs = missed.reduce((most, { event }) => Math.max(most, event.ageMs), 0);
+  if (missesLateBeginning && isStoredWithoutClosing && ageMs < YOUNG_MS) return ageMs + SHORT_HOLD_MS;
   if (missesLateBeginning) return head.kind === 'step' ? firstTookMs : Math.max(timeOpen(head.id, past), SHORT_HOLD_MS);
   const keepsHold = isInOrder && (head.kind !== 'step' || past.beganBeforeFreedBatch(head.id));
   if (past.isInFreedBatch(head.id) && !keepsHold) return undefined;

@@ -151,11 +151,6 @@ export class RunPast {
     return overtaken?.earlier.length === 0 ? overtaken.again : begin;
   }
 
-  /** Returns the time from the start of an operation to the last event. */
-  timeSinceStartOf(id: string): number {
-    return (this.#entries.at(-1)?.timeMs ?? 0) - (this.startOf(id)?.timeMs ?? 0);
-  }
-
   closingOf(id: string): Readonly<Entry> | undefined {
     return this.#noted.get(id)?.closing;
   }

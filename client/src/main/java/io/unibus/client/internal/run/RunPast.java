@@ -28,6 +28,9 @@ final class RunPast {
     /** The longest hold for prompt events in a replay that has left its order. */
     private static final long SHORT_HOLD_MILLIS = 1_000;
 
+    /** A hold for older events is left to its time-out. It would become the step's duration, and so delay each later replay. */
+    private static final long YOUNG_MILLIS = 5_000;
+
     /** The events of one id. */
     private static final class Span {
         final RunEvent beginning;
@@ -334,8 +337,9 @@ final class RunPast {
             if (isInOrder) {
                 return ENDLESS;
             }
-            if (own.to == NONE && isStored(head)) {
-                return times[times.length - 1] - times[startOf(own)] + SHORT_HOLD_MILLIS;
+            long age = missed.stream().mapToLong(RunEvent::age).max().orElseThrow();
+            if (own.to == NONE && isStored(head) && age < YOUNG_MILLIS) {
+                return age + SHORT_HOLD_MILLIS;
             }
             return isStep ? duration : Math.max(timeOpen, SHORT_HOLD_MILLIS);
         }
