@@ -80,7 +80,7 @@ final class TlsCommandIT {
     void commandsElsewhereNameTheAuthorityThatCaPrints() throws IOException {
         Result ca = run("ca", "--data-dir", data);
         assertThat(ca.exitCode()).as(ca.err()).isZero();
-        assertThat(ca.out()).startsWith("-----BEGIN CERTIFICATE-----\n").doesNotContain("KEY");
+        assertThat(ca.out()).startsWith("-----BEGIN CERTIFICATE-----\n").doesNotContain("PRIVATE KEY");
         assertThat(ca.err()).matches("SHA-256 ([0-9A-F]{2}:){31}[0-9A-F]{2}\\R");
         assertThat(run(
                                 "ca",

@@ -49,7 +49,7 @@ final class OverviewIT {
         Identity identity = Identity.create(aliceSeed);
         bob = Identity.create(directory.resolve("bob.seed"));
         node.addUser(identity, "alice", UserRole.ADMIN);
-        node.addUser(bob, "Bob", UserRole.MEMBER);
+        node.addUser(bob, "Bob-1", UserRole.MEMBER); // a search also looks into the random keys, which have no dash
         alice = UnibusClient.builder(node.http()).identity(identity).stateless().connect();
         BusRoom log = alice.createRoom(Optional.of(new Subject("team.log")), WITH_HISTORY);
         log.publish("one").join();
@@ -79,11 +79,11 @@ final class OverviewIT {
                     .satisfiesExactly(
                             line -> assertThat(line).matches("HANDLE +ENDPOINT +NODE +WAY +ADDRESS +SINCE"),
                             line -> assertThat(line).matches("alice +U\\w+ +node-1 +port +127.0.0.1 +20\\S+Z"),
-                            line -> assertThat(line).matches("Bob +" + bob.endpoint() + " +node-1 +websocket .*"),
+                            line -> assertThat(line).matches("Bob-1 +" + bob.endpoint() + " +node-1 +websocket .*"),
                             line -> assertThat(line).matches("- +- +node-1 +port .*"));
             assertThat(run("peers --json WebSocket --identity " + aliceSeed))
                     .startsWith(
-                            "{\"total\":3,\"matching\":1,\"offset\":0,\"silent_nodes\":[],\"peers\":[{\"handle\":\"Bob\"");
+                            "{\"total\":3,\"matching\":1,\"offset\":0,\"silent_nodes\":[],\"peers\":[{\"handle\":\"Bob-1\"");
             assertThat(text("/metrics"))
                     .contains("unibus_peers{way=\"port\"} 2.0", "unibus_peers{way=\"websocket\"} 1.0");
         } finally {
@@ -110,8 +110,10 @@ final class OverviewIT {
 
     @Test
     void usersAreSearchedAndOrderedInAnyCase() {
-        assertThat(handles("/overview/users")).containsExactly("alice", "Bob");
-        assertThat(handles("/overview/users?q=bob")).containsExactly("Bob");
+        assertThat(handles("/overview/users")).containsExactly("alice", "Bob-1");
+        assertThat(handles("/overview/users?q=bob-1")).containsExactly("Bob-1");
+        assertThat(handles("/overview/users?q=" + bob.endpoint().nkey().substring(20)))
+                .containsExactly("Bob-1");
     }
 
     @Test

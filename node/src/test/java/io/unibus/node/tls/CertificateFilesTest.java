@@ -51,7 +51,7 @@ final class CertificateFilesTest {
         assertThat(pair.chain()).hasSize(2);
         assertThat(pair.certificatePem()).isEqualTo(issued.certificatePem());
         assertThat(pair.keyPem()).isEqualTo(issued.keyPem());
-        assertThat(pair.toString()).doesNotContain("KEY");
+        assertThat(pair.toString()).doesNotContain("PRIVATE KEY");
     }
 
     @ParameterizedTest

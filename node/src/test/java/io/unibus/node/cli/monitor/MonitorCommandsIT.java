@@ -56,7 +56,7 @@ class MonitorCommandsIT {
         alice = Identity.create(directory.resolve("alice.seed"));
         bob = Identity.create(directory.resolve("bob.seed"));
         node.addUser(alice, "alice", UserRole.ADMIN);
-        node.addUser(bob, "bob", UserRole.MEMBER);
+        node.addUser(bob, "bob-1", UserRole.MEMBER); // a search also looks into the random keys, which have no dash
         client = UnibusClient.builder(node.http()).identity(bob).stateless().connect();
         room = client.createRoom(Optional.of(new Subject("team")), RoomPolicy.DEFAULT)
                 .id();
@@ -167,12 +167,12 @@ class MonitorCommandsIT {
             }
             assertThat(samples.get(samples.size() - 1).number("connections")).hasValue(1L);
 
-            JsonObject audit = json(console.get("/console/audit?q=Bob", key));
+            JsonObject audit = json(console.get("/console/audit?q=Bob-1", key));
             assertThat(audit.objects("lines"))
                     .map(line -> line.requiredString("what"))
                     .contains("room-created");
             assertThat(audit.stringMap("handles"))
-                    .isEqualTo(Map.of(bob.endpoint().nkey(), "bob"));
+                    .isEqualTo(Map.of(bob.endpoint().nkey(), "bob-1"));
             assertThat(audit.stringMap("subjects")).isEqualTo(Map.of(room.value(), "team"));
         }
     }

@@ -200,8 +200,8 @@ final class HttpPortIT {
                 .request("GET /", "Connection: Upgrade", "Upgrade: websocket")
                 .request("GET /", "Connection: Upgrade", "Upgrade: h2c");
         Wire first = scene.accept(server).send("HTTP/1.1 200 OK|Content-Length: 0||");
-        assertThat(first.head() + first.rest()).doesNotContain("h2c");
-        assertThat(scene.accept(server).head()).contains("Caller-Name").doesNotContain("h2c");
+        assertThat(first.head() + first.rest()).doesNotContainPattern("\\bh2c\\b");
+        assertThat(scene.accept(server).head()).contains("Caller-Name").doesNotContainPattern("\\bh2c\\b");
         client.socket().close();
     }
 
