@@ -237,6 +237,25 @@ class RacesTest(QuietTest):
             self.assertEqual([name for name in fake.steps if "↻" not in name], ["receipt", "pay"])
 
     @asynchronous
+    async def test_race_that_outlives_its_handler_has_the_same_fastest_step(self) -> None:
+        async def book(job: IncomingJob) -> None:
+            offers = [asyncio.ensure_future(job.step("slow", booked.wait)), asyncio.ensure_future(job.step("fast", int))]
+            await job.step(f"book {await first(*offers, cancels=False)}", booked.set)
+            await asyncio.wait(offers)
+            raise ConnectionError
+
+        async def handler(job: IncomingJob) -> None:
+            outers.append(asyncio.gather(job.step("outer", lambda: book(job)), return_exceptions=True))
+            await (asyncio.sleep(0) if booked.is_set() else outers[0])
+            raise ConnectionError
+
+        fake, booked, outers = FakeJob(""), asyncio.Event(), list[Any]()
+        for _ in range(2):
+            with self.assertRaises(ConnectionError):
+                await fake.run(handler)
+        self.assertEqual(list(fake.steps), ["fast", "book 1", "slow"])
+
+    @asynchronous
     async def test_replay_has_the_same_fastest_step(self) -> None:
         async def handler(job: IncomingJob) -> None:
             winner = await first(job.step("slow", booked.wait), job.step("fast", int), cancels=False)

@@ -57,6 +57,23 @@ test('branches: a replay has the same winner', async () => {
   assert.deepEqual(Object.keys(fake.steps), ['b']);
 });
 
+test('branches: a race that outlives its handler has the same winner', async () => {
+  const fake = new FakeJob('');
+  const gate = new AbortController();
+  const handler = async ({ step }: WorkerJob) => {
+    const outer = step('outer', async () => {
+      const offers = [step('slow', () => once(gate.signal, 'abort').then(() => 'inn')), step('fast', () => 'hotel')];
+      await step(await Promise.race(offers), () => gate.abort());
+      await Promise.all(offers);
+      throw new Error('No connection');
+    });
+    await Promise.all([outer, gate.signal.aborted && Promise.reject(new Error('No connection'))]);
+  };
+  await assert.rejects(fake.run(handler), /No connection/);
+  await assert.rejects(fake.run(handler), /No connection/);
+  assert.deepEqual(Object.keys(fake.steps), ['fast', 'hotel', 'slow']);
+});
+
 test('branches: a native time-out around a step has one outcome', async () => {
   const handler: Handler = async ({ step }, act) => act(await Promise.race([step('stock', () => pause(100, 'ship')), pause(20, 'refund')]));
   assert.equal(await effectsOf(handler), 'refund');

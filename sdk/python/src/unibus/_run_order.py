@@ -406,7 +406,7 @@ class RunOrder:
         self._send(park)
 
     def _wind_down(self) -> None:
-        """Ends the operations in any order, since the job has parked, the run has failed or the handler has ended."""
+        """Ends the operations without holds, since the job has parked, the run has failed or the handler has ended."""
         self._note_hold(False)
         self._wake_savers(len(self._saved))
         if self.asleep or self._run.failures.fatal:
@@ -414,11 +414,12 @@ class RunOrder:
         elif self._operations.new_steps and self._events.has_decided and self._drained:
             self._send(self._save)
             return
+        stored = self._operations.first_stored()
         for operation in self._operations:
             if self.asleep:
                 self._put_to_sleep(operation)
             else:
-                self._end_early(operation)
+                self._end_early(operation, has_turn=stored in (None, operation))  # rule 5, since a race inside a step can still act
         if self._drained and not self._drained.done():
             if all(operation.is_wait for operation in self._operations):
                 self._drained.set_result(None)
@@ -430,10 +431,11 @@ class RunOrder:
         if not (operation.task and operation.is_sealed):  # the JobSleep of its wait first passes through its work
             self.hand_over(operation, JobSleep())
 
-    def _end_early(self, operation: RunOperation) -> None:
+    def _end_early(self, operation: RunOperation, *, has_turn: bool) -> None:
         fatal = self._run.failures.fatal
         if not operation.is_wait and (operation.task or operation.outcome is not None):
-            self.hand_over(operation)
+            if has_turn:
+                self.hand_over(operation)
         elif fatal and not self.has_ended:
             self.hand_over(operation, fatal)
         elif fatal or operation.is_wait or operation.stored in self._operations.pending or self._past.closed_as(operation.id, "cancel"):

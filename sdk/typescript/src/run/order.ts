@@ -266,7 +266,7 @@ export class RunOrder {
 
   /** Applies the rules 5 to 9. */
   #goOn(): void {
-    const stored = lowest(this.#open.all, (operation) => (operation.kind === 'step' ? this.#past.placeOf(operation.stored) : undefined));
+    const stored = this.#firstStored(this.#open.all);
     if (stored) {
       this.#handOver(stored); // rule 5
       return;
@@ -279,6 +279,10 @@ export class RunOrder {
     }
     if (!this.#startNew(this.#open.inState('new'))) return; // rule 8
     this.#rest(); // rule 9
+  }
+
+  #firstStored(operations: readonly RunOperation[]): RunOperation | undefined {
+    return lowest(operations, ({ kind, stored }) => (kind === 'step' ? this.#past.placeOf(stored) : undefined));
   }
 
   /** Starts operations, or returns false if a decision has to be saved first. */
@@ -337,8 +341,10 @@ export class RunOrder {
     const left = this.#open.all.filter(
       (operation) => operation.kind === 'step' || (operation.kind === 'spawn' && operation.enclosing.length > 0),
     );
-    for (const operation of left) this.#handOver(operation);
-    if (!this.#startNew(left.filter(({ id, state }) => state === 'new' && !this.#past.isCancelled(id)))) return;
+    const going = left.filter(({ id, state }) => state !== 'new' || !this.#past.isCancelled(id));
+    const stored = this.#firstStored(going); // rule 5, since a race inside a step can still act
+    for (const operation of stored ? [stored] : going) this.#handOver(operation);
+    if (!this.#startNew(going.filter(({ state }) => state === 'new'))) return;
     const isSpawning = left.some(({ kind, state }) => kind === 'spawn' && state === 'started');
     if (!this.#isScheduled && !isSpawning && !this.#open.isWorking) this.#finished?.resolve();
   }
