@@ -441,3 +441,24 @@ async def second_deadline(job: IncomingJob, world: World) -> str:
 
     await _race(_offer(job, "slow", 8), asyncio.sleep(0.5, "nobody"))
     return await _order_from(job, world, await _race(negotiate(), asyncio.sleep(4, "nobody")))
+
+
+async def race_beside_error(job: IncomingJob, world: World) -> str:
+    """The first attempt fails after its order. In the second, the check fails while the race is replayed."""
+
+    async def buy() -> None:
+        offers = [asyncio.ensure_future(_offer(job, "slow", 2)), asyncio.ensure_future(_offer(job, "fast", 0))]
+        done, _ = await asyncio.wait(offers, return_when=asyncio.FIRST_COMPLETED)
+        winner = next(offer.result() for offer in offers if offer in done)
+        await job.step(f"order from {winner}", lambda: world.record(job, "order"))
+        await asyncio.wait(offers)
+        if job.attempt < 3:
+            raise ConnectionError
+
+    async def check() -> None:
+        if job.attempt == 2:
+            raise ConnectionError
+
+    await job.wait_for_signal("go")
+    await asyncio.gather(job.step("buy", buy), check())
+    return "ok"

@@ -472,3 +472,17 @@ export async function secondDeadline(job: WorkerJob, world: World): Promise<stri
   await Promise.race([offer(job, 'slow', 8000), pause(500)]);
   return orderFrom(job, world, await Promise.race([negotiate(), pause(4000, 'nobody')]));
 }
+
+/** The first attempt fails after its order. In the second, the check fails while the race is replayed. */
+export async function raceBesideError(job: WorkerJob, world: World): Promise<string> {
+  async function buy(): Promise<void> {
+    const offers = [offer(job, 'slow', 2000), offer(job, 'fast', 0)];
+    await job.step(`order from ${await Promise.race(offers)}`, () => world.record(job, 'order'));
+    await Promise.all(offers);
+    if (job.attempt < 3) throw new BusyError();
+  }
+  const check = () => (job.attempt === 2 ? Promise.reject(new BusyError()) : Promise.resolve());
+  await job.waitForSignal('go');
+  await Promise.all([job.step('buy', buy), check()]);
+  return 'ok';
+}

@@ -7,6 +7,7 @@ enum Cause {
     ENDLESS_REFUSALS(false, "The releases refuse the calls of an ended run at once and for ever."),
     UNBOUNDED_HOLD(false, "0.6.0 holds a stored step for events that cannot come before it."),
     WRONG_TIME_OUT(false, "After a time-out has failed an attempt, TypeScript of 0.6.0 can forget an earlier one."),
+    UNORDERED_END(false, "After a handler has ended, 0.6.0 gives its steps their outcomes in any order."),
     SHARED_SLOT(false, "0.6.0 resumes a handler after another job has used its only slot."),
     NEEDS_OPTION(true, "Since 0.6.0, a handler lives on while it waits, unless its service parks at once."),
     FINAL_TIME_OUT(true, "Since 0.6.0, a native time-out that the handler has caught outlives its attempt."),

@@ -10,6 +10,7 @@ import static io.unibus.ordinary.Cause.OPEN_TRANSACTION;
 import static io.unibus.ordinary.Cause.PAUSING_BRANCH;
 import static io.unibus.ordinary.Cause.SHARED_SLOT;
 import static io.unibus.ordinary.Cause.UNBOUNDED_HOLD;
+import static io.unibus.ordinary.Cause.UNORDERED_END;
 import static io.unibus.ordinary.Cause.WAIT_ENDS_RUN;
 import static io.unibus.ordinary.Cause.WRONG_TIME_OUT;
 import static io.unibus.ordinary.Difference.always;
@@ -204,6 +205,14 @@ final class Expectations {
                     .onlyIn(PYTHON, TYPESCRIPT)
                     .effects("order")
                     .but(MAY_ORDER_TWICE),
+
+            // A race that outlives its handler
+            handler("raceBesideError")
+                    .onlyIn(PYTHON, TYPESCRIPT)
+                    .effects("order")
+                    .attempts(3, 3)
+                    .but(MAY_ORDER_TWICE)
+                    .but(sometimes(UNORDERED_END, EFFECTS).on(ON_0_6)),
 
             // A loop that holds the event loop of a released worker for seconds
             handler("catchAllLoop")
