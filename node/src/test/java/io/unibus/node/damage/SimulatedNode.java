@@ -35,6 +35,7 @@ final class SimulatedNode {
     int badWritesUntil;
     boolean hasWriteFailed;
     boolean isRepairing;
+    boolean isBackingOff;
 
     private final int index;
     private final Surroundings cluster;
@@ -205,6 +206,7 @@ final class SimulatedNode {
     }
 
     void stepDetectors(int now, Random random) {
+        isBackingOff = false;
         if (!runs) {
             return;
         }
@@ -240,10 +242,12 @@ final class SimulatedNode {
         report(now, StopCause.EXPOSED_HOLE, findings.values().stream().anyMatch(entry -> rules().isExposed(entry)));
         RepairPolicy.CAUSES.stream().filter(cause -> !needs.containsKey(cause)).forEach(policy::withdraw);
         needs.forEach((cause, groups) -> {
-            if (claim.isEmpty()
-                    && now >= restsUntil
-                    && policy.report(now * 1_000L, cause, rules().keepsQuorum()) == Decision.CLAIMED) {
-                claim = Optional.of(Map.entry(cause, groups));
+            if (claim.isEmpty() && now >= restsUntil) {
+                Decision decision = policy.report(now * 1_000L, cause, rules().keepsQuorum());
+                isBackingOff |= decision == Decision.BACKOFF;
+                if (decision == Decision.CLAIMED) {
+                    claim = Optional.of(Map.entry(cause, groups));
+                }
             }
         });
     }

@@ -33,7 +33,8 @@ final class StopSimulationTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void noNodeHarmsItsCluster(int size) {
-        SimulationSeeds.of(1_000).playEach(seed -> new Run(size, new Random(seed * 7_919 + size)).play(seed % 10 == 5));
+        SimulationSeeds.of(1_000, 516_674_586_689L)
+                .playEach(seed -> new Run(size, new Random(seed * 7_919 + size)).play(seed % 10 == 5));
     }
 
     private static final class Run implements SimulatedNode.Surroundings {
@@ -133,7 +134,10 @@ final class StopSimulationTest {
             }
         }
 
-        /** Requires that a hole beside a whole leader is repaired in some minutes, however long other nodes and streams are out. */
+        /**
+         * Requires that a hole beside a whole leader is repaired in some minutes, however long other nodes and streams are out. The
+         * pause after the node's own restarts comes on top, and {@code StopPolicyTest} checks its length.
+         */
         private void judgeWait(SimulatedNode node) {
             boolean waits = node.answers(now)
                     && node.badWritesUntil == 0
@@ -144,7 +148,7 @@ final class StopSimulationTest {
                                             .filter(Replica::isWhole)
                                             .isPresent()
                                     && (it.getValue().hasHole() || answering().count() == nodes.size()));
-            int waited = waitedFor.merge(node, 0, (before, none) -> waits ? before + 1 : 0);
+            int waited = waitedFor.merge(node, 0, (before, none) -> waits ? before + (node.isBackingOff ? 0 : 1) : 0);
             if (waited > MAX_WAIT_SECONDS) {
                 throw new AssertionError("second " + now + ": the repair of " + node.name + " still waits");
             }
