@@ -164,7 +164,13 @@ final class SimulatedPeer {
         startWithoutReaders().onRoom(room -> {
             open.put(room.id(), room);
             if (!room.info().policy().isQueue()) {
-                subscribe(room, room.info().policy().history().isPresent() ? saved : From.now(), reader(room.id()));
+                try {
+                    subscribe(room, room.info().policy().history().isPresent() ? saved : From.now(), reader(room.id()));
+                } catch (ProblemException e) { // right if it has just left; the judge misses the frames of a member
+                    if (!e.hasCode("room-not-found")) {
+                        throw e;
+                    }
+                }
             }
         });
     }
