@@ -263,6 +263,149 @@ final class ClientPromisesTest {
         assertThat(bob.losses).containsExactly(new MessageLoss(room.id(), ROLLED_BACK, 1));
     }
 
+    @Test
+    void aLookBackFromBeforeARestoreMakesNoNewFrameAReplay() {
+        SimulatedRoom room = startIn(withHistory(true));
+        say(alice, room, "copied");
+        room.history().copy();
+        bob.stop();
+        bob.start();
+        world.settle();
+        bob.process().keepBusy(Duration.ofMinutes(1));
+        say(carol, room, "gone");
+        carol.process().setClockError(Duration.ofMinutes(-30));
+        say(carol, room, "looks like a replay");
+
+        world.restore(room);
+        world.time.pass(Duration.ofSeconds(5));
+        say(alice, room, "one", "two");
+
+        settle();
+        assertThat(bob.texts(room)).containsExactly("copied", "gone", "looks like a replay", "one", "two");
+        assertThat(bob.losses).containsExactly(new MessageLoss(room.id(), ROLLED_BACK, 2));
+    }
+
+    @Test
+    void aNewReaderOfARestoredHistoryTakesNoFrameFromAnOlderReader() {
+        SimulatedRoom room = startIn(withHistory(true));
+        say(alice, room, "copied");
+        room.history().copy();
+        say(alice, room, "gone");
+        bob.process().keepBusy(Duration.ofMinutes(1));
+        SimulatedPeer.Reader second = bob.subscribeAfter(room, 0);
+
+        world.restore(room);
+        world.time.pass(Duration.ofSeconds(5));
+        say(alice, room, "one", "two");
+
+        settle();
+        assertThat(bob.texts(room)).containsExactly("copied", "gone", "one", "two");
+        assertThat(second.deliveries())
+                .extracting(delivery -> delivery.message().text())
+                .containsExactly("copied", "one", "two");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRestoreBetweenTwoPagesIsReportedToTheReaderThatCatchesUp(boolean isEncrypted) {
+        SimulatedRoom room = startIn(withHistory(isEncrypted));
+        say(alice, room, "copied");
+        room.history().copy();
+        bob.stop();
+        say(alice, room, "abcdefghi".split(""));
+        bob.start();
+        world.node.onPage =
+                length -> bob.network.requestFailure = bob.texts(room).contains("a") ? 1 : 0;
+        world.time.pass(Duration.ofSeconds(5));
+        world.node.onPage = length -> {};
+        assertThat(bob.texts(room)).endsWith("h");
+
+        world.restore(room);
+        world.time.pass(Duration.ofSeconds(5));
+        say(alice, room, "0123456789".split(""));
+
+        settle();
+        assertThat(String.join("", bob.texts(room))).isEqualTo("copiedabcdefgh0123456789");
+        assertThat(bob.losses).containsExactly(new MessageLoss(room.id(), ROLLED_BACK, 8));
+    }
+
+    @Test
+    void aRestoreBetweenTwoPagesIsReportedToAProgramThatReadsThePast() {
+        SimulatedRoom room = startIn(withHistory(true));
+        bob.stop();
+        UnibusClient client = bob.startWithoutReaders();
+        room.history().copy();
+        say(alice, room, "abcdef".split(""));
+        StringBuilder read = new StringBuilder();
+
+        try (MessageHistory past = client.room(room.id()).history(From.beginning())) {
+            past.forEach(message -> {
+                if (read.append(message.text()).toString().equals("abcd")) {
+                    bob.network.requestFailure = 1;
+                    world.restore(room);
+                    world.time.pass(Duration.ofSeconds(5));
+                    say(alice, room, "123456".split(""));
+                    world.time.after(Duration.ofMinutes(1), bob.network::heal);
+                }
+            });
+        }
+
+        assertThat(read).hasToString("abcd123456");
+        assertThat(bob.losses).contains(new MessageLoss(room.id(), ROLLED_BACK, 4));
+    }
+
+    @Test
+    void aHistoryThatBecomesShorterWhileAProgramReadsItIsReported() {
+        SimulatedRoom room = startIn(withHistory(true));
+        bob.stop();
+        UnibusClient client = bob.startWithoutReaders();
+        room.history().copy();
+        say(alice, room, "abcdef".split(""));
+        StringBuilder read = new StringBuilder();
+
+        try (MessageHistory past = client.room(room.id()).history(From.beginning())) {
+            past.forEach(message -> {
+                if (read.append(message.text()).toString().equals("abcd")) {
+                    world.restore(room);
+                    world.time.pass(Duration.ofSeconds(5));
+                    say(alice, room, "1");
+                }
+            });
+        }
+
+        assertThat(read).hasToString("abcd1");
+        assertThat(bob.losses).contains(new MessageLoss(room.id(), ROLLED_BACK, 4));
+    }
+
+    @Test
+    void aPageFromBeforeARestoreIsNotReadOnAfterAFailedRequest() {
+        SimulatedRoom room = startIn(withHistory(true));
+        bob.stop();
+        UnibusClient client = bob.startWithoutReaders();
+        BusRoom open = client.room(room.id());
+        say(alice, room, "a");
+        carol.process().setClockError(Duration.ofMinutes(-30));
+        say(alice, room, "b");
+        room.history().copy();
+        say(carol, room, "needs a look back");
+        say(alice, room, "c", "d");
+        StringBuilder read = new StringBuilder();
+
+        try (MessageHistory past = open.history(From.after(1))) {
+            past.forEach(message -> {
+                if (read.append(message.text()).toString().equals("b")) {
+                    bob.network.requestFailure = 1;
+                    world.restore(room);
+                    world.time.pass(Duration.ofSeconds(5));
+                    say(alice, room, "1", "2", "3");
+                    world.time.after(Duration.ofMinutes(1), bob.network::heal);
+                }
+            });
+        }
+
+        assertThat(read).hasToString("b123");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aFrameThatExpiresBeforeItsSenderFindsItFailsAsUnknown(boolean isEncrypted) {

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  *
  * <p>A reader recognizes a restored history by the last frame that it has passed. So it need not notice a restore, nor count
  * exactly, where the frames at the reused positions have expired, or where it was killed before it had stored that anchor.
+ * Nor has it an anchor where it has passed a position only because its frame had expired.
  */
 final class PromiseJudge {
     private final SimulatedRoom room;
@@ -155,7 +156,10 @@ final class PromiseJudge {
         long expired = 0;
         for (Entry entry : history.entries()) {
             boolean isDue = entry.isAccepted() && entry.position() > reader.after() && !isOfRemoved(entry, peer);
-            if (isDue && !wasGot(entry, got) && !mayHideRestore(entry, peer)) {
+            if (isDue
+                    && !wasGot(entry, got)
+                    && !mayHideRestore(entry, peer)
+                    && !reusesSkipped(entry, peer, reader, got)) {
                 require(history.everExpired().contains(entry), who + " never got " + entry + " " + texts(entry));
                 expired++;
             }
@@ -186,6 +190,17 @@ final class PromiseJudge {
     private boolean mayHideRestore(Entry entry, SimulatedPeer peer) {
         return history.sharesPosition(entry)
                 && (history.everExpired().contains(entry) || peer.unanchored.contains(entry.position()));
+    }
+
+    /** Returns whether a frame has the position of an earlier one that the reader has skipped as expired. */
+    private boolean reusesSkipped(Entry entry, SimulatedPeer peer, Reader reader, Map<Entry, Set<String>> got) {
+        boolean hasSkipped = reader.run().isPresent()
+                || peer.reports(room.id(), MessageLoss.Cause.EXPIRED).count() > 0
+                || peer.reports(room.id(), MessageLoss.Cause.ROLLED_BACK).count() > 0;
+        return hasSkipped
+                && history.everExpired().stream()
+                        .anyMatch(gone ->
+                                gone.position() == entry.position() && !gone.equals(entry) && !got.containsKey(gone));
     }
 
     private boolean isHidden(Entry discarded, SimulatedPeer peer) {

@@ -33,6 +33,10 @@ record FrameAnchor(long position, Instant storedAt, long checksum) {
                 : Optional.empty();
     }
 
+    boolean contradicts(FrameAnchor other) {
+        return position == other.position && checksum != other.checksum;
+    }
+
     byte[] encode() {
         return ByteBuffer.allocate(LENGTH)
                 .put(VERSION)

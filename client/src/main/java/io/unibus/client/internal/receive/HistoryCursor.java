@@ -14,6 +14,7 @@ import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.state.MessagePosition;
 import io.unibus.client.internal.state.RoomMarks;
 import io.unibus.protocol.frame.FrameRefusedException;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -117,10 +118,14 @@ final class HistoryCursor implements AutoCloseable {
                 .filter(frame -> frame.position() == probed)
                 .findFirst()
                 .map(FrameAnchor::of);
-        boolean differs = anchor.isPresent()
-                && found.filter(there -> there.checksum() != anchor.get().checksum())
-                        .isPresent();
+        boolean differs =
+                anchor.isPresent() && found.filter(anchor.get()::contradicts).isPresent();
         if (!differs && probe.last() >= reached) {
+            if (!page.isEmpty()
+                    && page.getLast().position() > Math.max(position, beginning)
+                    && !isStored(page.getLast())) {
+                dropPage(); // a restore has removed frames that were fetched and not passed
+            }
             lateAnswers = 0;
             anchor = anchor.or(() -> found);
             probe.frames().stream()
@@ -138,11 +143,15 @@ final class HistoryCursor implements AutoCloseable {
         position = anchor.isEmpty() && missesNothing ? probe.beginning() : common;
         handled = position;
         anchor = Optional.empty();
-        page.clear();
-        pageThrough = 0;
+        dropPage();
         lateAnswers = 0;
         context.reports().lost(MessageLoss.Cause.ROLLED_BACK, reached - common);
         return new Verification(probe.last(), true);
+    }
+
+    private void dropPage() {
+        page.clear();
+        pageThrough = 0;
     }
 
     /**
@@ -231,7 +240,7 @@ final class HistoryCursor implements AutoCloseable {
      */
     List<DecodedMessage> take(StoredFrame frame, FramePlace place) {
         if (!isComplete && decoder.dependsOnEarlier(frame)) {
-            readEarlier();
+            readEarlier(frame);
         }
         List<DecodedMessage> messages = List.of();
         try {
@@ -247,16 +256,35 @@ final class HistoryCursor implements AutoCloseable {
         return messages;
     }
 
-    private void readEarlier() {
+    /**
+     * Reads the frames before one. If a restore has removed that one, lower positions may hold newer frames. Those are left out,
+     * because this cursor would refuse them as replays when it gets there.
+     */
+    private void readEarlier(StoredFrame frame) {
+        Instant tooNew = isStored(frame) ? Instant.MAX : frame.storedAt().plusMillis(1);
         HistoryCursor all = earlier.orElseGet(
                 () -> new HistoryCursor(context, context.codec().checking(), 0, Long.MAX_VALUE, Optional.empty()));
         earlier = Optional.of(all);
-        while (all.next(position).isPresent()) {
-            // Only the verdicts count.
+        while (all.peek(position)
+                .filter(next -> next.storedAt().isBefore(tooNew))
+                .isPresent()) {
+            all.next(position); // only the verdicts count
         }
         learnFrom(all);
         all.close();
         earlier = Optional.empty();
+    }
+
+    private boolean isStored(StoredFrame frame) {
+        return context.pages().at(frame.position()).frames().stream()
+                .anyMatch(there -> there.position() == frame.position()
+                        && !FrameAnchor.of(there).contradicts(FrameAnchor.of(frame)));
+    }
+
+    /** Returns whether the two cursors have last passed different frames at one position, so a restore lies between them. */
+    boolean contradicts(HistoryCursor other) {
+        return anchor.isPresent()
+                && other.anchor.filter(anchor.get()::contradicts).isPresent();
     }
 
     /** Adds what another cursor at the same position knows of the frames before it. */

@@ -16,7 +16,6 @@ import io.unibus.client.reading.ManualSubscription;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -272,7 +271,6 @@ public final class HistoryInput implements FrameInput {
         private final MessageSubscriber subscriber;
         private final ReaderOrigin origin;
         private Optional<HistoryCursor> own = Optional.empty();
-        private OptionalLong last = OptionalLong.empty();
 
         CatchUp(MessageSubscriber subscriber, ReaderOrigin origin) {
             this.subscriber = subscriber;
@@ -291,13 +289,13 @@ public final class HistoryInput implements FrameInput {
 
         void run() {
             if (!isOver()) {
-                HistoryCursor cursor = verifiedStart();
-                HistoryCursor shared =
-                        verifiedEnd(Math.max(cursor.position(), Math.min(origin.last(), last.getAsLong())));
+                HistoryCursor cursor = ownCursor();
+                long last = verifyOwn(cursor);
+                HistoryCursor shared = verifiedEnd(Math.max(cursor.position(), Math.min(origin.last(), last)));
                 readUntil(shared, cursor.position());
                 readPast(cursor, shared.position());
                 if (!isOver()) {
-                    join(cursor, shared);
+                    join(cursor, shared, last);
                 }
             }
             own.ifPresent(HistoryCursor::close);
@@ -309,21 +307,23 @@ public final class HistoryInput implements FrameInput {
                     || parts.dispatcher().isStopped();
         }
 
-        private HistoryCursor verifiedStart() {
+        private HistoryCursor ownCursor() {
             if (own.isEmpty()) {
                 end.ifPresent(shared -> origin.nowIs(shared.position()));
                 origin.fix();
                 own = Optional.of(origin.openCursor());
                 subscriber.moveTo(origin.after());
             }
-            if (last.isEmpty()) {
-                HistoryCursor.Verification found = own.get().verify(origin.wasSaved());
-                if (found.wentBack()) {
-                    subscriber.rewindTo(own.get().position());
-                }
-                last = OptionalLong.of(found.last());
-            }
             return own.get();
+        }
+
+        /** Returns the last position of the history. Each try asks again, since a restore may have ended the one before. */
+        private long verifyOwn(HistoryCursor cursor) {
+            HistoryCursor.Verification found = cursor.verify(origin.wasSaved());
+            if (found.wentBack()) {
+                subscriber.rewindTo(cursor.position());
+            }
+            return found.last();
         }
 
         private void readPast(HistoryCursor cursor, long until) {
@@ -337,11 +337,13 @@ public final class HistoryInput implements FrameInput {
             }
         }
 
-        private void join(HistoryCursor cursor, HistoryCursor shared) {
-            long known = last.getAsLong();
+        private void join(HistoryCursor cursor, HistoryCursor shared, long known) {
+            if (cursor.contradicts(shared)) {
+                verify(shared);
+                verifyOwn(cursor);
+            }
             if (cursor.position() != shared.position()) {
                 isInDoubt = true;
-                last = OptionalLong.empty();
                 throw new UnreachableException("the node does not know the end of the history yet");
             }
             shared.learnFrom(cursor);

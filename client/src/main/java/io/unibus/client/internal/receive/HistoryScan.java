@@ -83,6 +83,7 @@ public final class HistoryScan implements AutoCloseable {
                 }
                 ClientLog.debug("cannot read the history yet: {0}", e.getMessage());
             }
+            needsVerification |= cursor.anchor().isPresent(); // a restore may be the cause
             if (runtime.await(isRoomClosed, backoff.next())) {
                 throw new ClientClosedException("the room was closed while its history was read");
             }
