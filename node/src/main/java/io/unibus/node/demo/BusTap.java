@@ -19,6 +19,7 @@ import java.util.concurrent.TimeoutException;
  */
 final class BusTap implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(5);
+    private static final int LOGINS = 3;
 
     private final Connection connection;
     private final Subscription subscription;
@@ -28,7 +29,20 @@ final class BusTap implements AutoCloseable {
         this.subscription = subscription;
     }
 
+    /** Logs in again after a failure, as a client does, since the server may be applying the member's new permissions. */
     static BusTap connect(String bus, Identity member, String subject) throws IOException, InterruptedException {
+        for (int login = 1; ; login++) {
+            try {
+                return logIn(bus, member, subject);
+            } catch (IOException e) {
+                if (login == LOGINS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static BusTap logIn(String bus, Identity member, String subject) throws IOException, InterruptedException {
         // This signs whatever the server sends, so the server must be trusted.
         KeyLogin login = new KeyLogin(member.endpoint().nkey(), member::sign);
         Connection connection = Nats.connect(ConnectionOptions.of(bus, "unibus demo", login)
