@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class BusTapTest {
     @Test
     void logsInAgainWhenTheServerClosesItsFirstLogin() throws Exception {
-        try (ServerSocket server = new ServerSocket(0, 2, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket server = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
             FutureTask<Boolean> serving = new FutureTask<>(() -> {
                 server.accept().close();
                 try (Socket second = server.accept()) {
