@@ -20,7 +20,7 @@ public enum StopCause {
 
     /** The conditions of a restart. Each level waits for all that the levels before it wait for. */
     enum Urgency {
-        /** Waits for nothing, since the server does harm, unless the last restart has not cured the same cause. */
+        /** Waits for nothing, since the server does harm, unless the last restart has not cured the same damage. */
         AT_ONCE,
         /** Waits for the backoff. */
         UNASKED,

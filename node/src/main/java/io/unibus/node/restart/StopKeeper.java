@@ -38,6 +38,9 @@ public final class StopKeeper {
     @GuardedBy("this")
     private Optional<String> server = Optional.empty();
 
+    @GuardedBy("this")
+    private long findings;
+
     /** One restart of the server. */
     public record Action(Instant at, StopCause cause) {
         public void writeFields(JsonWriter json) {
@@ -110,6 +113,11 @@ public final class StopKeeper {
         if (ready.isPresent() && !ready.equals(server)) {
             server = ready;
             policy.serverStarted();
+        }
+        long found = child.storeGuard().findings();
+        if (found != findings) {
+            findings = found;
+            policy.damageFound();
         }
         return policy;
     }

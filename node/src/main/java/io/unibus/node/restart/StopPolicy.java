@@ -72,6 +72,11 @@ public final class StopPolicy {
         isRestarting = false;
     }
 
+    /** Notes new damage, whose cause is therefore not one that the last restart has failed to cure. */
+    public void damageFound() {
+        lastCause = Optional.empty();
+    }
+
     /**
      * Notes that a cause is present, and decides on it. Call it again and again while the cause lasts.
      *

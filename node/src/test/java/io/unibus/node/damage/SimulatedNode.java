@@ -119,6 +119,11 @@ final class SimulatedNode {
             DamageEntry known = findings.get(group);
             Phase phase = known == null || known.phase() == Phase.COPYING ? Phase.DAMAGED : known.phase();
             note(group, phase, own.isRaftDamaged);
+            if (known == null
+                    || known.phase() == Phase.COPYING
+                    || !known.faults().containsAll(findings.get(group).faults())) {
+                policy.damageFound();
+            }
         }
     }
 

@@ -33,7 +33,7 @@ final class StopSimulationTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void noNodeHarmsItsCluster(int size) {
-        SimulationSeeds.of(1_000, 516_674_586_689L)
+        SimulationSeeds.of(1_000, 516_674_586_689L, 645_385_924_429L)
                 .playEach(seed -> new Run(size, new Random(seed * 7_919 + size)).play(seed % 10 == 5));
     }
 

@@ -217,6 +217,18 @@ final class StoreGuardIT {
     }
 
     @Test
+    void onlyNewDamageCountsAsAFinding() throws Exception {
+        flip(file(SMALL, "meta.inf"), 5);
+        StoreGuard guard = guard();
+        guard.checkBeforeStart();
+        guard.checkBeforeStart();
+        assertThat(guard.findings()).isOne();
+
+        guard.found(LARGE, List.of(new FileFault("block 2 was cut", 100, 110)));
+        assertThat(guard.findings()).isEqualTo(2);
+    }
+
+    @Test
     void serverGoesOnAfterItsBadRecordsAreTakenOut(@TempDir Path directory) throws Exception {
         BadDiskServer server = new BadDiskServer(directory);
         server.start();

@@ -41,6 +41,17 @@ final class StopPolicyTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"RUNAWAY, 0", "EXPOSED_HOLE, 1"})
+    void harmfulServerWaitsOnlyForDamageThatARestartHasNotCured(StopCause cause, int seconds) {
+        assertThat(IntStream.range(0, 4).map(round -> secondsToRestart(cause, false)))
+                .containsExactly(seconds, 5, 10, 20);
+
+        policy.damageFound();
+        assertThat(secondsToRestart(cause, false)).isEqualTo(seconds);
+        assertThat(secondsToRestart(cause, false)).isEqualTo(80);
+    }
+
+    @ParameterizedTest
     @CsvSource({"true, 60", "false, 900"})
     void repairWaitsForAnOperatorsLease(boolean keepsQuorum, int seconds) {
         assertThat(policy.grantLease(now)).isTrue();
