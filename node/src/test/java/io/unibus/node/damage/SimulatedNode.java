@@ -121,7 +121,8 @@ final class SimulatedNode {
             note(group, phase, own.isRaftDamaged);
             if (known == null
                     || known.phase() == Phase.COPYING
-                    || !known.faults().containsAll(findings.get(group).faults())) {
+                    || (own.hasHole && !known.hasHole())
+                    || (own.isRaftDamaged && !known.hasRaftDamage())) {
                 policy.damageFound();
             }
         }
