@@ -5,7 +5,7 @@
 
   <groupId>io.unibus</groupId>
   <artifactId>unibus-parent</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
   <name>unibus</name>
   <description>An all-in-one message bus for bots, agents and services: one jar per host.</description>

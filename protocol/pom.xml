@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.unibus</groupId>
     <artifactId>unibus-parent</artifactId>
-    <version>0.7.0</version>
+    <version>0.8.0</version>
   </parent>
   <artifactId>unibus-protocol</artifactId>
   <name>unibus protocol</name>

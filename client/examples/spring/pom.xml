@@ -14,7 +14,7 @@
 
   <properties>
     <java.version>17</java.version>
-    <unibus.version>0.7.0</unibus.version>
+    <unibus.version>0.8.0</unibus.version>
   </properties>
 
   <dependencies>
