@@ -12,11 +12,11 @@ import java.util.Objects;
 
 /** Provides the built source trees of the last release and of older ones. Tests only read them. */
 final class ReleasedTree {
-    static final String VERSION = "0.6.0";
+    static final String VERSION = "0.7.0";
 
-    private static final String COMMIT = "7a975587";
+    private static final String COMMIT = "54e4ab6f";
     private static final Map<String, String> OLDER_COMMITS =
-            Map.of("0.2.0", "97c37d5", "0.3.0", "30164f1", "0.4.0", "7d03c53", "0.5.0", "e022c526");
+            Map.of("0.2.0", "97c37d5", "0.3.0", "30164f1", "0.4.0", "7d03c53", "0.5.0", "e022c526", "0.6.0", "7a975587");
     private static final String PROPERTY = "unibus.release.tree";
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
 
