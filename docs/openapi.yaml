@@ -14,11 +14,7 @@ info:
     duplicate field is refused, and so is a value of the wrong type; a field that is `null` counts as absent. Requests may have
     endpoints in lower or upper case, answers have them in upper case.
 
-    **Levels.** Clients should ignore unknown fields of answers. For those that do not, a field marked `x-api-level: N` is sent only
-    if the request has the header `Unibus-Api-Level` with N or more. This holds for every route, and for problems. Level 1, the
-    default, has the fields of unibus 0.1, level 2 those of 0.2, level 3 those of 0.3, level 4 those of 0.4, and level 5 those of 0.5.
-    A node answers a level above its own with the fields that it
-    has, and a value that is not a whole number from 1 on with 400 `http-400`.
+    **Later releases** may add fields to answers, so clients should ignore the fields that they do not know.
 
     **Limits.** The head of a request has at most 16 KiB, 64 fields and 32 parameters (400 `http-400`) and arrives within 10 s,
     otherwise the connection is closed without an answer. A body has at most 1 MiB (413 `body-too-large`) and each 128 KiB of it arrive within 10 s (408
@@ -1681,8 +1677,6 @@ paths:
         For this host and admins. If the node has an admin listener, as with `--http-names` or `--admin`, only requests to that
         listener count as those of this host.
       security: [{}, { callerByName: [] }]
-      parameters:
-        - $ref: "#/components/parameters/ApiLevel"
       responses:
         "200":
           description: The state.
@@ -1819,11 +1813,6 @@ components:
       in: path
       required: true
       schema: { $ref: "#/components/schemas/InvitationId" }
-    ApiLevel:
-      name: Unibus-Api-Level
-      in: header
-      description: The highest `x-api-level` of the fields that the answer may have.
-      schema: { type: integer, minimum: 1, default: 1 }
     Search:
       name: q
       in: query
@@ -1922,7 +1911,6 @@ components:
         history: { $ref: "#/components/schemas/History" }
         queue:
           type: boolean
-          x-api-level: 3
           description: >-
             Whether the room is a queue, which keeps each job until it has ended. A queue must be encrypted, have a `history`, and be
             created with a `link`. Answers have this field only for a queue.
@@ -1992,8 +1980,8 @@ components:
         name: { type: string, description: Unique in the cluster. }
         http: { type: string, format: uri, description: URL of its HTTP control plane. }
         nats: { type: string, format: uri, description: "URL of its bus for peers, `nats:` or `tls:`." }
-        other_nats: { type: array, items: { type: string, format: uri }, x-api-level: 2, description: Further URLs of its bus. }
-        server_id: { type: string, x-api-level: 2, description: The id in the greeting of its nats-server; new at each start. }
+        other_nats: { type: array, items: { type: string, format: uri }, description: Further URLs of its bus. }
+        server_id: { type: string, description: The id in the greeting of its nats-server; new at each start. }
     RemoveMember:
       type: object
       additionalProperties: false
@@ -2105,9 +2093,8 @@ components:
           $ref: "#/components/schemas/Time"
         history_usage:
           $ref: "#/components/schemas/HistoryUsage"
-          x-api-level: 2
           description: Only with the parameter `usage`. In lists it is some seconds old, and missing for a new room.
-        upkeep: { $ref: "#/components/schemas/RoomUpkeep", x-api-level: 4, description: Only with the parameter `usage`. }
+        upkeep: { $ref: "#/components/schemas/RoomUpkeep", description: Only with the parameter `usage`. }
     Member:
       type: object
       additionalProperties: false
@@ -2124,7 +2111,7 @@ components:
         endpoint: { $ref: "#/components/schemas/Endpoint" }
         role: { $ref: "#/components/schemas/MemberRole" }
         joined_at: { $ref: "#/components/schemas/Time" }
-        revoked: { type: boolean, x-api-level: 2, description: True if the user is revoked; missing otherwise. }
+        revoked: { type: boolean, description: True if the user is revoked; missing otherwise. }
     MemberRoom:
       type: object
       additionalProperties: false
@@ -2136,17 +2123,15 @@ components:
         policy: { $ref: "#/components/schemas/Policy" }
         role: { $ref: "#/components/schemas/MemberRole" }
         joined_at: { $ref: "#/components/schemas/Time" }
-        last_link: { type: integer, minimum: 1, x-api-level: 2, description: The number of the last link; missing in a room without a chain. }
+        last_link: { type: integer, minimum: 1, description: The number of the last link; missing in a room without a chain. }
         revoked_members:
           type: integer
           minimum: 0
-          x-api-level: 2
           description: With `last_link`, the number of revoked members. In a room of more than 100 members it is 0 for all but owners.
         history_usage:
           $ref: "#/components/schemas/HistoryUsage"
-          x-api-level: 2
           description: Only with the parameter `usage`. It is some seconds old, and missing for a new room.
-        upkeep: { $ref: "#/components/schemas/RoomUpkeep", x-api-level: 4, description: Only with the parameter `usage`. }
+        upkeep: { $ref: "#/components/schemas/RoomUpkeep", description: Only with the parameter `usage`. }
     RoomKey:
       type: object
       additionalProperties: false
@@ -2225,8 +2210,8 @@ components:
         member_count: { type: integer, minimum: 0 }
         members: { type: array, items: { $ref: "#/components/schemas/NamedMember" }, description: "The first eight, owners first." }
         history: { $ref: "#/components/schemas/HistoryOverview" }
-        queue: { type: boolean, x-api-level: 3, description: Whether the room is a queue. }
-        upkeep: { $ref: "#/components/schemas/RoomUpkeep", x-api-level: 4 }
+        queue: { type: boolean, description: Whether the room is a queue. }
+        upkeep: { $ref: "#/components/schemas/RoomUpkeep" }
     RoomUpkeep:
       type: object
       additionalProperties: false
@@ -2419,25 +2404,24 @@ components:
       properties:
         ready: { type: boolean }
         checks: { $ref: "#/components/schemas/Checks" }
-        health: { $ref: "#/components/schemas/Health", x-api-level: 2 }
-        disk: { $ref: "#/components/schemas/StatusDisk", x-api-level: 2 }
-        histories: { $ref: "#/components/schemas/StatusHistories", x-api-level: 2 }
-        files: { $ref: "#/components/schemas/StatusFiles", x-api-level: 3 }
+        health: { $ref: "#/components/schemas/Health" }
+        disk: { $ref: "#/components/schemas/StatusDisk" }
+        histories: { $ref: "#/components/schemas/StatusHistories" }
+        files: { $ref: "#/components/schemas/StatusFiles" }
         node: { $ref: "#/components/schemas/StatusNode" }
         store: { $ref: "#/components/schemas/StatusStore" }
         nats: { $ref: "#/components/schemas/StatusNats" }
         cluster: { $ref: "#/components/schemas/Cluster" }
         urls:
           type: array
-          x-api-level: 2
           description: The URLs at which peers reach this node and the other living nodes of its cluster.
           items: { type: string }
         bus_auth: { type: string, enum: ["off", soft, enforce] }
         tls: { $ref: "#/components/schemas/StatusTls" }
-        backup: { $ref: "#/components/schemas/StatusBackup", x-api-level: 2 }
-        damage: { $ref: "#/components/schemas/StatusDamage", x-api-level: 4 }
-        rooms: { $ref: "#/components/schemas/StatusRooms", x-api-level: 4 }
-        budgets: { $ref: "#/components/schemas/StatusBudgets", x-api-level: 4 }
+        backup: { $ref: "#/components/schemas/StatusBackup" }
+        damage: { $ref: "#/components/schemas/StatusDamage" }
+        rooms: { $ref: "#/components/schemas/StatusRooms" }
+        budgets: { $ref: "#/components/schemas/StatusBudgets" }
         denials:
           type: array
           description: |
@@ -2496,7 +2480,7 @@ components:
         messages: { type: integer, format: int64, minimum: 0 }
         bytes: { type: integer, format: int64, minimum: 0, description: Of one replica of each. }
         max_bytes: { type: integer, format: int64, minimum: 0 }
-        shared: { $ref: "#/components/schemas/StatusSharedHistories", x-api-level: 3 }
+        shared: { $ref: "#/components/schemas/StatusSharedHistories" }
         not_whole:
           type: array
           description: The worst 10. A shared stream is listed once, with its name `SHARED_<number>` as the room.
@@ -2602,11 +2586,11 @@ components:
       properties:
         name: { type: string }
         version: { type: string }
-        commit: { type: string, x-api-level: 2, description: The commit that the node was built from; missing if its build could not tell. }
+        commit: { type: string, description: The commit that the node was built from; missing if its build could not tell. }
         pid: { type: integer, minimum: 1 }
         started_at: { $ref: "#/components/schemas/Time" }
         data_dir: { type: string, description: The data directory. }
-        now: { $ref: "#/components/schemas/Time", x-api-level: 2 }
+        now: { $ref: "#/components/schemas/Time" }
     StatusStore:
       type: object
       additionalProperties: false
@@ -2643,7 +2627,6 @@ components:
         restarts: { type: integer, minimum: 0 }
         actions:
           type: array
-          x-api-level: 5
           description: The last ten restarts that this node has decided on since its start, the oldest first.
           items: { $ref: "#/components/schemas/StatusNatsAction" }
         peers: { type: integer, minimum: 0, description: Connections of peers to this node; with bus-auth `enforce`. }
@@ -2745,7 +2728,7 @@ components:
         replicas: { type: integer, minimum: 0, maximum: 5, description: The smallest number of replicas of any bucket. }
         meta_leader: { type: string }
         problems: { type: array, items: { type: string } }
-        record_level: { $ref: "#/components/schemas/RecordLevel", x-api-level: 2 }
+        record_level: { $ref: "#/components/schemas/RecordLevel" }
         nodes:
           type: array
           items: { $ref: "#/components/schemas/ClusterNode" }
@@ -2779,10 +2762,10 @@ components:
         http: { type: string, format: uri }
         replicas: { type: integer, minimum: 1, maximum: 5, description: The number of replicas of each bucket that this node is configured for. }
         bus_auth: { type: string, enum: ["off", soft, enforce], description: How it authenticates callers. }
-        answers: { type: boolean, x-api-level: 2, description: Whether its nats-server answered at `as_of`. }
-        links: { type: array, x-api-level: 2, items: { type: string }, description: The nodes to which it has a route. }
-        clock_offset_ms: { type: integer, format: int64, x-api-level: 2, description: How far its clock is ahead of this node's. }
-        leads_histories: { type: integer, minimum: 0, x-api-level: 2 }
+        answers: { type: boolean, description: Whether its nats-server answered at `as_of`. }
+        links: { type: array, items: { type: string }, description: The nodes to which it has a route. }
+        clock_offset_ms: { type: integer, format: int64, description: How far its clock is ahead of this node's. }
+        leads_histories: { type: integer, minimum: 0 }
         started_at: { $ref: "#/components/schemas/Time" }
     Bucket:
       type: object

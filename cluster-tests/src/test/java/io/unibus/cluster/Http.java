@@ -1,6 +1,5 @@
 package io.unibus.cluster;
 
-import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.Headers;
 import io.unibus.protocol.JsonObject;
 import java.io.IOException;
@@ -29,10 +28,9 @@ final class Http {
         return send(HttpRequest.newBuilder(node.resolve(path)));
     }
 
-    /** Asks for all fields that the node knows. */
+    /** Asks for all fields, which a node of 0.7.0 sends only with this header. */
     static Answer getAllFields(URI node, String path) {
-        return send(HttpRequest.newBuilder(node.resolve(path))
-                .header(Headers.API_LEVEL, Integer.toString(ApiLevel.latest().number())));
+        return send(HttpRequest.newBuilder(node.resolve(path)).header(Headers.API_LEVEL, "5"));
     }
 
     private static Answer send(HttpRequest.Builder builder) {

@@ -13,7 +13,6 @@ import io.unibus.client.UnreachableException;
 import io.unibus.node.TestNode;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
-import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.BusNode;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.testsupport.FullTier;
@@ -103,7 +102,7 @@ final class BusTransportIT {
     @Test
     void commandSendsThroughAForwardingThatLeavesOutThePort(@TempDir Path directory) throws IOException {
         Identity.create(directory.resolve("a.seed"));
-        try (ForwardingFront front = announcing(ApiLevel.V2, refused)) {
+        try (ForwardingFront front = announcing(refused)) {
             String options = " --url " + front.url() + " --identity " + directory.resolve("a.seed");
             for (String command :
                     List.of("room create jobs", "send jobs hello", "send jobs again --transport websocket")) {
@@ -115,7 +114,7 @@ final class BusTransportIT {
 
     @Test
     void serverOfAnotherBusWithTheSameNameIsPassedOver() throws Exception {
-        try (ForwardingFront front = announcing(ApiLevel.V2, URI.create(stranger.bus()));
+        try (ForwardingFront front = announcing(URI.create(stranger.bus()));
                 UnibusClient client = builder(front.url()).connect()) {
             assertThat(nextServer()).isEqualTo(front.webSocket());
         }
@@ -128,7 +127,7 @@ final class BusTransportIT {
                     .map(start -> URI.create(start + silent.getLocalPort()))
                     .toArray(URI[]::new);
             long begin = System.nanoTime();
-            try (ForwardingFront front = announcing(ApiLevel.V2, ports);
+            try (ForwardingFront front = announcing(ports);
                     UnibusClient client = builder(front.url()).connect()) {
                 assertThat(nextServer()).isEqualTo(front.webSocket());
                 Duration limitsOfAllPorts = Duration.ofSeconds(6);
@@ -152,7 +151,7 @@ final class BusTransportIT {
 
     @Test
     void nodeWithoutWebSocketAndIdIsReachedAtItsPort() throws Exception {
-        try (ForwardingFront front = announcing(ApiLevel.V1, URI.create(node.bus()));
+        try (ForwardingFront front = withoutWebSocket(URI.create(node.bus()));
                 UnibusClient client = builder(front.url()).connect()) {
             assertThat(nextServer()).isEqualTo(node.bus());
         }
@@ -160,7 +159,7 @@ final class BusTransportIT {
 
     @Test
     void failureNamesEachAddressWithItsReason() throws IOException {
-        try (ForwardingFront front = announcing(ApiLevel.V1, refused)) {
+        try (ForwardingFront front = withoutWebSocket(refused)) {
             assertThatExceptionOfType(UnreachableException.class)
                     .isThrownBy(builder(front.url())::connect)
                     .withMessageContainingAll(
@@ -170,7 +169,7 @@ final class BusTransportIT {
 
     @Test
     void forcedPortIsNotReplacedByTheWebSocket() throws IOException {
-        try (ForwardingFront front = announcing(ApiLevel.V2, refused)) {
+        try (ForwardingFront front = announcing(refused)) {
             assertThatExceptionOfType(UnreachableException.class)
                     .isThrownBy(builder(front.url()).onlyNatsPort()::connect)
                     .withMessageNotContaining("ws:");
@@ -178,11 +177,17 @@ final class BusTransportIT {
     }
 
     /** Returns a front whose node announces these ports, and a URL that does not lead to it. */
-    private static ForwardingFront announcing(ApiLevel level, URI... ports) throws IOException {
-        URI http = level == ApiLevel.V1 ? URI.create("http://" + refused.getAuthority()) : stranger.http();
-        BusNode seen =
-                new BusNode(listed.name(), http, ports[0], List.of(ports).subList(1, ports.length), listed.serverId());
-        return new ForwardingFront(node.http(), level, List.of(seen));
+    private static ForwardingFront announcing(URI... ports) throws IOException {
+        BusNode seen = new BusNode(
+                listed.name(), stranger.http(), ports[0], List.of(ports).subList(1, ports.length), listed.serverId());
+        return new ForwardingFront(node.http(), /* passesWebSockets= */ true, List.of(seen));
+    }
+
+    /** Returns a front that passes no WebSocket, and whose node announces this port without the id of its server. */
+    private static ForwardingFront withoutWebSocket(URI port) throws IOException {
+        URI http = URI.create("http://" + refused.getAuthority());
+        BusNode seen = new BusNode(listed.name(), http, port, List.of(), Optional.empty());
+        return new ForwardingFront(node.http(), /* passesWebSockets= */ false, List.of(seen));
     }
 
     private UnibusClientBuilder builder(URI url) {

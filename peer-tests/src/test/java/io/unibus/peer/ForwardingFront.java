@@ -2,7 +2,6 @@ package io.unibus.peer;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.BusNode;
 import io.unibus.protocol.BusNodes;
 import io.unibus.protocol.JsonWriter;
@@ -29,13 +28,13 @@ final class ForwardingFront implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
     private final URI node;
-    private final ApiLevel level;
+    private final boolean passesWebSockets;
     private final List<BusNode> listed;
 
-    /** @param level with the first, the node seems to be one of 0.1, which has no {@code /bus} */
-    ForwardingFront(URI node, ApiLevel level, List<BusNode> listed) throws IOException {
+    /** @param passesWebSockets if not, it answers 404 at {@code /bus} */
+    ForwardingFront(URI node, boolean passesWebSockets, List<BusNode> listed) throws IOException {
         this.node = node;
-        this.level = level;
+        this.passesWebSockets = passesWebSockets;
         this.listed = listed;
         threads.execute(this::accept);
     }
@@ -65,8 +64,8 @@ final class ForwardingFront implements AutoCloseable {
             String head = readHead(client.getInputStream());
             String path = head.split(" ", -1)[1];
             if (path.equals(PREFIX + "/nodes")) {
-                answer(client, 200, JsonWriter.object(level, new BusNodes(listed)::writeFields));
-            } else if (!path.startsWith(PREFIX) || (path.endsWith("/bus") && level == ApiLevel.V1)) {
+                answer(client, 200, JsonWriter.object(new BusNodes(listed)::writeFields));
+            } else if (!path.startsWith(PREFIX) || (path.endsWith("/bus") && !passesWebSockets)) {
                 answer(client, 404, new byte[0]);
             } else {
                 String oneRequest = path.endsWith("/bus") ? "\r\n" : "\r\nConnection: close\r\n";

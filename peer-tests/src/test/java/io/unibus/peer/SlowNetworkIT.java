@@ -9,7 +9,6 @@ import io.unibus.client.UnibusClient;
 import io.unibus.client.UnibusClientBuilder;
 import io.unibus.client.job.JobRequest;
 import io.unibus.node.TestNode;
-import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.BusNode;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
@@ -109,7 +108,7 @@ final class SlowNetworkIT {
                 NetworkPath port = new NetworkPath(real.nats(), client -> true);
                 ForwardingFront front = new ForwardingFront(
                         http.url(),
-                        ApiLevel.V2,
+                        /* passesWebSockets= */ true,
                         List.of(new BusNode(real.name(), http.url(), port.url(), List.of(), real.serverId())))) {
             UnibusClientBuilder builder = builder(front.url()).listener(listener);
             try (UnibusClient slow = (isWebSocket ? builder.onlyWebSocket() : builder.onlyNatsPort()).connect()) {

@@ -21,11 +21,11 @@ final class QueuePolicyTest {
     }
 
     @Test
-    void releasedProgramsSeeNoNewField() {
-        byte[] released = JsonWriter.object(ApiLevel.V1, HISTORY::writeFields);
-
-        assertThat(JsonWriter.object(HISTORY::writeFields)).isEqualTo(released);
-        assertThat(JsonWriter.object(ApiLevel.V2, QUEUE::writeFields)).isEqualTo(released);
+    void onlyAQueueHasTheFieldQueue() {
+        assertThat(JsonObject.parse(JsonWriter.object(HISTORY::writeFields)).bool("queue"))
+                .isEmpty();
+        assertThat(JsonObject.parse(JsonWriter.object(QUEUE::writeFields)).bool("queue"))
+                .contains(true);
     }
 
     @Test

@@ -22,8 +22,8 @@
  * <ol>
  *   <li>A component of {@code protocol.Room}, whose JSON is that of HTTP, buckets and snapshots. Leave it out of the
  *       JSON while it is empty: then records without it are still read. Older nodes refuse a stored room that has it,
- *       so it may be set only once {@code bootstrap.health.RecordGate} allows it; for clients it is a new field of a
- *       response ({@code ApiLevel}). Snapshots and migration carry the whole {@code Room} and need no change. The nodes
+ *       so it may be set only once {@code bootstrap.health.RecordGate} allows it. Describe it in
+ *       {@code docs/openapi.yaml}. Snapshots and migration carry the whole {@code Room} and need no change. The nodes
  *       of a cluster keep the room in {@code store.packed.PackedRoom}: add the field to {@code writeState} and
  *       {@code readState}, and give it a value in {@code PackedRecordsTest}. {@code store.NewRoom#decide} gives the
  *       first value; {@code RoomState} and {@code MillisPrecision} copy rooms and must pass it on.

@@ -1,11 +1,9 @@
 package io.unibus.node.http;
 
 import io.unibus.node.http.exchange.HttpAnswer;
-import io.unibus.protocol.Headers;
 import java.net.http.HttpResponse;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -19,40 +17,39 @@ final class AnswerFields {
     private static final JsonMapper JSON = new JsonMapper();
 
     private final JsonNode description;
-    private final Map<String, Integer> levels = new TreeMap<>();
+    private final Set<String> names = new TreeSet<>();
 
     private AnswerFields(JsonNode description) {
         this.description = description;
     }
 
-    /** Returns the described fields, each with the API level from which on it is sent. */
-    static Map<String, Integer> described(JsonNode description, Map<String, JsonNode> operations) {
+    /** Returns the described fields. */
+    static Set<String> described(JsonNode description, Map<String, JsonNode> operations) {
         AnswerFields fields = new AnswerFields(description);
         operations.forEach((name, operation) -> {
             for (JsonNode response : operation.path("responses")) {
                 for (Map.Entry<String, JsonNode> content :
                         fields.resolved(response).path("content").properties()) {
                     String prefix = prefix(name, content.getKey());
-                    fields.addDescribed(prefix, content.getValue().path("schema"), 1);
-                    fields.addDescribed(prefix, content.getValue().path("x-line-schema"), 1);
+                    fields.addDescribed(prefix, content.getValue().path("schema"));
+                    fields.addDescribed(prefix, content.getValue().path("x-line-schema"));
                 }
             }
         });
-        return fields.levels;
+        return fields.names;
     }
 
-    private void addDescribed(String prefix, JsonNode schema, int level) {
+    private void addDescribed(String prefix, JsonNode schema) {
         if (schema.has("$ref")) {
-            addDescribed(prefix, resolved(schema), level);
+            addDescribed(prefix, resolved(schema));
         }
         if (schema.has("items")) {
-            addDescribed(prefix, schema.get("items"), level);
+            addDescribed(prefix, schema.get("items"));
         }
-        schema.path("allOf").forEach(part -> addDescribed(prefix, part, level));
+        schema.path("allOf").forEach(part -> addDescribed(prefix, part));
         for (Map.Entry<String, JsonNode> field : schema.path("properties").properties()) {
-            int own = Math.max(level, field.getValue().path("x-api-level").asInt(1));
-            levels.merge(prefix + field.getKey(), own, Math::min);
-            addDescribed(prefix + field.getKey() + ".", field.getValue(), own);
+            names.add(prefix + field.getKey());
+            addDescribed(prefix + field.getKey() + ".", field.getValue());
         }
     }
 
@@ -83,17 +80,6 @@ final class AnswerFields {
     /** Returns whether a field is within an object whose names are data, and so are not described. */
     static boolean isFreeForm(String field) {
         return field.matches("GET /console/audit: (lines|handles|subjects)\\..*");
-    }
-
-    /** Returns the API level that the request of an answer has asked for. */
-    static int askedLevel(HttpResponse<?> answer) {
-        return (int)
-                answer.request().headers().firstValueAsLong(Headers.API_LEVEL).orElse(1);
-    }
-
-    /** Returns the operation in the name of a field, or {@value #PROBLEM}. */
-    static String operationOf(String field) {
-        return field.split(":", 2)[0];
     }
 
     private static String prefix(String operation, String mediaType) {

@@ -17,7 +17,6 @@ import io.unibus.node.config.NodeOption;
 import io.unibus.node.control.InvitationKey;
 import io.unibus.node.control.SignedRoom;
 import io.unibus.node.http.transport.HttpLimits;
-import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.Headers;
@@ -55,12 +54,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Provokes every field of every answer, at each API level, so that none is sent to a client that did not ask for it.
- * {@link OpenApiTest} holds the description of the first level to what was released.
+ * Provokes every field of every answer, to hold the node and {@code docs/openapi.yaml} to the same fields.
+ *
+ * <p>To add a field to a response, describe it there and provoke it here. Clients read it as optional, after
+ * {@code JsonObject.parseAnswer}, as long as they may meet a node of the last release.
  */
 @SuppressWarnings("NullAway.Init")
 final class AnswerFieldsIT {
@@ -139,19 +138,18 @@ final class AnswerFieldsIT {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(ApiLevel.class)
-    void answersHaveTheFieldsOfTheirLevelAndNoOthers(ApiLevel level) throws InterruptedException {
-        Tour tour = new Tour(level);
-        Endpoint guest = Peers.endpoint(30 + level.number());
+    @Test
+    void answersHaveTheDescribedFieldsAndNoOthers() throws InterruptedException {
+        Tour tour = new Tour();
+        Endpoint guest = Peers.endpoint(31);
         tour.rooms(guest);
         tour.queueStorage();
         tour.files();
         tour.invitations();
         tour.operations();
-        Set<String> expected = DESCRIPTION.answerFields(level.number());
-        expected.remove("GET /status: cluster.meta_leader"); // released, and only in a cluster of several servers
-        // Only in a cluster too. Their level is that of the list, which is provoked.
+        Set<String> expected = DESCRIPTION.answerFields();
+        expected.remove("GET /status: cluster.meta_leader"); // only in a cluster of several servers
+        // Only in a cluster too.
         expected.removeIf(field -> field.matches("GET /status: histories\\.not_whole.+"));
         expected.removeIf(field -> field.matches("GET /status: damage\\.replicas.+")); // only with a bad disk
         expected.removeIf(field -> field.matches("GET /status: nats\\.actions.+")); // only after a restart
@@ -167,14 +165,14 @@ final class AnswerFieldsIT {
         }
 
         assertThat(expected)
-                .as("Described fields that this test must provoke, to prove that lower levels do not get them")
+                .as("Described fields that this test must provoke")
                 .filteredOn(field -> !tour.fields.contains(field))
                 .isEmpty();
         assertThat(tour.operations).containsAll(DESCRIPTION.operations());
     }
 
     @Test
-    void libraryAndCommandsAskForTheCommit() {
+    void libraryAndCommandsGetTheCommit() {
         byte[] ofLibrary = new StatusClient(replicated.http(), Optional.empty()).status();
         byte[] ofCommand = run("status --json --url " + replicated.http()).getBytes(StandardCharsets.UTF_8);
 
@@ -188,15 +186,14 @@ final class AnswerFieldsIT {
     }
 
     @Test
-    void malformedLevelIsRefused() throws Exception {
+    void headerOfTheLevelIsIgnored() throws Exception {
         HttpResponse<String> answer = http.send(
                 HttpRequest.newBuilder(replicated.http().resolve("/status"))
-                        .header(Headers.API_LEVEL, "0.2")
+                        .header(Headers.API_LEVEL, "1")
                         .build(),
                 BodyHandlers.ofString());
 
-        assertThat(answer.statusCode()).isEqualTo(400);
-        assertThat(answer.body()).contains("Unibus-Api-Level", "whole number");
+        assertThat(AnswerFields.sent("GET /status", answer)).contains("GET /status: health.verdict");
     }
 
     private static String run(String words) {
@@ -205,15 +202,10 @@ final class AnswerFieldsIT {
         return run.out();
     }
 
-    /** The requests of an admin at one level, with the operations and fields that they have met. */
+    /** The requests of an admin, with the operations and fields that they have met. */
     private static final class Tour {
-        private final ApiLevel level;
         private final Set<String> operations = new TreeSet<>();
         private final Set<String> fields = new TreeSet<>();
-
-        Tour(ApiLevel level) {
-            this.level = level;
-        }
 
         void rooms(Endpoint guest) {
             Identity admin = identityOf(ADMIN);
@@ -253,7 +245,7 @@ final class AnswerFieldsIT {
 
         void users(Endpoint guest) {
             call(201, "POST /users", "{\"endpoint\":\"" + guest + "\",\"handle\":\"guest\"}");
-            call(200, "POST /users/{endpoint}/rename", "{\"handle\":\"guest." + level + "\"}", guest);
+            call(200, "POST /users/{endpoint}/rename", "{\"handle\":\"visited\"}", guest);
             call(200, "POST /users/{endpoint}/revoke", "", guest);
             call(200, "GET /users/{endpoint}", "", guest);
             call(200, "GET /users", "");
@@ -269,7 +261,7 @@ final class AnswerFieldsIT {
         void files() {
             String file = " /rooms/{room}/files/{id}";
             String reservation = "{\"size\":1,\"chunks\":1,\"keep_ms\":3600000}";
-            List<String> ids = List.of("a".repeat(31) + level.number(), "b".repeat(31) + level.number());
+            List<String> ids = List.of("a".repeat(32), "b".repeat(32));
             for (String id : ids) {
                 call(200, "PUT" + file, reservation, withJob, id);
                 call(200, "GET" + file, "", withJob, id);
@@ -354,9 +346,6 @@ final class AnswerFieldsIT {
                     .method(methodAndPath[0], BodyPublishers.ofString(body))
                     .header("Accept", "application/x-ndjson, */*")
                     .header(Headers.ENDPOINT, ADMIN.nkey());
-            if (level != ApiLevel.V1) {
-                request.header(Headers.API_LEVEL, String.valueOf(level.number()));
-            }
             HttpResponse<String> answer =
                     http.sendAsync(request.build(), BodyHandlers.ofString()).join();
             assertThat(answer.statusCode())

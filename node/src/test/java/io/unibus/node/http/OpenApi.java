@@ -31,13 +31,13 @@ final class OpenApi {
 
     private final JsonNode root;
     private final SchemaRegistry schemas;
-    private final Map<String, Integer> levelsOfFields;
+    private final Set<String> answerFields;
 
     private OpenApi(String yaml) {
         this.root = new YAMLMapper().readTree(yaml);
         this.schemas = SchemaRegistry.withDefaultDialect(
                 SpecificationVersion.DRAFT_2020_12, builder -> builder.schemas(Map.of(ID, yaml)));
-        this.levelsOfFields = AnswerFields.described(
+        this.answerFields = AnswerFields.described(
                 root, operations().stream().collect(Collectors.toMap(name -> name, name -> root.at(pointer(name)))));
     }
 
@@ -78,22 +78,18 @@ final class OpenApi {
         return new TreeSet<>(root.at(pointer(operation) + "/responses").propertyNames());
     }
 
-    /** Returns the fields that answers may have at an API level, named as by {@link AnswerFields}. */
-    Set<String> answerFields(int level) {
-        return levelsOfFields.entrySet().stream()
-                .filter(field -> field.getValue() <= level)
-                .map(Map.Entry::getKey)
-                .collect(Collectors.toCollection(TreeSet::new));
+    /** Returns the fields that answers may have, named as by {@link AnswerFields}. */
+    Set<String> answerFields() {
+        return new TreeSet<>(answerFields);
     }
 
-    /** Fails unless the answer is documented for {@code operation}, at the API level of its request. */
+    /** Fails unless the answer is documented for {@code operation}. */
     void requireDescribed(String operation, HttpResponse<String> answer) {
-        Set<String> unrequested = AnswerFields.sent(operation, answer);
-        unrequested.removeAll(answerFields(AnswerFields.askedLevel(answer)));
-        unrequested.removeIf(AnswerFields::isFreeForm);
-        assertThat(unrequested)
-                .as(
-                        "Fields that the request did not ask for. Write a new field in JsonWriter.since, and describe it with x-api-level")
+        Set<String> undescribed = AnswerFields.sent(operation, answer);
+        undescribed.removeAll(answerFields);
+        undescribed.removeIf(AnswerFields::isFreeForm);
+        assertThat(undescribed)
+                .as("Fields that docs/openapi.yaml does not describe")
                 .isEmpty();
         String status = Integer.toString(answer.statusCode());
         JsonNode response = response(operation, status)

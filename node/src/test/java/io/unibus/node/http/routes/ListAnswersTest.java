@@ -3,11 +3,8 @@ package io.unibus.node.http.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.undertow.server.HttpServerExchange;
-import io.undertow.util.HttpString;
 import io.unibus.node.http.exchange.HttpAnswer;
 import io.unibus.node.http.exchange.RouteRequest;
-import io.unibus.protocol.ApiLevel;
-import io.unibus.protocol.Headers;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.Outcome;
@@ -47,10 +44,10 @@ final class ListAnswersTest {
     @Test
     void listHasALinkFromItsFirstByteBeyondSevenMebibytes() {
         add(100, "x".repeat(73_000));
-        int missing = (7 << 20) - get(Map.of()).body().bytes(ApiLevel.V1).length;
+        int missing = (7 << 20) - get(Map.of()).body().bytes().length;
         entries.put(0, new Entry(0, "x".repeat(73_000 + missing)));
         HttpAnswer full = get(Map.of());
-        assertThat(full.body().bytes(ApiLevel.V1).length).isEqualTo(7 << 20);
+        assertThat(full.body().bytes().length).isEqualTo(7 << 20);
         assertThat(full.headers()).isEmpty();
 
         entries.put(0, new Entry(0, "x".repeat(73_000 + missing + 1)));
@@ -60,28 +57,6 @@ final class ListAnswersTest {
         String cursor = Objects.requireNonNull(cut.headers().get("Unibus-Next-Cursor"));
         assertThat(cut.headers()).containsEntry("Link", "</list?limit=1000&cursor=" + cursor + ">; rel=\"next\"");
         assertThat(keysOf(get(Map.of("cursor", cursor)))).containsExactly(99);
-    }
-
-    @Test
-    void longListHasTheFieldsOfTheLevelOfItsRequest() {
-        add(BATCH + 1, "");
-        ListSource<Integer, Entry> list = new ListSource<>(
-                "/list",
-                Integer::valueOf,
-                Entry::key,
-                (entry, json) -> json.since(ApiLevel.V2, later -> later.field("later", true)),
-                BATCH,
-                this::read);
-        for (ApiLevel level : List.of(ApiLevel.V1, ApiLevel.V2)) {
-            HttpServerExchange exchange = new HttpServerExchange(null);
-            exchange.getRequestHeaders().put(new HttpString(Headers.API_LEVEL), level.number());
-
-            HttpAnswer answer = valueOf(answers.answer(new RouteRequest(exchange, Map.of(), new byte[0]), list));
-
-            assertThat(JsonObject.parseArray(answer.body().bytes(level)))
-                    .hasSize(BATCH + 1)
-                    .allMatch(entry -> entry.bool("later").isPresent() == (level == ApiLevel.V2));
-        }
     }
 
     @Test
@@ -174,7 +149,7 @@ final class ListAnswersTest {
     }
 
     private static List<Integer> keysOf(HttpAnswer answer) {
-        return JsonObject.parseArray(answer.body().bytes(ApiLevel.V1)).stream()
+        return JsonObject.parseArray(answer.body().bytes()).stream()
                 .map(entry -> Math.toIntExact(entry.requiredLong("key")))
                 .toList();
     }

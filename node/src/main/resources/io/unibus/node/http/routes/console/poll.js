@@ -17,7 +17,8 @@ export const NO_QUORUM = 'quorum-unconfirmed';
 async function get(path, cancelled) {
   try {
     const signal = AbortSignal.any([cancelled, AbortSignal.timeout(LIMIT_SECONDS * 1000)]);
-    const response = await fetch(path, { signal, headers: { 'Unibus-Api-Level': '4', ...(await credentials()) } });
+    // A proxy may pass the request to a node of 0.7.0, which sends all fields only with this header.
+    const response = await fetch(path, { signal, headers: { 'Unibus-Api-Level': '5', ...(await credentials()) } });
     if (response.ok) {
       return { answer: await response.json() };
     }
