@@ -88,9 +88,7 @@ paths:
       description: |
         For any active user, who becomes its owner and first member. A room is encrypted unless `policy` says otherwise. For an
         encrypted room, `keys` holds exactly one key: that of epoch 1, sealed to the creator. `link` is the first link of the
-        room's chain of members, signed by the creator; the room gets the id in that link. With bus-auth `off` and `soft`, `link`
-        may be left out, unless the room has a history or an id of the form that links derive (`g` and 26 digits). The room then
-        has no chain, and the client library does not use it until an owner has adopted it.
+        room's chain of members, signed by the creator; the room gets the id in that link.
       requestBody:
         required: true
         content:
@@ -228,7 +226,7 @@ paths:
       description: |
         For owners. `epoch` is the epoch that the inviter knows: the invitation fails if the room is at a later one. In an
         encrypted room, `sealed_key` is the key of that epoch sealed to the invited endpoint, and `link` adds the endpoint with
-        its role; in other rooms both are absent. With bus-auth `off` and `soft`, a room that has no chain needs no `link`.
+        its role; in other rooms both are absent. An encrypted room that has no chain must be adopted first, by a rekey.
       requestBody:
         required: true
         content:
@@ -329,7 +327,7 @@ paths:
         For owners. `epoch` is the current epoch plus one. `keys` holds the new key, sealed to exactly the remaining members. The
         same step removes the members in `remove`. `link` signs all of this. If two rekeys compete, one succeeds completely and
         the other fails with `epoch-conflict`. In an encrypted room that has no chain yet, the link is the first one, and lists
-        the remaining members; with bus-auth `off` and `soft` it may be left out, and the room stays without a chain.
+        the remaining members.
       requestBody:
         required: true
         content:

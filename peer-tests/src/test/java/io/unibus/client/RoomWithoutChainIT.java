@@ -2,17 +2,27 @@ package io.unibus.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 import io.unibus.node.TestNode;
+import io.unibus.node.bus.ControlAccount;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
+import io.unibus.node.storage.NodeStore;
+import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.Headers;
+import io.unibus.protocol.InviteRequest;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.Member;
+import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.SealedKey;
+import io.unibus.store.NewRoom;
+import io.unibus.store.Outcome;
+import io.unibus.store.Store;
 import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -22,12 +32,14 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,8 +50,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests encrypted rooms that programs for version 0.0 create and change, with unsigned requests and without links, and
- * what the library and the commands make of them.
+ * Tests encrypted rooms that version 0.0 has stored, without links: what a node permits in them, and what the library and
+ * the commands make of them.
  */
 final class RoomWithoutChainIT {
     @Nested
@@ -59,6 +71,8 @@ final class RoomWithoutChainIT {
     /** The tests, on one node. Each begins with a new room of Alice. */
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     abstract static class OnNode {
+        private static final Instant STORED_AT = Instant.parse("2026-01-01T00:00:00Z");
+
         private final SecureRandom random = new SecureRandom();
         private final RoomSecret secret = RoomSecret.generate(random);
         private final HttpClient http =
@@ -68,6 +82,7 @@ final class RoomWithoutChainIT {
         private final Endpoint carol = Identity.generate(random).endpoint();
 
         private TestNode node;
+        private Path dataDir;
         private Path directory;
         private Identity owner;
         private Endpoint alice;
@@ -78,7 +93,8 @@ final class RoomWithoutChainIT {
         }
 
         @BeforeAll
-        void start(@TempDir Path dataDir) {
+        void start(@TempDir Path ofNode) {
+            dataDir = ofNode;
             node = TestNode.start(dataDir, options);
         }
 
@@ -88,49 +104,45 @@ final class RoomWithoutChainIT {
         }
 
         @BeforeEach
-        void createRoom(@TempDir Path ofTest) throws Exception {
+        void createRoom(@TempDir Path ofTest) throws IOException {
             directory = ofTest;
             owner = Identity.create(directory.resolve("alice.seed"));
             alice = owner.endpoint();
             room = new RoomId("of-" + alice);
-            assertThat(send(alice, "POST", "/rooms", "{'room_id':'" + room + "','keys':" + keys(1, alice) + "}"))
-                    .isEqualTo("201");
+            CreateRoomRequest creation = new CreateRoomRequest(
+                    Optional.of(room), Optional.empty(), RoomPolicy.DEFAULT, Map.of(alice, sealedFor(alice)));
+            inStore(store ->
+                    valueOf(NewRoom.decide(creation, room, alice, STORED_AT).flatMap(store::createRoom)));
         }
 
         @Test
-        void membersAreInvitedAndRemovedAndLeaveWithoutLinks() throws Exception {
-            assertThat(invite(bob, 1)).isEqualTo("201");
-            assertThat(invite(carol, 1)).isEqualTo("201");
+        void membersAreRemovedAndLeaveWithoutLinksButNobodyJoins() throws Exception {
+            storeMember(bob);
+            assertThat(List.of(invite(carol, 1), rekey(2, "", alice, bob))).containsOnly("422 link-does-not-match");
+            storeMember(carol);
             assertThat(remove(bob, carol)).isEqualTo("403 owner-only");
             assertThat(remove(carol, carol)).isEqualTo("204");
-            assertThat(invite(carol, 1)).isEqualTo("409 rekey-required");
-            assertThat(rekey(2, "", alice)).isEqualTo("422 keys-do-not-cover-members");
-            assertThat(rekey(2, "'" + bob + "'", alice)).isEqualTo("200");
-            assertThat(invite(carol, 1)).isEqualTo("409 epoch-conflict");
-            assertThat(invite(carol, 2)).isEqualTo("201");
-            assertThat(remove(alice, carol)).isEqualTo("204");
+            assertThat(remove(alice, bob)).isEqualTo("204");
 
             ControlPlaneClient client = node.client(owner);
             assertThat(client.members(room)).extracting(Member::endpoint).containsExactly(alice);
             assertThat(client.links(room, 1).links()).isEmpty();
-            assertThat(RoomSecret.open(client.key(room).sealedKey(), room, new Epoch(2), owner)
+            assertThat(RoomSecret.open(client.key(room).sealedKey(), room, Epoch.FIRST, owner)
                             .bytes())
                     .isEqualTo(secret.bytes());
         }
 
         @Test
-        void nodeChoosesTheIdIfTheCreatorDoesNot() throws Exception {
+        void noNewRoomIsCreatedWithoutALink() throws Exception {
             assertThat(send(alice, "POST", "/rooms", "{'keys':" + keys(1, alice) + "}"))
-                    .isEqualTo("201");
+                    .isEqualTo("422 link-does-not-match");
 
-            assertThat(node.client(owner).roomsOf(alice))
-                    .hasSize(2)
-                    .anyMatch(listed -> listed.roomId().isGenerated());
+            assertThat(node.client(owner).roomsOf(alice)).hasSize(1);
         }
 
         @Test
         void adoptedRoomTakesNoChangeWithoutALink() throws Exception {
-            assertThat(invite(bob, 1)).isEqualTo("201");
+            storeMember(bob);
 
             assertThat(run("room adopt --yes " + room).exitCode()).isZero();
 
@@ -172,7 +184,7 @@ final class RoomWithoutChainIT {
         @Test
         void runningClientReportsTheRoomOnceAndUsesItOnlyAfterTheAdoption() throws Exception {
             try (WatchedPeer bot = new WatchedPeer(directory)) {
-                assertThat(invite(bot.endpoint(), 1)).isEqualTo("201");
+                storeMember(bot.endpoint());
                 UnibusClient client = bot.connect(node.http());
                 CompletableFuture<BusRoom> joined = new CompletableFuture<>();
                 client.onRoom(joined::complete);
@@ -188,6 +200,43 @@ final class RoomWithoutChainIT {
                 assertThat(joined.get(HangLimit.SECONDS, TimeUnit.SECONDS).id()).isEqualTo(room);
                 assertThat(bot.broken()).singleElement().isInstanceOf(ProblemException.class);
             }
+        }
+
+        private void storeMember(Endpoint member) {
+            InviteRequest request =
+                    new InviteRequest(member, MemberRole.MEMBER, Epoch.FIRST, Optional.of(sealedFor(member)));
+            inStore(store -> store.commit(
+                            valueOf(store.findRoom(room).orElseThrow().invite(request, STORED_AT)))
+                    .orElseThrow());
+            ControlPlaneClient client = node.client(owner);
+            await().atMost(HangLimit.DURATION)
+                    .ignoreExceptionsInstanceOf(ProblemException.class)
+                    .untilAsserted(() -> assertThat(client.members(room))
+                            .extracting(Member::endpoint)
+                            .contains(member));
+        }
+
+        /** Writes into the store past the node, which creates no such records. */
+        private void inStore(Consumer<Store> write) {
+            if (!options.containsKey(NodeOption.STORE)) {
+                try (Store store = NodeStore.open(dataDir, TestNode.OP_TIMEOUT)) {
+                    write.accept(store);
+                }
+                return;
+            }
+            try (ControlAccount account =
+                            ControlAccount.logIn(node.bus(), dataDir.resolve("cluster.key"), Optional.empty());
+                    Store store = NodeStore.openReplicated(account::connection, TestNode.OP_TIMEOUT)) {
+                write.accept(store);
+            }
+        }
+
+        private static <T> T valueOf(Outcome<T> outcome) {
+            return ((Outcome.Done<T>) outcome).value();
+        }
+
+        private SealedKey sealedFor(Endpoint recipient) {
+            return secret.seal(room, Epoch.FIRST, alice, recipient);
         }
 
         private CommandRun run(String command) {

@@ -13,8 +13,6 @@ import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.EncodedLink;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
-import io.unibus.protocol.Handle;
-import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.InviteRequest;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
@@ -26,8 +24,6 @@ import io.unibus.protocol.RoomLinks;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.Subject;
-import io.unibus.protocol.User;
-import io.unibus.protocol.UserRole;
 import io.unibus.protocol.chain.CreationNonce;
 import io.unibus.protocol.chain.LinkDraft;
 import io.unibus.protocol.chain.LinkOutcome;
@@ -36,6 +32,7 @@ import io.unibus.store.NewRoom;
 import io.unibus.store.Outcome;
 import io.unibus.store.PageRequest;
 import io.unibus.store.Rejection;
+import io.unibus.store.RoomChange;
 import io.unibus.store.errors.QuorumUnconfirmedException;
 import io.unibus.streams.history.TestHistories;
 import java.nio.file.Path;
@@ -71,20 +68,20 @@ class LinkCheckTest {
 
     @BeforeEach
     void givenARoomWithTwoOwners() {
-        control = controlPlane(BusAuth.OFF);
+        control = controlPlane();
         valueOf(control.createRoom(as(alice), signed.creation()));
         valueOf(invite(alice, signed.invitation(alice, bob.endpoint(), MemberRole.OWNER, KEY)));
         follow();
     }
 
-    private ControlPlane controlPlane(BusAuth mode) {
+    private ControlPlane controlPlane() {
         return new ControlPlane(
                 store,
                 () -> NOW,
                 System::nanoTime,
                 random,
                 Duration.ofSeconds(2),
-                mode,
+                BusAuth.OFF,
                 new DenialCounter(() -> NOW),
                 AuditLog.ofNode(dataDir, "one", () -> NOW),
                 (changed, endpoints) -> {},
@@ -257,14 +254,11 @@ class LinkCheckTest {
     }
 
     @Test
-    void withEnforceARoomWithoutAChainOnlyLosesMembersUntilItIsAdopted() {
+    void roomWithoutAChainOnlyLosesMembersUntilItIsAdopted() {
         RoomId old = roomWithoutAChain(new RoomId("old"));
-        valueOf(control.invite(as(alice), old, withoutLink(bob.endpoint())));
-        store.addUser(User.active(alice.endpoint(), new Handle("alice"), UserRole.MEMBER, NOW));
-        store.addUser(User.active(bob.endpoint(), new Handle("bob"), UserRole.MEMBER, NOW));
-        control = controlPlane(BusAuth.ENFORCE);
+        storeMember(old, bob.endpoint());
 
-        assertThat(reason(control.createRoom(as(alice), withoutLink(new RoomId("new"), RoomPolicy.DEFAULT))))
+        assertThat(reason(control.createRoom(as(alice), withoutLink(new RoomId("new")))))
                 .isEqualTo("link-missing");
         assertThat(reason(control.invite(as(alice), old, withoutLink(carol)))).isEqualTo("link-missing");
         assertThat(reason(control.rekey(as(alice), old, new RekeyRequest(new Epoch(2), keys(KEY), List.of()))))
@@ -275,42 +269,34 @@ class LinkCheckTest {
     }
 
     @Test
-    void roomWithAnIdOfTheDerivedFormTakesNoMemberWithoutALink() {
-        RoomId derived = roomWithoutAChain(new RoomId("g" + "0".repeat(26)));
-        assertThat(reason(control.invite(as(alice), derived, withoutLink(carol))))
-                .isEqualTo("link-missing");
-    }
-
-    @Test
-    void encryptedRoomWithAHistoryBeginsWithALink() {
-        RoomPolicy kept = RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), 1 << 20));
-        assertThat(reason(control.createRoom(as(alice), withoutLink(new RoomId("log"), kept))))
-                .isEqualTo("link-missing");
-    }
-
-    @Test
     void changeWithoutALinkIsRefusedWhenAnAdoptionOvertakesIt() {
         RoomId old = roomWithoutAChain(new RoomId("old"));
-        RekeyRequest adoption = adoption(old);
+        storeMember(old, bob.endpoint());
+        RekeyRequest adoption = adoption(old, keys(KEY), bob.endpoint());
         store.beforeEachCommit(() -> {
             store.beforeEachCommit(() -> {});
             valueOf(control.rekey(as(alice), old, adoption));
         });
 
-        assertThat(refusal(control.invite(as(alice), old, withoutLink(carol))))
-                .isEqualTo(new Rejection.EpochConflict(new Epoch(2)));
-        assertThat(valueOf(members(old))).hasSize(1);
+        assertThat(reason(control.removeMember(as(bob), old, bob.endpoint(), RemoveMemberRequest.WITHOUT_LINK)))
+                .isEqualTo("link-missing");
+        assertThat(valueOf(members(old))).hasSize(2);
     }
 
     /** Stores a room of alice without a chain, as version 0.0 does. */
     private RoomId roomWithoutAChain(RoomId id) {
-        valueOf(NewRoom.decide(withoutLink(id, RoomPolicy.DEFAULT), id, alice.endpoint(), NOW)
-                .flatMap(store::createRoom));
+        valueOf(NewRoom.decide(withoutLink(id), id, alice.endpoint(), NOW).flatMap(store::createRoom));
         return id;
     }
 
-    private CreateRoomRequest withoutLink(RoomId id, RoomPolicy policy) {
-        return new CreateRoomRequest(Optional.of(id), Optional.empty(), policy, Map.of(alice.endpoint(), KEY));
+    private void storeMember(RoomId of, Endpoint member) {
+        RoomChange change = valueOf(store.findRoom(of).orElseThrow().invite(withoutLink(member), NOW));
+        assertThat(store.commit(change)).isPresent();
+    }
+
+    private CreateRoomRequest withoutLink(RoomId id) {
+        return new CreateRoomRequest(
+                Optional.of(id), Optional.empty(), RoomPolicy.DEFAULT, Map.of(alice.endpoint(), KEY));
     }
 
     private static InviteRequest withoutLink(Endpoint invited) {
@@ -321,7 +307,10 @@ class LinkCheckTest {
      * Returns a request whose link names alice and the given endpoints as members, but which has a key for alice only.
      */
     private RekeyRequest adoption(RoomId old, Endpoint... others) {
-        Map<Endpoint, SealedKey> keys = Map.of(alice.endpoint(), KEY);
+        return adoption(old, Map.of(alice.endpoint(), KEY), others);
+    }
+
+    private RekeyRequest adoption(RoomId old, Map<Endpoint, SealedKey> keys, Endpoint... others) {
         Map<Endpoint, SealedKey> signedKeys = new TreeMap<>(keys);
         LinkDraft draft = LinkDraft.adopt(
                         old,
