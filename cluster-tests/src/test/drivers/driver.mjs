@@ -94,7 +94,7 @@ const roomCommands = {
     await service.closed;
   },
   async submit({ room, say, signal }, name, content, key) {
-    const job = await room.submit(name, parse(content), { key });
+    const job = await room.submit(name, parse(content), { key, attempts: 1 });
     say(job.id);
     const result = await job.result({ signal });
     say(result.worker, show(result));
@@ -109,8 +109,9 @@ async function carryOut(bus, signal, [number, command, target, ...words]) {
   try {
     if (command === 'whoami') {
       say(bus.endpoint);
-    } else if (command === 'create') {
-      const room = await bus.createRoom(undefined, { history: { maxAgeMs: 3_600_000, maxBytes: 16 << 20 } });
+    } else if (command === 'create' || command === 'create-queue') {
+      const history = { maxAgeMs: 3_600_000, maxBytes: 16 << 20 };
+      const room = await bus.createRoom(undefined, { history, queue: command === 'create-queue' });
       await room.invite(target);
       say(room.roomId);
     } else {

@@ -122,7 +122,7 @@ class RoomCommands:
             await service.run()
 
     async def submit(self, name: str, content: str, key: str) -> None:
-        job = await self.room.submit(name, parse(content), key=key)
+        job = await self.room.submit(name, parse(content), key=key, attempts=1)
         self.say(job.id)
         result = await job.result()
         self.say(result.worker, show(result))
@@ -139,8 +139,9 @@ async def carry_out(bus: unibus.Bus, number: str, command: str, *words: str) -> 
     try:
         if command == "whoami":
             say(bus.endpoint)
-        elif command == "create":
-            room = await bus.create_room(history=unibus.Retention(max_age=3600, max_bytes=16 << 20))
+        elif command in {"create", "create-queue"}:
+            history = unibus.Retention(max_age=3600, max_bytes=16 << 20)
+            room = await bus.create_room(history=history, queue=command == "create-queue")
             await room.invite(words[0])
             say(room.id)
         else:

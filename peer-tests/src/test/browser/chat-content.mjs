@@ -241,6 +241,7 @@ async function failedJobIsInspectedAndRetried(page) {
 
   await page.getByRole('link', { name: 'Messages' }).click();
   await press(page, 'Submit scan of Alice');
+  await see(page, '#readers', 'members of work can read this job for scan');
   await type(page, 'plain');
   await page.locator('.call.done').waitFor();
   await page.getByRole('link', { name: 'Open the job' }).click();

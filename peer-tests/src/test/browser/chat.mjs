@@ -89,15 +89,6 @@ async function keysOfAnInputMethodSendNothing(page) {
   await see(page, '.call.done .answer', '今日は休み and the rest');
 }
 
-async function jobShowsItsState(page) {
-  await press(page, 'Submit count of Bob');
-  await see(page, '#readers', 'All 3 members of team can read this job for count');
-  await type(page, 'four');
-  await see(page, '.call.done', '4 letters');
-  await see(page, '#jobs li', /count.*done/);
-  assert.equal(await page.locator('.message').count(), 122, 'the records of a job are no messages');
-}
-
 async function ownerInvitesAndRemoves(page) {
   await press(page, 'Invite');
   await page.keyboard.type('Carol');
@@ -155,7 +146,6 @@ await withBrowser(async (open) => {
   await markupStaysText(page);
   await inputStaysWithThePrivateService(page);
   await keysOfAnInputMethodSendNothing(page);
-  await jobShowsItsState(page);
   await ownerInvitesAndRemoves(page);
   await otherOriginGetsNothing(page);
   await fifthFeedDisplacesTheOldest(page);

@@ -77,9 +77,9 @@ final class JobSetup implements AutoCloseable {
         return List.copyOf(probes.subList(probes.size() - count, probes.size()));
     }
 
-    /** Returns a crew in a new room. The first probe submits, and the others work. */
-    JobCrew crew(RoomPolicy policy, List<LineProcess> some) {
-        return JobCrew.of("use jobs " + newRoom(policy), some);
+    /** Returns a crew in a new queue. The first probe submits, and the others work. */
+    JobCrew crew(List<LineProcess> some) {
+        return JobCrew.of("use jobs " + newRoom(QUEUE), some);
     }
 
     /** Returns such a crew in an upgraded queue. */

@@ -31,12 +31,11 @@ final class JobSpeedBenchmark {
                 List<LineProcess> some = java.subList(0, 1 + workers);
                 compareRates(
                         "queue",
-                        setup.crew(JobSetup.QUEUE, some),
+                        setup.crew(some),
                         setup.floor(some),
                         others.map(all -> JobCrew.of("use bullmq of" + workers, all.subList(0, 1 + workers))));
             }
-            compareLatency("queue", setup.crew(JobSetup.QUEUE, java));
-            compareLatency("history", setup.crew(JobSetup.HISTORY, java));
+            compareLatency(setup.crew(java));
             comparePython(setup, java.subList(0, 2));
         }
     }
@@ -46,7 +45,7 @@ final class JobSpeedBenchmark {
                         ClusterUnderTest.deploy(run.root(), run.scratch().child("cluster"));
                 JobSetup setup = new JobSetup(run, BusAdmin.of(run, cluster))) {
             List<LineProcess> java = setup.startJava(2);
-            compareRates("three nodes, queue", setup.crew(JobSetup.QUEUE, java), setup.floor(java), Optional.empty());
+            compareRates("three nodes, queue", setup.crew(java), setup.floor(java), Optional.empty());
         }
     }
 
@@ -74,8 +73,8 @@ final class JobSpeedBenchmark {
         }
     }
 
-    private void compareLatency(String kind, JobCrew crew) throws Exception {
-        String what = kind + ", one job while 3 of 4 workers are busy";
+    private void compareLatency(JobCrew crew) throws Exception {
+        String what = "queue, one job while 3 of 4 workers are busy";
         Duration time = turn.dividedBy(2);
         crew.latency(0, turn);
         run.eachRound(
@@ -96,8 +95,8 @@ final class JobSpeedBenchmark {
         }
         LineProcess worker = setup.start(1, "python3", run.probe("job_worker.py"), LibraryJobs.SERVICE)
                 .get(0);
-        JobCrew python = setup.crew(JobSetup.QUEUE, List.of(java.get(0), worker));
-        JobCrew baseline = setup.crew(JobSetup.QUEUE, java);
+        JobCrew python = setup.crew(List.of(java.get(0), worker));
+        JobCrew baseline = setup.crew(java);
         baseline.rate(SLOTS, turn);
         python.rate(SLOTS, warmUp);
         String what = "queue, Python, " + shape(python, SLOTS);
@@ -117,25 +116,22 @@ final class JobSpeedBenchmark {
                 JobSetup setup = new JobSetup(run, BusAdmin.of(run, node))) {
             List<LineProcess> java = setup.startJava(1 + WORKERS);
             setup.floor(java).rate(SLOTS, warmUp.dividedBy(2));
-            setup.crew(JobSetup.QUEUE, java).rate(SLOTS, warmUp);
+            setup.crew(java).rate(SLOTS, warmUp);
             for (int workers : List.of(WORKERS, 1)) {
                 List<LineProcess> some = java.subList(0, 1 + workers);
                 JobCrew floor = setup.floor(some);
-                JobCrew queue = setup.crew(JobSetup.QUEUE, some);
-                JobCrew history = setup.crew(JobSetup.HISTORY, some);
-                run.eachRound("queue, " + shape(queue, SLOTS), round -> compareBacklog("queue", queue, floor));
-                run.eachLongRound(
-                        "history, " + shape(history, SLOTS), round -> compareBacklog("history", history, floor));
+                JobCrew queue = setup.crew(some);
+                run.eachRound("queue, " + shape(queue, SLOTS), round -> compareBacklog(queue, floor));
             }
         }
     }
 
-    private void compareBacklog(String kind, JobCrew crew, JobCrew floor) throws Exception {
+    private void compareBacklog(JobCrew crew, JobCrew floor) throws Exception {
         int count = Math.max(1, run.options().records() / 10);
         crew.fill(count, JobProbe.BYTES);
         double rate = crew.drain(count, SLOTS);
         floor.fill(count, JobProbe.BYTES);
-        String what = kind + ", backlog of " + count + ", " + shape(crew, SLOTS);
+        String what = "queue, backlog of " + count + ", " + shape(crew, SLOTS);
         run.report().compare(what, MeasureUnit.PER_SECOND, rate, FLOOR, floor.drain(count, SLOTS));
     }
 

@@ -31,6 +31,7 @@ import java.util.function.Predicate;
  * <pre>
  * whoami                                the endpoint
  * create ENDPOINT                       the id of a new room with history, to which the endpoint is invited
+ * create-queue ENDPOINT                 the same for a queue
  * publish ROOM CONTENT                  the position
  * subscribe, history ROOM START         "open" if it subscribes; position, sender and content of each message
  * serve, work ROOM SERVICE              "open", and what the handler of that name says
@@ -38,8 +39,8 @@ import java.util.function.Predicate;
  * stream ROOM SERVICE CONTENT MILLIS    each part
  * chat ROOM SERVICE CONTENT...          the answer to each part before the next is sent, then the remaining parts
  * present, presence ROOM                "open" if it watches; the kind of each event; endpoint and [services]
- * submit ROOM SERVICE CONTENT KEY       the job's id, then worker and content
- * jobs ROOM                             id and state of each
+ * submit ROOM SERVICE CONTENT KEY       the id of a job with one attempt, then worker and content
+ * jobs ROOM                             id and state of each open or failed job
  * </pre>
  */
 final class Driver {

@@ -39,6 +39,7 @@ import java.util.stream.Stream;
 /** Carries out the commands of a {@link Driver} with the Java library. Each instance is one command, on a thread of its own. */
 final class JavaDriver {
     private static final Duration HOUR = Duration.ofHours(1);
+    private static final HistoryPolicy LIMITS = new HistoryPolicy(HOUR, 16L << 20);
 
     private final UnibusClient bus;
     private final String number;
@@ -86,7 +87,8 @@ final class JavaDriver {
     private void carryOut() throws Exception {
         switch (words.get(0)) {
             case "whoami" -> say(bus.endpoint().nkey());
-            case "create" -> create(new Endpoint(words.get(1)));
+            case "create" -> create(RoomPolicy.DEFAULT.withHistory(LIMITS));
+            case "create-queue" -> create(RoomPolicy.DEFAULT.withQueue(LIMITS));
             case "publish" -> {
                 CallPart content = content(2);
                 say(room().publish(content.type(), content.bytes())
@@ -112,10 +114,9 @@ final class JavaDriver {
         }
     }
 
-    private void create(Endpoint guest) {
-        BusRoom room =
-                bus.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(HOUR, 16L << 20)));
-        room.invite(guest);
+    private void create(RoomPolicy policy) {
+        BusRoom room = bus.createRoom(Optional.empty(), policy);
+        room.invite(new Endpoint(words.get(1)));
         say(room.id().value());
     }
 
@@ -153,7 +154,8 @@ final class JavaDriver {
         JobHandle job = room().jobs()
                 .submit(JobRequest.to(words.get(2))
                         .bytes(content(3).type(), content(3).bytes())
-                        .key(words.get(4)));
+                        .key(words.get(4))
+                        .attempts(1));
         say(job.id());
         JobResult result = job.await(HOUR);
         say(result.worker().nkey(), show(result.type(), result.bytes()));

@@ -8,8 +8,10 @@ import io.unibus.client.CallException;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
+import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.AddUserRequest;
@@ -23,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -42,8 +45,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class JobFaultsIT {
     private static final int JOBS = Settings.jobs();
     private static final Duration LIMIT = Duration.ofMinutes(3);
-    private static final RoomPolicy KEPT =
-            RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), 64L << 20));
+    private static final RoomPolicy QUEUE =
+            RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(1), 64L << 20));
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -67,7 +70,7 @@ final class JobFaultsIT {
         cluster.addAdmin(admin.endpoint());
         cluster.awaitReplicas(3);
         try (UnibusClient witness = connect(cluster.node(1))) {
-            BusRoom room = witness.createRoom(Optional.empty(), KEPT);
+            BusRoom room = witness.createRoom(Optional.empty(), QUEUE);
             for (String name : List.of("worker", "submitter")) {
                 room.invite(addUser(cluster, name), name);
                 Files.createFile(scenario.directory(name + ".lines"));
@@ -85,7 +88,7 @@ final class JobFaultsIT {
             try (UnibusClient latecomer = connect(survivor)) {
                 judge(allAlong);
                 judge(latecomer.room(room.id()).jobs());
-                assertThat(latecomer.room(room.id()).jobs().list()).isEqualTo(allAlong.list());
+                assertThat(allJobsOf(latecomer.room(room.id()).jobs())).isEqualTo(allJobsOf(allAlong));
             }
             submitDeadlyJob(allAlong);
         }
@@ -130,8 +133,14 @@ final class JobFaultsIT {
         workers.add(start("worker", node, room));
     }
 
+    private static List<JobInfo> allJobsOf(JobQueue reader) {
+        return reader.list(EnumSet.allOf(JobPhase.class), 2 * JOBS).stream()
+                .map(JobDetails::info)
+                .toList();
+    }
+
     private void judge(JobQueue reader) {
-        List<JobInfo> jobs = reader.list();
+        List<JobInfo> jobs = allJobsOf(reader);
         assertThat(jobs)
                 .extracting(job -> Integer.parseInt(job.key().orElseThrow()))
                 .containsExactlyInAnyOrderElementsOf(

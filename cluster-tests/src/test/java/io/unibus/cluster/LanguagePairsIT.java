@@ -77,6 +77,10 @@ final class LanguagePairsIT {
             return new Pair(caller, caller.ask("whoami"), worker, workerId, caller.ask("create", workerId));
         }
 
+        Pair inNewQueue() {
+            return new Pair(caller, callerId, worker, workerId, caller.ask("create-queue", workerId));
+        }
+
         /** Publishes as the caller, and returns the line by which a reader reports the message. */
         String publish(String content) {
             return caller.ask("publish", room, content) + " " + callerId + " " + content;
@@ -289,8 +293,7 @@ final class LanguagePairsIT {
 
     @InEveryPairing
     void aJobWaitsForItsWorkerAndHasOneOutcome(Language caller, Language worker) {
-        Pair known = Pair.of(caller, worker);
-        Pair pair = Pair.inNewRoom(known.caller, known.worker);
+        Pair pair = Pair.of(caller, worker).inNewQueue();
         Driver.Task job = pair.caller.begin("submit", pair.room, "echo", BINARY, "key-1");
         String id = job.next();
         assertThat(pair.caller.run("jobs", pair.room)).containsExactly(id + " waiting");
@@ -305,7 +308,7 @@ final class LanguagePairsIT {
                 .containsExactly(id, result);
         List<String> refused = pair.caller.run("submit", pair.room, "refuse", EMPTY, "key-2");
         assertThat(refused).hasSize(2).endsWith("error not-found yes");
-        assertThat(pair.caller.run("jobs", pair.room)).containsExactly(id + " done", refused.get(0) + " failed");
+        assertThat(pair.caller.run("jobs", pair.room)).containsExactly(refused.get(0) + " failed");
     }
 
     private static String positionOf(String message) {

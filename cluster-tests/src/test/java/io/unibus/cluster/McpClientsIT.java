@@ -168,7 +168,7 @@ final class McpClientsIT {
                 var unused = team.publish(message.text().toUpperCase(Locale.ROOT));
             }
         });
-        RoomPolicy stored = RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), 4 << 20));
+        RoomPolicy stored = RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(1), 4 << 20));
         BusRoom queue = bus.createRoom(Optional.of(new Subject("queue")), stored, name);
         queue.invite(model, "Model");
         queue.jobs().work("shout", job -> job.reply(job.text().toUpperCase(Locale.ROOT)));

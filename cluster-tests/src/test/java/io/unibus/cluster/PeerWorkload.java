@@ -96,8 +96,7 @@ final class PeerWorkload implements AutoCloseable {
         kinds.put("messages", MessageTraffic.in(roomOf(clients, KEPT)));
         kinds.put("shared messages", MessageTraffic.in(sharedRoomOfAll()));
         kinds.put("calls", CallTraffic.in(roomOf(clients, RoomPolicy.DEFAULT)));
-        kinds.put("jobs", JobTraffic.in(roomOf(clients, KEPT)));
-        kinds.put("queued jobs", QueueTraffic.in(queueOfAll(), queueLogs));
+        kinds.put("jobs", QueueTraffic.in(queueOfAll(), queueLogs));
         kinds.put("files", new FileTraffic(roomOf(clients, RoomPolicy.DEFAULT)));
         kinds.put("connections", PortTraffic.in(roomOf(clients, RoomPolicy.DEFAULT), state.resolve("listeners")));
         kinds.put("task rooms", new TaskRoomTraffic(clients));

@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Jobs that pass through a small queue, whose log is trimmed many times while a job for next month waits. Each accepted job gets one
- * result, and the waiting job stays.
+ * result, no attempt runs twice, and the waiting job stays.
  */
 final class QueueTraffic implements PeerTraffic {
     private static final long QUEUE_BYTES = 2L << 20;
@@ -39,6 +39,9 @@ final class QueueTraffic implements PeerTraffic {
     private static final Duration LEASE = Duration.ofSeconds(4);
 
     private static final int ATTEMPTS = 100;
+
+    /** Lets faults meet running handlers. The large jobs after the faults take no time. */
+    private static final Duration WORK = Duration.ofMillis(200);
 
     private final List<BusRoom> rooms;
     private final String waiting;
@@ -64,9 +67,12 @@ final class QueueTraffic implements PeerTraffic {
         return traffic;
     }
 
-    private void work(IncomingJob job) {
+    private void work(IncomingJob job) throws InterruptedException {
         String run = job.text().strip() + " " + job.attempt();
         runs.add(run);
+        if (job.text().length() < LARGE_JOB_BYTES) {
+            Thread.sleep(WORK.toMillis());
+        }
         job.reply(run);
     }
 

@@ -8,9 +8,6 @@ import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.impl.Headers;
 import io.unibus.client.internal.http.HistoryPage;
-import io.unibus.client.job.JobHandle;
-import io.unibus.client.job.JobInfo;
-import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.HistoryPolicy;
@@ -20,9 +17,6 @@ import io.unibus.protocol.frame.EpochFrameKey;
 import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.frame.FrameRefusal;
 import io.unibus.protocol.frame.FrameSealer;
-import io.unibus.protocol.frame.MessageType;
-import io.unibus.protocol.message.JobRecord;
-import io.unibus.protocol.message.JobRecordCodec;
 import io.unibus.testsupport.HangLimit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -39,7 +33,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -88,12 +81,11 @@ final class EvilHistoryIT extends EvilSceneBase {
     }
 
     @Test
-    @Threat("choose a colleague's session, to displace or change its job or result")
-    void aJobUnderTheMessageIdOfAnotherIsAJobOfItsOwn() throws Exception {
+    @Threat("choose a colleague's session, to displace its message")
+    void aMessageUnderTheIdOfAnotherIsAMessageOfItsOwn() throws Exception {
         Identity mallory = scene.mallory.identity();
         ChainState state = scene.state();
-        FrameMessage planted = JobRecordCodec.encode(new JobRecord.Job(
-                1, "echo", Duration.ofMinutes(1), 1, Optional.empty(), MessageType.TEXT, "evil".getBytes(US_ASCII)));
+        List<FrameMessage> planted = List.of(FrameMessage.ofText("evil"));
         AtomicBoolean taken = new AtomicBoolean();
         try (EpochFrameKey key = scene.key(mallory, state.epoch())) {
             bus.fromClients(packet -> {
@@ -101,26 +93,17 @@ final class EvilHistoryIT extends EvilSceneBase {
                     return List.of(packet);
                 }
                 try (FrameSealer sealer = key.newSealer(mallory.endpoint(), mallory::sign, sessionOf(packet.data()))) {
-                    // This takes the bus's id of Bob's first frame, so his job follows as number 2.
-                    sealer.seal(List.of(planted), Instant.now(), state);
-                    byte[] frame =
-                            sealer.seal(List.of(planted), Instant.now(), state).array();
+                    // This takes the bus's id of Bob's first frame, so his message follows as number 2.
+                    sealer.seal(planted, Instant.now(), state);
+                    byte[] frame = sealer.seal(planted, Instant.now(), state).array();
                     return List.of(packet.withData(frame), packet);
                 }
             });
 
-            JobHandle job = scene.victim.jobs().submit(JobRequest.to("echo").text("honest"));
-            scene.room.jobs().work("echo", incoming -> incoming.reply(incoming.text()));
+            scene.victim.publish("honest").get(HangLimit.SECONDS, TimeUnit.SECONDS);
 
-            assertThat(job.await(HangLimit.DURATION).text()).isEqualTo("honest");
-            assertThat(scene.room.jobs().list())
-                    .extracting(JobInfo::id)
-                    .containsExactly(
-                            job.id()
-                                    .replace(
-                                            bob.endpoint().nkey(),
-                                            mallory.endpoint().nkey()),
-                            job.id());
+            bob.awaitShown("honest");
+            assertThat(bob.shown()).containsExactly("genuine", "evil", "honest");
         }
     }
 

@@ -11,8 +11,10 @@ import io.unibus.client.ProblemException;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
@@ -25,6 +27,7 @@ import io.unibus.protocol.frame.MessageType;
 import io.unibus.testing.TestBus;
 import io.unibus.testsupport.HangLimit;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,14 +40,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests jobs between real clients, on a node that lets only those in who are on its allowlist. */
 final class JobsIT {
-    private static final HistoryPolicy HISTORY = new HistoryPolicy(Duration.ofHours(1), 16L << 20);
+    private static final HistoryPolicy LIMITS = new HistoryPolicy(Duration.ofHours(1), 16L << 20);
 
     @RegisterExtension
     final TestBus bus = new TestBus();
 
     private final BlockingQueue<Throwable> handlerFailures = new LinkedBlockingQueue<>();
     private final UnibusClient submitter = connect("alice");
-    private final BusRoom room = submitter.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withHistory(HISTORY));
+    private final BusRoom room = submitter.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withQueue(LIMITS));
 
     private Endpoint endpoint(String name) {
         return bus.profile(name).identity().endpoint();
@@ -89,7 +92,8 @@ final class JobsIT {
         assertThat(result.text()).isEqualTo("hello world");
         assertThat(result.worker()).isEqualTo(endpoint("bob"));
         assertThat(service.awaitIdle(HangLimit.DURATION)).isTrue();
-        assertThat(again.jobs().list())
+        assertThat(again.jobs().list(EnumSet.allOf(JobPhase.class), 10))
+                .map(JobDetails::info)
                 .extracting(JobInfo::id, JobInfo::state, JobInfo::attempts, JobInfo::workerName)
                 .containsExactly(tuple(id, JobInfo.State.DONE, 1, Optional.of(new MemberName("Bob"))));
         assertThat(again.jobs().find(id).orElseThrow().await(Duration.ZERO).text())
@@ -112,16 +116,15 @@ final class JobsIT {
     @Test
     void aHandlerThatThrowsEndsItsJobAndKeepsItsSecrets() {
         inviteBob().work("fail", job -> {
-            switch (job.text()) {
-                case "own" -> throw new CallException("no-paper", "the tray is empty");
-                case "large" -> job.reply(MessageType.BYTES, new byte[JobRequest.MAX_BYTES + 1]);
-                default -> throw new IllegalStateException("secret");
+            if (job.text().equals("own")) {
+                throw new CallException("no-paper", "the tray is empty");
             }
+            throw new IllegalStateException("secret");
         });
+        JobRequest once = JobRequest.to("fail").attempts(1);
 
-        assertFails(room.jobs().submit("fail", "own"), "no-paper", "the tray is empty");
-        assertFails(room.jobs().submit("fail", "large"), CallException.TOO_LARGE, "store it as a file");
-        assertFails(room.jobs().submit("fail", "other"), CallException.FAILED, "IllegalStateException");
+        assertFails(room.jobs().submit(once.text("own")), "no-paper", "the tray is empty");
+        assertFails(room.jobs().submit(once.text("other")), CallException.FAILED, "IllegalStateException");
         assertThat(handlerFailures).singleElement().isInstanceOf(IllegalStateException.class);
         assertThat(room.jobs().list()).extracting(JobInfo::state).containsOnly(JobInfo.State.FAILED);
     }
@@ -154,7 +157,7 @@ final class JobsIT {
                         "room-without-history",
                         RoomPolicy.DEFAULT,
                         "room-not-encrypted",
-                        new RoomPolicy(false).withHistory(HISTORY))
+                        new RoomPolicy(false).withHistory(LIMITS))
                 .forEach((code, policy) -> assertThatThrownBy(submitter.createRoom(Optional.empty(), policy)::jobs)
                         .isInstanceOfSatisfying(
                                 ProblemException.class,

@@ -43,7 +43,7 @@ final class TestBusIT {
 
     @Test
     void servicesAndJobsOutliveARestart() {
-        List<BusRoom> room = bus.room("team", "alice", "bot");
+        List<BusRoom> room = bus.queue("team", "alice", "bot");
         room.get(1).serve("echo", call -> call.reply(call.text()));
         JobHandle waiting = room.get(0).jobs().submit("build", "a");
 

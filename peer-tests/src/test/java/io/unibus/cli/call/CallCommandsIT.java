@@ -166,26 +166,28 @@ final class CallCommandsIT {
 
     @Test
     void jobsWaitForAWorkerAndAreListed() throws Exception {
-        String first = scene.run("alice", "job submit team shout --key one hello")
+        scene.queue("jobs", 1 << 20);
+        String first = scene.run("alice", "job submit jobs shout --key one hello")
                 .out()
                 .strip();
-        assertThat(scene.run("alice", "job submit team shout --key one --wait --timeout 1s hello")
+        assertThat(scene.run("alice", "job submit jobs shout --key one --wait --timeout 1s hello")
                         .exitCode())
                 .isEqualTo(75);
 
-        Process serve = scene.serve(
-                "shout", "--jobs", "tr a-z A-Z | grep HELLO || exec yes; echo $JOB_ID $JOB_ATTEMPT $CALLER_NAME");
+        String script = "tr a-z A-Z | grep HELLO && echo $JOB_ID $JOB_ATTEMPT $CALLER_NAME";
+        Process serve = scene.start("bob", "serve jobs shout --jobs", "--", "sh", "-c", script);
 
-        Process wait = scene.start("alice", "job submit team shout --key one --wait hello");
+        Process wait = scene.start("alice", "job submit jobs shout --key one --wait hello");
         assertThat(lines(wait.getInputStream()).lines()).containsExactly("HELLO", first + " 1 Alice");
         assertThat(exitCode(wait)).isZero();
-        CommandRun endless = scene.run("alice", "job submit team shout --wait bye");
-        assertThat(endless.err()).endsWith("(too-large)\n");
-        assertThat(endless.exitCode()).isEqualTo(1);
-        assertThat(JsonObject.parseArray(
-                        scene.run("bob", "job list team --json").out().getBytes(UTF_8)))
+        CommandRun failed = scene.run("alice", "job submit jobs shout --attempts 1 --wait bye");
+        assertThat(failed.err()).contains("exit code 1 (failed)");
+        assertThat(failed.exitCode()).isEqualTo(1);
+        assertThat(JsonObject.parseArray(scene.run("bob", "job list jobs --state done,failed --json")
+                        .out()
+                        .getBytes(UTF_8)))
                 .extracting(job -> job.string("state").orElseThrow())
-                .containsExactly("done", "failed");
+                .containsExactlyInAnyOrder("done", "failed");
         serve.toHandle().destroy();
         assertThat(exitCode(serve)).isZero();
     }

@@ -138,9 +138,6 @@ public final class ServiceScene implements AutoCloseable {
     /** Starts {@code serve} as Bob with a script, and returns when it serves. */
     Process serve(String service, String options, String script) throws IOException {
         Process serve = start("bob", "serve team " + service + " " + options, "--", "sh", "-c", script);
-        if (options.contains("--jobs")) {
-            assertThat(serve.errorReader(StandardCharsets.UTF_8).readLine()).contains("team is not a queue");
-        }
         assertThat(serve.errorReader(StandardCharsets.UTF_8).readLine()).isEqualTo("serving " + service + " in team");
         return serve;
     }

@@ -73,7 +73,6 @@ final class FileCommandsIT {
         new Random(1).nextBytes(content);
         JobRequest request =
                 JobRequest.to("copy").bytes(MessageType.BYTES, content).key("k").attempts(1);
-        assertThatThrownBy(() -> scene.alice.jobs().submit(request)).hasMessageContaining("use a queue");
         JobHandle first = queue.jobs().submit(request);
         assertThat(queue.jobs().submit(request).isDuplicate()).isTrue();
         JobHandle broken = queue.jobs().submit(request.key("broken"));

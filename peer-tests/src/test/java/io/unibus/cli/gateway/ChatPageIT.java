@@ -42,7 +42,6 @@ class ChatPageIT {
                 call.send(call.text());
                 call.reply(rest.get(HangLimit.SECONDS, TimeUnit.SECONDS));
             });
-            scene.bob.jobs().work("count", job -> job.reply(job.text().length() + " letters"));
             Endpoint eve = Identity.create(directory.resolve("eve.seed")).endpoint();
             String link = chat.inputReader(UTF_8).readLine();
             assertThat(link).matches("http://127.0.0.1:\\d+/#token=\\w{64}&room=" + scene.alice.id());

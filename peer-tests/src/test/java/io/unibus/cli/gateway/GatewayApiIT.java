@@ -119,6 +119,7 @@ final class GatewayApiIT {
         useMessages(alice, team.id());
         makeCalls(alice, team);
         serveCalls(alice, team);
+        alice.ask("rooms.create", "'subject':'queue','name':'Alice','queue':true");
         useJobs(alice);
         useQueue(alice);
         useSchedules(alice);
@@ -184,22 +185,21 @@ final class GatewayApiIT {
     }
 
     private static void useJobs(DescribedProgram alice) throws Exception {
-        String service = ROOM + ",'service':'sum'";
+        String service = QUEUE + ",'service':'simple'";
         Json work = alice.open("work", service);
-        String done = ROOM + "," + idOf(alice.ask("jobs.submit", service));
+        String done = QUEUE + "," + idOf(alice.ask("jobs.submit", service));
         alice.ask("finish", "'stream':" + alice.item(work).get("stream").orElseThrow());
         alice.ask("jobs.wait", done);
-        String failed = ROOM + "," + idOf(alice.ask("jobs.submit", service + ",'key':'second'"));
+        String failed = QUEUE + "," + idOf(alice.ask("jobs.submit", service + ",'key':'second','attempts':1"));
         alice.ask(
                 "finish",
                 "'error':{},'stream':" + alice.item(work).get("stream").orElseThrow());
         alice.error(alice.begin("jobs.wait", failed));
         alice.ask("jobs.get", failed);
-        alice.ask("jobs.list", ROOM);
+        alice.ask("jobs.list", QUEUE);
     }
 
     private static void useQueue(DescribedProgram alice) throws Exception {
-        alice.ask("rooms.create", "'subject':'queue','name':'Alice','queue':true");
         String service = QUEUE + ",'service':'sum'";
         String job = QUEUE + ","
                 + idOf(

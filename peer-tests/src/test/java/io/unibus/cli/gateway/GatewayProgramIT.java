@@ -121,8 +121,8 @@ final class GatewayProgramIT {
                 .isZero();
     }
 
-    private BusRoom room(String subject, String kind) throws Exception {
-        alice.ask("rooms.create", "'subject':'" + subject + "','" + kind + "':true");
+    private BusRoom queue(String subject) throws Exception {
+        alice.ask("rooms.create", "'subject':'" + subject + "','queue':true");
         alice.ask(
                 "members.invite",
                 "'room':'" + subject + "','endpoint':'" + bob.endpoint().nkey() + "'");
@@ -194,34 +194,25 @@ final class GatewayProgramIT {
     @Test
     void frozenProgramLosesItsJobsAndCallsAndIsBackWhenItThaws() throws Exception {
         start(true);
-        List<JobHandle> jobs = new ArrayList<>();
-        List<Json> attempts = new ArrayList<>();
-        for (String kind : List.of("queue", "history")) {
-            BusRoom room = room(kind, kind);
-            Json work = alice.open("work", "'room':'" + kind + "','service':'build','confirms_end':true");
-            jobs.add(room.jobs().submit(JobRequest.to("build").lease(Duration.ofSeconds(3))));
-            attempts.add(take(work));
-            room.jobs().work("build", job -> job.reply("Bob"));
-        }
-        BusRoom room = bob.room("history");
-        Json service = alice.open("serve", "'room':'history','service':'ask'");
+        BusRoom room = queue("frozen");
+        Json work = alice.open("work", "'room':'frozen','service':'build','confirms_end':true");
+        JobHandle job = room.jobs().submit(JobRequest.to("build").lease(Duration.ofSeconds(3)));
+        Json attempt = take(work);
+        room.jobs().work("build", again -> again.reply("Bob"));
+        Json service = alice.open("serve", "'room':'frozen','service':'ask'");
         CallRequest ask = CallRequest.to("ask").timeout(HangLimit.DURATION);
         CompletableFuture<CallReply> running = room.requestAsync(ask.waitForWorker(true));
         Json handler = take(service);
 
         signal("STOP", program.pid());
-        for (JobHandle job : jobs) {
-            assertThat(job.await(HangLimit.DURATION).text()).isEqualTo("Bob");
-        }
+        assertThat(job.await(HangLimit.DURATION).text()).isEqualTo("Bob");
         assertThatThrownBy(() -> room.request(ask))
                 .isInstanceOfSatisfying(
                         CallException.class, e -> assertThat(e.code()).isEqualTo("no-worker"));
         CompletableFuture<CallReply> waiting = room.requestAsync(ask.waitForWorker(true));
 
         signal("CONT", program.pid());
-        for (Json attempt : attempts) {
-            alice.notification(attempt, "cancelled");
-        }
+        alice.notification(attempt, "cancelled");
         alice.tell("finish", handler, "'text':'kept'");
         alice.tell("finish", take(service), "'text':'back'");
         assertThat(running.get().text()).isEqualTo("kept");
@@ -232,7 +223,7 @@ final class GatewayProgramIT {
     @ValueSource(booleans = {true, false})
     void gatewayOutlastsSignalsToAllAndAShortStopButNotItsProgram(boolean isDetached) throws Exception {
         start(isDetached);
-        BusRoom room = room("signals-" + isDetached, "queue");
+        BusRoom room = queue("signals-" + isDetached);
         Json work = alice.open("work", "'room':'signals-" + isDetached + "','service':'build'");
         Json events = alice.open("events", "");
 

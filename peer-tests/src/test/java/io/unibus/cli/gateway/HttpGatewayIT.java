@@ -75,8 +75,9 @@ class HttpGatewayIT {
         bob.ok("DELETE /rooms/team/files/large.txt");
         assertThat(bob.ok("GET /rooms/team/files").array("files")).hasSize(1);
         assertThat(bob.refusal("GET /rooms/team/files/large.txt/content", "")).endsWith("file-not-found");
+        bob.ok("POST /rooms", "{\"subject\":\"paths\",\"queue\":true}");
         String jobs = "{\"jobs\":[{\"service\":\"a\",\"path\":\"" + directory.resolve("bob.seed") + "\"}]}";
-        assertThat(bob.refusal("POST /rooms/team/job-batches", jobs)).endsWith("invalid-params");
+        assertThat(bob.refusal("POST /rooms/paths/job-batches", jobs)).endsWith("invalid-params");
     }
 
     @Test
@@ -373,15 +374,17 @@ class HttpGatewayIT {
 
     @Test
     void jobIsWorkedOverHttp() throws IOException {
-        try (Events worker = bob.events("GET /rooms/team/work/build")) {
-            String id = bob.ok("POST /rooms/team/jobs?service=build", "42").requiredText("id");
+        bob.ok("POST /rooms", "{\"subject\":\"builds\",\"queue\":true}");
+        try (Events worker = bob.events("GET /rooms/builds/work/build")) {
+            String id = bob.ok("POST /rooms/builds/jobs?service=build", "42").requiredText("id");
             JsonMap job = worker.item();
             assertThat(job.text("text")).contains("42");
             bob.ok("POST /streams/" + job.requiredText("stream") + "/finish", "green");
-            assertThat(bob.ok("GET /rooms/team/jobs/" + id + "/result").text("text"))
+            assertThat(bob.ok("GET /rooms/builds/jobs/" + id + "/result").text("text"))
                     .contains("green");
-            assertThat(bob.ok("GET /rooms/team/jobs/" + id).text("state")).contains("done");
-            assertThat(bob.ok("GET /rooms/team/jobs").array("jobs")).hasSize(1);
+            assertThat(bob.ok("GET /rooms/builds/jobs/" + id).text("state")).contains("done");
+            assertThat(bob.ok("GET /rooms/builds/jobs?phases=done").array("jobs"))
+                    .hasSize(1);
         }
     }
 

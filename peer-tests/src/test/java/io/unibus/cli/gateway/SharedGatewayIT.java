@@ -454,11 +454,10 @@ final class SharedGatewayIT {
                 .contains("99");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"'queue':true", "'history':true"})
-    void flushNamesAResultUntilItIsStored(String kind) throws Exception {
-        String service =
-                "'service':'sum','room':'" + first.ask("rooms.create", kind).requiredText("room_id") + "'";
+    @Test
+    void flushNamesAResultUntilItIsStored() throws Exception {
+        String service = "'service':'sum','room':'"
+                + first.ask("rooms.create", "'queue':true").requiredText("room_id") + "'";
         String id = first.ask("jobs.submit", service + ",'text':''").requiredText("id");
         Json running = take(first, first.open("work", service));
         Json events = first.open("events", "");

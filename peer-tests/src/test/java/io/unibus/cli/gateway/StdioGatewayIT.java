@@ -87,7 +87,15 @@ final class StdioGatewayIT {
     }
 
     private static BusRoom roomWithBob(String subject, boolean hasHistory) throws Exception {
-        alice.ask("rooms.create", "'subject':'" + subject + "','name':'Alice','history':" + hasHistory);
+        return createWithBob(subject, "'history':" + hasHistory);
+    }
+
+    private static BusRoom queueWithBob(String subject) throws Exception {
+        return createWithBob(subject, "'queue':true");
+    }
+
+    private static BusRoom createWithBob(String subject, String kind) throws Exception {
+        alice.ask("rooms.create", "'subject':'" + subject + "','name':'Alice'," + kind);
         alice.ask(
                 "members.invite",
                 "'room':'" + subject + "','name':'Bob','endpoint':'"
@@ -260,7 +268,7 @@ final class StdioGatewayIT {
     void lossBeforeRecordsOfJobsMarksTheNextMessage() throws Exception {
         alice.ask("rooms.create", "'subject':'busy','history':{'max_bytes':2097152}");
         for (int i = 0; i < 8; i++) {
-            alice.ask("jobs.submit", "'room':'busy','service':'sum','text':'" + "x".repeat(400_000) + "'");
+            alice.ask("publish", "'room':'busy','type':'unibus/job','text':'" + "x".repeat(400_000) + "'");
         }
         alice.ask("publish", "'room':'busy','text':'said'");
 
@@ -370,7 +378,7 @@ final class StdioGatewayIT {
 
     @Test
     void jobIsSubmittedWorkedOnAndAwaited() throws Exception {
-        roomWithBob("jobs", true);
+        queueWithBob("jobs");
         String job = "'room':'jobs','id':"
                 + alice.ask("jobs.submit", "'room':'jobs','service':'sum','text':'1+1'")
                         .get("id")
@@ -382,7 +390,7 @@ final class StdioGatewayIT {
         alice.tell("finish", incoming.get("stream").orElseThrow(), "'text':'" + incoming.requiredText("text") + "=2'");
 
         assertThat(alice.ask("jobs.wait", job).text("text")).contains("1+1=2");
-        assertThat(objects(alice.ask("jobs.list", "'room':'jobs'"), "jobs"))
+        assertThat(objects(alice.ask("jobs.list", "'room':'jobs','phases':['done']"), "jobs"))
                 .containsExactly(alice.ask("jobs.get", job));
         assertThat(alice.errorCode(alice.begin("jobs.get", "'room':'jobs','id':'x'")))
                 .isEqualTo("job-not-found");
@@ -404,7 +412,7 @@ final class StdioGatewayIT {
 
     @Test
     void recordsOfJobsAreNoMessages() throws Exception {
-        BusRoom room = roomWithBob("mixed", true);
+        BusRoom room = queueWithBob("mixed");
         for (String text : List.of("a", "b", "c")) {
             alice.ask("jobs.submit", "'room':'mixed','service':'sum'");
             room.publish(text).join();
@@ -504,7 +512,7 @@ final class StdioGatewayIT {
 
     @Test
     void damagedLinesNeverEndIt() throws Exception {
-        roomWithBob("fuzz", true);
+        queueWithBob("fuzz");
         List<String> methods =
                 List.of("publish", "page", "history", "jobs.get", "ack", "cancel", "send", "finish", "hello");
         List<String> values =

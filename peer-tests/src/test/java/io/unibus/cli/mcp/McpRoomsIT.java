@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class McpRoomsIT {
     private static final RoomPolicy STORED =
             RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), 4 << 20));
+    private static final RoomPolicy QUEUE = STORED.withQueue(STORED.history().orElseThrow());
     private static final Identity MODEL = Identity.generate(new SecureRandom());
 
     private static TestNode node;
@@ -195,7 +196,7 @@ final class McpRoomsIT {
 
     @Test
     void jobOfAQueueIsTriedAgainAndIsNoMessage() throws IOException {
-        BusRoom queue = room("queue", STORED.withQueue(STORED.history().orElseThrow()));
+        BusRoom queue = room("queue", QUEUE);
         queue.jobs().work("shout", job -> {
             if (job.attempt() == 1) {
                 throw JobFailureException.retryAfter(Duration.ZERO, "hoarse", "not yet");
@@ -217,7 +218,7 @@ final class McpRoomsIT {
 
     @Test
     void filesAreShownByTheirIdsAndVisibleNames() throws IOException {
-        BusRoom queue = room("files", STORED.withQueue(STORED.history().orElseThrow()));
+        BusRoom queue = room("files", QUEUE);
         String id =
                 queue.files().put(FileUpload.of("a\u200Bb.txt", new byte[3])).id();
         queue.jobs().work("large", job -> job.reply("x".repeat(1_000_000)));
@@ -235,12 +236,12 @@ final class McpRoomsIT {
 
     @Test
     void resultOfAJobComesAtOnceOrByRead() throws IOException {
-        BusRoom room = room("jobs", STORED);
+        BusRoom room = room("jobs", QUEUE);
         String submit = "'room':'jobs','service':'shout','text':'hey','key':'k','wait_seconds':0";
         JsonMap open = host.use("submit_job", submit).object("job").orElseThrow();
         room.jobs().work("shout", job -> {
             if (job.text().isEmpty()) {
-                throw new CallException("empty", "there is nothing to shout");
+                throw JobFailureException.permanent("empty", "there is nothing to shout");
             }
             job.reply(job.text().toUpperCase(Locale.ROOT));
         });
@@ -310,7 +311,7 @@ final class McpRoomsIT {
 
     @Test
     void valuesAreComparedAndListedInPages() throws IOException {
-        BusRoom queue = room("values", STORED.withQueue(STORED.history().orElseThrow()));
+        BusRoom queue = room("values", QUEUE);
         String note = "'room':'values','name':'note'";
         assertThat(host.fail("get_value", note).text("error")).contains("queue-not-upgraded");
         queue.upgrade();
@@ -341,7 +342,7 @@ final class McpRoomsIT {
 
     @Test
     void jobSaysWhatItWaitsForAndTakesASignalOnce() throws Exception {
-        BusRoom queue = room("signals", STORED.withQueue(STORED.history().orElseThrow()));
+        BusRoom queue = room("signals", QUEUE);
         queue.upgrade();
         queue.jobs().work("ask", job -> job.reply(job.waitForSignal("approve").text()));
         String id = host.use("submit_job", "'room':'signals','service':'ask','wait_seconds':0")
@@ -365,7 +366,7 @@ final class McpRoomsIT {
 
     @Test
     void jobShowsItsQuestionAsUntrustedText() throws Exception {
-        BusRoom queue = room("questions", STORED.withQueue(STORED.history().orElseThrow()));
+        BusRoom queue = room("questions", QUEUE);
         queue.upgrade();
         queue.jobs().work("ask", job -> job.ask(JobQuestion.of("pay", "Pay?").choices(List.of("Yes"))));
         JobHandle handle = queue.jobs().submit("ask", "");
