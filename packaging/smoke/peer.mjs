@@ -21,7 +21,7 @@ const long = text + content.toString('hex');
 assert.equal((await room.request('echo', long, { wait: true, timeoutMs: HANG_MS })).text, long);
 console.log('ok call');
 
-const queue = await bus.createRoom(`${subject}.jobs`, { flows: true });
+const queue = await bus.createRoom(`${subject}.jobs`, { queue: true });
 await queue.work('approve', async (job) => (await job.ask('approval', job.text, { choices: ['Yes', 'No'] })).text);
 const job = await queue.submit('approve', text);
 while ((await queue.questions()).length === 0) await sleep(100);

@@ -55,7 +55,7 @@ async def try_all(queue: str) -> None:
     async with unibus.connect(executable=EXECUTABLE, timeout=HANG_SECONDS) as bus:
         room = await bus.room(ROOM)
         await try_message_and_call(room)
-        await try_job(await bus.create_room(queue, queue=True, flows=True))
+        await try_job(await bus.create_room(queue, queue=True))
         await try_file(room)
 
 

@@ -1,6 +1,6 @@
 """Summarizes a document in 20 jobs, streams the summary, waits for approval, and files it under the next number.
 
-unibus room create team.jobs --queue --flows
+unibus room create team.jobs --queue
 python documents.py &
 python documents_web.py &
 unibus job submit team.jobs document "$(cat report.txt)"   # then open http://127.0.0.1:8000/ID

@@ -85,7 +85,7 @@ class DocumentsTest(Test):
 
     async def create_queue(self) -> None:
         alice = await self.programs.enter_async_context(self.bus.connect("alice"))
-        self.queue = await alice.create_room(queue=True, flows=True, name="alice")
+        self.queue = await alice.create_room(queue=True, name="alice")
         for name in WORKERS:
             async with self.bus.connect(name) as worker:
                 await self.queue.invite(worker.endpoint, name=name)

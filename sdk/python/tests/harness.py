@@ -164,10 +164,10 @@ class BusTest(Test):
 
     @classmethod
     async def shared_room(
-        cls, subject: str | None = None, *, history: bool = False, queue: bool = False, flows: bool = False
+        cls, subject: str | None = None, *, history: bool = False, queue: bool = False
     ) -> tuple[unibus.Room, unibus.Room]:
         """Returns a new room as Alice has it, and as Bob has it."""
-        room = await cls.alice.create_room(subject, history=SMALL if queue or flows else history, queue=queue, flows=flows, name="alice")
+        room = await cls.alice.create_room(subject, history=SMALL if queue else history, queue=queue, name="alice")
         await room.invite(cls.bob.endpoint, name="bob")
         return room, await cls.bob.room(room.id)
 

@@ -464,7 +464,7 @@ class QueueTest(BusTest):
                     self.assertEqual((await (await room.submit("support", text, group=group)).result()).text, known)
                 self.assertEqual([service.description for each in await room.present() for service in each.services], ["agent"])
 
-        room, bobs = run(self.shared_room(queue=True, flows=True))
+        room, bobs = run(self.shared_room(queue=True))
         self.addCleanup(lambda: run(room.delete()))
         run(talk())
         self.assertEqual([job.group for job in run(room.jobs("done", group="anna"))], ["anna"] * 2)
@@ -474,17 +474,3 @@ class QueueTest(BusTest):
             self.assertEqual([(turn.state, turn.messages) for turn in anna.turns()], [("finished", ["a"]), ("finished", ["c"])])
             self.assertEqual([anna.delete(), anna.delete(), anna.turns()], [True, False, []])
             self.assertEqual([each.group for each in bus.room(room.id).conversations()], ["annabel"])
-
-    @asynchronous
-    async def test_queue_without_flows_fails_the_first_attempt(self) -> None:
-        room, _ = await self.shared_room(queue=True)
-        async with room.work("support", agent(echo)):
-            with self.fails("queue-not-upgraded"):
-                await (await room.submit("support", "Hello", backoff=3600)).result()
-        await room.delete()
-
-    @asynchronous
-    async def test_old_gateway_is_refused_before_any_job(self) -> None:
-        room, _ = await self.shared_room()
-        with mock.patch.dict(room._link.hello, conversations=False), self.fails("gateway-version", "0.6"):
-            room.work("support", agent(echo))

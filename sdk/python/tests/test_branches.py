@@ -17,7 +17,6 @@ from tests.harness import TIMEOUT, BusTest, Test, asynchronous, eventually, prog
 from unibus import IncomingJob, sync
 from unibus._run_events import RunEvents
 from unibus._run_past import RunEvent, RunPast
-from unibus._services import Service
 from unibus.testing import FakeJob
 
 DAY = 86400
@@ -578,7 +577,7 @@ class QueueTest(BusTest):
     @classmethod
     def setUpClass(cls) -> None:
         super().setUpClass()
-        cls.queue, _ = run(cls.shared_room(queue=True, flows=True))
+        cls.queue, _ = run(cls.shared_room(queue=True))
 
     async def asked(self, job: unibus.Job, *names: str) -> list[unibus.JobQuestion]:
         """Waits until exactly these questions of a job are open."""
@@ -651,28 +650,3 @@ class QueueTest(BusTest):
                 await job.signal("go")
                 await job.answer("yes")
                 self.assertEqual(((await job.result()).json(), (await job.info()).errors), (["yes", 1], ()))
-
-    @asynchronous
-    async def test_gateway_without_pending_waits_serves_one_at_a_time(self) -> None:
-        def as_older_gateway(service: Service, item: dict[str, Any]) -> None:
-            del item["stored_steps"]
-            on_item(service, item)
-
-        async def handler(job: IncomingJob) -> object:
-            async def approve() -> None:
-                await asyncio.sleep(0.1)
-                own = await self.queue.job(job.id)
-                await job.step("mail", lambda: own.signal("go"))
-
-            if job.text == "race":
-                return await first(job.wait_for_signal("go"), job.sleep("nap", DAY))
-            await asyncio.gather(job.wait_for_signal("go"), approve())
-            await job.sleep("nap", 0.01)
-            return await child(job, "page")
-
-        on_item = Service._on_item
-        with patch.object(Service, "_on_item", as_older_gateway):
-            async with self.queue.work("older", handler), self.queue.work("child", lambda _: asyncio.sleep(0, "text")):
-                self.assertEqual((await (await self.queue.submit("older")).result()).text, "text")
-                with self.fails("step-overlap", "upgrade the gateway"):
-                    await (await self.queue.submit("older", "race")).result()

@@ -205,10 +205,10 @@ class JobsTest(BusTest):
     async def test_job_waits_for_its_worker_and_keeps_its_outcome(self) -> None:
         async def shout(job: unibus.IncomingJob) -> str:
             if not job.text:
-                raise unibus.CallError("empty", "nothing to shout")
+                raise unibus.PermanentError("empty", "nothing to shout")
             return f"{job.submitter_name}: {job.text.upper()}"
 
-        room, bobs = await self.shared_room(history=True)
+        room, bobs = await self.shared_room(queue=True)
         job, empty = await room.submit("shout", "hello", key="first"), await room.submit("shout")
         self.assertEqual((await job.info()).state, "waiting")
         async with bobs.work("shout", shout):
@@ -216,4 +216,4 @@ class JobsTest(BusTest):
             with self.fails("empty", "nothing to shout"):
                 await empty.result()
         self.assertEqual((result.text, result.worker, result.attempt), ("alice: HELLO", self.bob.endpoint, 1))
-        self.assertEqual({(each.key, each.state) for each in await room.jobs()}, {("first", "done"), (None, "failed")})
+        self.assertEqual({(each.key, each.state) for each in await room.jobs("done", "failed")}, {("first", "done"), (None, "failed")})

@@ -92,13 +92,6 @@ class FilesTest(BusTest):
             _ = result.text
 
     @asynchronous
-    async def test_large_result_fails_outside_a_queue(self) -> None:
-        room = await self.alice.create_room(history=True)
-        async with room.work("large", unibus.in_thread(lambda _: bytes(1 << 20))):
-            with self.fails("too-large"):
-                await (await room.submit("large")).result()
-
-    @asynchronous
     async def test_blocking_source_does_not_hold_up_the_loop(self) -> None:
         loop, has_run = asyncio.get_running_loop(), threading.Event()
 

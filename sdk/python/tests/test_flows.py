@@ -137,7 +137,7 @@ class FlowsTest(BusTest, ValuesContract):
         cls.addClassCleanup(lambda: run(services.aclose()))
 
         async def start() -> None:
-            cls.queue, cls.bobs = await cls.shared_room(queue=True, flows=True)
+            cls.queue, cls.bobs = await cls.shared_room(queue=True)
             await services.enter_async_context(cls.bobs.work("echo", echo, concurrency=64))
             await services.enter_async_context(cls.bobs.work("zeros", zeros, input=int))
 
@@ -148,17 +148,13 @@ class FlowsTest(BusTest, ValuesContract):
         await self.check_values(self.queue.values)
 
     @asynchronous
-    async def test_flows_need_an_upgrade(self) -> None:
+    async def test_new_queue_has_flows_and_an_upgrade_changes_nothing(self) -> None:
         queue = await self.alice.create_room(queue=True)
+        self.assertEqual((queue.info.flows, await queue.values.list()), (True, []))
+        job = await queue.submit("ask")
+        await job.signal("go", "early")
+        await queue.upgrade()
         async with queue.work("ask", lambda job: job.wait_for_signal("go")):
-            job = await queue.submit("ask")
-            for refused in job.result, queue.values.list:
-                with self.fails("queue-not-upgraded"):
-                    await refused()
-            self.assertEqual(((await job.info()).attempts, queue.info.flows), (1, False))
-            await queue.upgrade()
-            await job.signal("go", "early")
-            await job.retry()
             self.assertEqual(((await job.result()).text, queue.info.flows), ("early", True))
 
     @asynchronous

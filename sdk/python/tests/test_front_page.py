@@ -10,7 +10,7 @@ from tests.harness import BusTest, asynchronous, next_line, program
 class FrontPageTest(BusTest):
     @asynchronous
     async def test_publish_joins_its_children_and_heeds_only_an_owner(self) -> None:
-        queue = await self.alice.create_room(queue=True, flows=True)
+        queue = await self.alice.create_room(queue=True)
         await queue.invite(self.bob.endpoint)  # the program has his profile
         source = (ROOT / "examples/publish.py").read_text().replace("team.jobs", queue.id)
         async with program("-c", source) as worker:

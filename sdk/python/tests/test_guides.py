@@ -203,7 +203,7 @@ class GuidesTest(BusTest):
 class FlowGuidesTest(BusTest):
     @asynchronous
     async def test_children_and_signals(self) -> None:
-        guide = Guide("job-flows.md", room=await self.alice.create_room(queue=True, flows=True))
+        guide = Guide("job-flows.md", room=await self.alice.create_room(queue=True))
         self.assertEqual(await guide.run("def report"), "HIGH TIDE")
         job = FakeJob("high tide", children={"read": "text", "page[1]": "more"})
         job.signal("approve", "yes")
@@ -215,7 +215,7 @@ class FlowGuidesTest(BusTest):
 
     @asynchronous
     async def test_questions(self) -> None:
-        room, _ = await self.shared_room(queue=True, flows=True)
+        room, _ = await self.shared_room(queue=True)
         guide = Guide("job-flows.md", room=room)
         await room.work("refund", await guide.handler("refund"))
         job = await room.submit("refund", "48 EUR")
@@ -238,7 +238,7 @@ class FlowGuidesTest(BusTest):
 
     @asynchronous
     async def test_values(self) -> None:
-        room, apply = await self.alice.create_room(queue=True, flows=True), Mock(side_effect=InterruptedError)
+        room, apply = await self.alice.create_room(queue=True), Mock(side_effect=InterruptedError)
         guide = Guide("values.md", room=room, apply=apply)
         self.assertEqual(await guide.run("values.list"), "small ['settings/model']")
         next_number = await guide.handler("next_number")

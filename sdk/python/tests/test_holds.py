@@ -24,7 +24,7 @@ class QueueTest(BusTest):
     @classmethod
     def setUpClass(cls) -> None:
         super().setUpClass()
-        cls.queue, _ = run(cls.shared_room(queue=True, flows=True))
+        cls.queue, _ = run(cls.shared_room(queue=True))
 
     @contextlib.contextmanager
     def reported_holds(self) -> Iterator[list[bool]]:

@@ -67,12 +67,6 @@ class HookTest(BusTest):
         self.assertEqual(seen, {("submit", None, None), ("work", 1, None)})
 
     @asynchronous
-    async def test_added_headers_are_dropped_outside_a_queue(self) -> None:
-        room = await self.bus.create_room(history=True)
-        async with room.work("job", tell_span):
-            self.assertEqual((await (await room.submit("job")).result()).text, "/work")
-
-    @asynchronous
     async def test_hook_sees_errors_and_changes_no_outcome(self) -> None:
         async def refuse(call: unibus.IncomingCall) -> None:
             raise unibus.CallError("refused", "no")

@@ -45,7 +45,7 @@ class WriteTest(BusTest):
             buffer[0] = value[0] = 0
             return b"".join(result.data for result in await job.join(await spawns))
 
-        queue = await self.alice.create_room(queue=True, flows=True, history=SMALL)
+        queue = await self.alice.create_room(queue=True, history=SMALL)
         async with queue.work("parent", parent), queue.work("echo", unibus.in_thread(lambda job: job.data)):
             self.assertEqual((await (await queue.submit("parent")).result()).text, "1[2]")
         self.assertEqual((await FakeJob("", children={"echo": lambda child: child.content or child.json}).run(parent)).text, "1[2]")

@@ -112,7 +112,7 @@ class QuestionsTest(BusTest):
             await asyncio.gather(*map(tool, names))
             return [await job.ask("more", "More?", timeout=0)]
 
-        queue, bobs = await self.shared_room(flows=True)
+        queue, bobs = await self.shared_room(queue=True)
         async with queue.work("pay", handler):
             job = await bobs.submit("pay", key="17", rerun_expired=True)
             first = await open_question(job)

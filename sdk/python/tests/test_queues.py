@@ -5,7 +5,7 @@ import pickle
 from datetime import datetime, timezone
 
 import unibus
-from tests.harness import BusTest, asynchronous, eventually, run
+from tests.harness import SMALL, BusTest, asynchronous, eventually, run
 
 HOUR = 3600
 
@@ -59,8 +59,14 @@ class QueueTest(BusTest):
             await self.mine.schedule("wrong", "wrong", cron="* * * * *", zone="Berlin")
         with self.fails("invalid-params", "61"):
             await self.mine.schedule("wrong", "wrong", cron="61 * * * *")
+
+    @asynchronous
+    async def test_room_with_history_refuses_jobs_and_workers(self) -> None:
+        room = await self.alice.create_room(history=SMALL)
         with self.fails("room-not-a-queue"):
-            await (await self.alice.create_room(history=True)).submit("wrong", delay=1)
+            await room.submit("wrong")
+        with self.fails("room-not-a-queue"):
+            await room.work("wrong", lambda _: asyncio.sleep(0))
 
     @asynchronous
     async def test_handler_chooses_between_retry_and_failure(self) -> None:

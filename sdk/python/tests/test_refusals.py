@@ -68,7 +68,7 @@ class QueueTest(BusTest):
     @classmethod
     def setUpClass(cls) -> None:
         super().setUpClass()
-        cls.queue, _ = run(cls.shared_room(queue=True, flows=True))
+        cls.queue, _ = run(cls.shared_room(queue=True))
 
     async def check(self, service: str, call: Callable[[Any], Any], phase: str, *, inside_step: bool = False, **options: Any) -> None:
         """Checks that a job with such a loop reaches a phase, and leaves the only slot to the next one."""

@@ -32,13 +32,13 @@ class ScaleTest(BusTest):
             children = await job.spawn_all("page", (JobRequest("echo", f"{n:3000}") for n in range(1000)))
             return [int(result.text) for result in await job.join(children)]
 
-        queue, bobs = await self.shared_room(queue=True, flows=True)
+        queue, bobs = await self.shared_room(queue=True)
         async with bobs.work("echo", echo, concurrency=64), queue.work("many", parent):
             self.assertEqual((await (await queue.submit("many")).result()).json(), list(range(1000)))
 
     @asynchronous
     async def test_watches_hold_back_no_call(self) -> None:
-        queue, bobs = await self.shared_room(queue=True, flows=True)
+        queue, bobs = await self.shared_room(queue=True)
         async with contextlib.AsyncExitStack() as stack:
             await asyncio.gather(*(stack.enter_async_context(queue.values.watch()) for _ in range(1024)))
             async with bobs.serve("hello", lambda _: asyncio.sleep(0, "hi")), queue.call("hello") as call:

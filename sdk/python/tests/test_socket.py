@@ -23,9 +23,11 @@ OTHER_SEED = "SU" + "B" * 56
 PROFILE = f"# seed={OTHER_SEED}\nversion=1\nseed={SEED}\n"
 
 PARTS = ["a" * (256 << 10), "b" * (256 << 10), "c"]
+ROOM = {"room_id": "r", "subject": "r", "role": "owner", "encrypted": True}
 RESULTS = {
     "rooms.list": {"rooms": []},
-    "rooms.join": {"room_id": "r", "subject": "r", "role": "owner", "encrypted": True},
+    "rooms.join": ROOM,
+    "rooms.upgrade": {**ROOM, "flows": True},
     "jobs.get": {"id": "j", "service": "s"},
     "jobs.wait": {"type": "text/plain", "text": "done", "worker": "w", "attempt": 1},
     "files.get": {"id": "f", "size": len("".join(PARTS)), "safe_name": "report"},
@@ -50,9 +52,11 @@ class ScriptedTest(Test):
         self.connections: list[asyncio.StreamWriter] = []
         self.held_methods = {"files.read"}
         self.held: asyncio.Queue[dict[str, Any]] = asyncio.Queue()
-        limits = dict.fromkeys(("line_bytes", "requests", "request_bytes", "streams", "waiting_results"), 4096)
+        limits = dict.fromkeys(
+            ("line_bytes", "requests", "request_bytes", "streams", "waiting_results", "waiting_calls", "waiting_bytes"), 4096
+        )
         digest = hashlib.sha256(SEED.encode()).hexdigest()
-        self.hello: dict[str, Any] = {"protocol": 1, "version": "", "endpoint": "first", "seed_sha256": digest, "limits": limits}
+        self.hello: dict[str, Any] = {"protocol": 1, "version": "0.7.0", "endpoint": "first", "seed_sha256": digest, "limits": limits}
         variables = mock.patch.dict(os.environ, UNIBUS_GATEWAY=self.path, UNIBUS_PROFILE="")
         variables.start()
         self.addCleanup(variables.stop)
@@ -97,6 +101,33 @@ class SocketTest(ScriptedTest):
             await unibus.connect(state=HOME)
         with self.fails("gateway-missing", f"unibus gateway --socket {self.path}"):
             await unibus.connect(timeout=0.1)
+
+    @asynchronous
+    async def test_old_gateway_is_refused_with_its_version(self) -> None:
+        async with self.gateway():
+            for version in "0.6.0", "0.6.12-SNAPSHOT", "0.2.0":
+                self.hello["version"] = version
+                with self.fails("gateway-version", f"unibus {version}, and this package needs 0.7.0 or later: upgrade the gateway"):
+                    await unibus.connect()
+            for version in "0.7.0", "0.8.0-SNAPSHOT", "0.10.0", "1.0.0":
+                self.hello["version"] = version
+                async with unibus.connect() as bus:
+                    self.assertEqual(bus.version, version)
+
+    @asynchronous
+    async def test_new_queue_asks_for_flows_and_an_old_one_gains_them(self) -> None:
+        self.held_methods = {"rooms.create"}
+        async with self.gateway(), unibus.connect() as bus:
+            for is_queue in False, True:
+                creating = asyncio.ensure_future(bus.create_room(queue=is_queue))
+                request = await self.held.get()
+                self.assertEqual((request["params"]["queue"], request["params"]["flows"]), (is_queue, is_queue))
+                self.say(id=request["id"], result=ROOM)
+                await creating
+            old = await bus.room("r")
+            self.assertFalse(old.info.flows)
+            await old.upgrade()
+            self.assertTrue(old.info.flows)
 
     @asynchronous
     async def test_late_gateway_is_awaited_and_gets_pulses(self) -> None:

@@ -147,7 +147,7 @@ class StepErrorsTest(BusTest):
             await job.sleep("nap", 0)
             await (job.wait_for_signal("go", allow=["alice"]) if job.text == "allow" else job.sleep("back", -1))
 
-        queue = await self.alice.create_room(queue=True, flows=True, history=SMALL)
+        queue = await self.alice.create_room(queue=True, history=SMALL)
         with self.assertLogs("unibus") as logs:
             async with queue.work("careless", handler):
                 for text, cause in ("allow", "invalid-params"), ("sleep", "not -1"):

@@ -15,6 +15,7 @@ import unibus
 from tests import exiting_worker
 from tests.harness import TIMEOUT, asynchronous, eventually, next_line, program
 from tests.test_socket import RESULTS, ScriptedTest
+from unibus.agents import Turn, agent
 from unibus.testing import FakeJob
 
 POOLING_SERVER = """
@@ -48,7 +49,6 @@ begun.wait()
 class WorkerTest(ScriptedTest):
     def setUp(self) -> None:
         super().setUp()
-        self.hello |= {"flushes": True, "flows": True}
         self.held_methods = {"runs.watch"}
         self.offer: int | None = None
         self.fates: dict[str, str] = {}
@@ -89,6 +89,21 @@ class WorkerTest(ScriptedTest):
             "text": text,
         }
         self.say(method="item", params={"stream": self.offer, "value": job})
+
+
+class OldQueueTest(WorkerTest):
+    @asynchronous
+    async def test_agent_fails_its_job_at_once_in_a_queue_that_needs_an_upgrade(self) -> None:
+        async def reply(turn: Turn) -> list[str]:
+            return []
+
+        self.held_methods = {"turns.begin", "finish"}
+        async with self.gateway(), unibus.connect() as bus, (await bus.room("r")).work("s", agent(reply)):
+            await self.give("job")
+            self.say(id=(await self.held.get())["id"], error={"message": "", "data": {"code": "queue-not-upgraded"}})
+            finish = await self.held.get()
+            self.say(id=finish["id"], result={})
+        self.assertEqual((finish["params"]["error"]["code"], finish["params"]["error"]["permanent"]), ("queue-not-upgraded", True))
 
 
 class ExitTest(WorkerTest):

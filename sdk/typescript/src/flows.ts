@@ -25,7 +25,7 @@ export interface SignalOptions extends WaitOptions {
 }
 
 /**
- * How a handler works with other jobs and with people. All methods but `emit` need a queue with flows, and can end the handler with a
+ * How a handler works with other jobs and with people. All methods but `emit` can end the handler with a
  * `JobSleep`, as `sleep` does. Waits combine freely, as with `Promise.all` or `Promise.race`, and a replay has the same winner.
  */
 export interface JobFlows {
@@ -55,7 +55,7 @@ export interface AskOptions extends WaitOptions {
   allow?: readonly string[] | undefined;
 }
 
-/** How a handler in a queue with flows asks a person. Questions side by side are open together. */
+/** How a handler asks a person. Questions side by side are open together. */
 export interface JobQuestions {
   /**
    * Frees the worker as `sleep` does, until a person has answered.

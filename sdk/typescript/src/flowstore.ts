@@ -11,24 +11,18 @@ import type { Fields } from './wire.js';
 
 type Request = <T>(method: string, params: Fields) => Promise<T>;
 
-/** Polls a wait or a spawn, whose value is one field of the answer. A gateway without pending waits ignores the flag. */
+/** Polls a wait or a spawn, whose value is one field of the answer. */
 async function poll<T>(request: Request, method: string, params: Fields, field = ''): Promise<Poll<T>> {
-  const answer = await request<Fields & { asleep?: boolean; endedMs?: number }>(method, { ...params, pending: true });
-  if (answer.pending) return 'pending';
-  return answer.asleep ? 'asleep' : { value: answer[field] as T, endedMs: answer.endedMs };
+  const answer = await request<Fields & { endedMs?: number }>(method, { ...params, pending: true });
+  return answer.pending ? 'pending' : { value: answer[field] as T, endedMs: answer.endedMs };
 }
 
 export function stepStoreOf(request: Request, pages: StepPages, store: StepStore['store']): StepStore {
-  let alsoAbsent: string | undefined;
   return {
     progress: (text) => request('progress', { text }),
     async find(name) {
       const past = await pages.take(name);
-      if (past?.value) return past.value;
-      const isKnown = alsoAbsent !== undefined && name === alsoAbsent;
-      const found: { value?: Content; alsoAbsent?: string } = isKnown ? {} : await request('steps.find', { name });
-      alsoAbsent = found.alsoAbsent;
-      return found.value;
+      return past?.value ?? (await request<{ value?: Content }>('steps.find', { name })).value;
     },
     store,
     async sleep(name, durationMs) {
@@ -46,7 +40,7 @@ export function flowStoreOf(request: Request, emit: FlowStore['emit'], { content
       const spawned: ChildJob[] = [];
       for (const children of await inBatches(requests, contents, copies).catch(refuse)) {
         const batch = await poll<ChildJob[]>(request, 'children.spawn', { name, children }, 'children');
-        if (typeof batch === 'string') return batch;
+        if (batch === 'pending') return batch;
         spawned.push(...batch.value);
       }
       return { value: spawned };
@@ -64,7 +58,7 @@ export function flowStoreOf(request: Request, emit: FlowStore['emit'], { content
           { ...options, name, children, offset: outcomes.length },
           'outcomes',
         );
-        if (typeof page === 'string') return page;
+        if (page === 'pending') return page;
         outcomes.push(...page.value);
         endedMs ??= page.endedMs;
       }

@@ -10,7 +10,7 @@ export interface Operation {
   readonly service: string;
   /**
    * A hook may change those of a `call` or `submit` before it calls `next`. Those of a `submitAll` or a spawn begin empty, and are set on
-   * each job. Outside a queue, a job ignores the changes.
+   * each job.
    */
   readonly headers: Record<string, string>;
   /** The verified endpoint of the caller or submitter, for `serve` and `work`. */

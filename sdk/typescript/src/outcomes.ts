@@ -9,7 +9,7 @@ type Flushed = { unstored: { id: string; service: string }[] };
 
 /** Waits until the gateway has stored the outcomes of this program's jobs, and warns of each that it has not. Never rejects. */
 export async function flushOutcomes(gateway: Gateway, graceMs: number): Promise<void> {
-  if (!gateway.flushes) return;
+  if (!gateway.isConnected) return;
   const timeoutMs = Math.min(Math.ceil(Math.max(graceMs, LEAST_MS)), LONGEST_TIMER_MS);
   const flush = (signal: AbortSignal) => gateway.request<Flushed>('flush', { timeoutMs, signal }, 'answer');
   const flushed = await within(timeoutMs + ANSWER_MS, undefined, flush).catch(() => undefined);

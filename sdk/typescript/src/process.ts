@@ -87,6 +87,6 @@ export class GatewayProcess implements Transport {
 
 function missing(executable: string, cause: Error): GatewayError {
   const advice =
-    "Install unibus 0.2 or newer (docs/operation/install.md in its source, or bin/unibus of a checkout), and put it on the PATH or name it: connect({ executable: '/path/to/unibus' })";
+    "Install unibus (docs/operation/install.md in its source, or bin/unibus of a checkout), and put it on the PATH or name it: connect({ executable: '/path/to/unibus' })";
   return new GatewayError('gateway-missing', `Cannot start '${executable}' (${cause.message}). ${advice}`, { cause });
 }

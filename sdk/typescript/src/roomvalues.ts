@@ -6,7 +6,7 @@ import type { Abortable, Body, SharedValue, ValueChange, ValueInfo, ValueOptions
 import { encodeBody, type Fields } from './wire.js';
 
 /**
- * The values of a queue with flows. A value has at most 64 KiB, and stays until it is deleted. A write needs the right `send`.
+ * The values of a queue. A value has at most 64 KiB, and stays until it is deleted. A write needs the right `send`.
  * Each read sees all writes that were acknowledged before it began.
  */
 export interface Values {

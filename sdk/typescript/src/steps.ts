@@ -30,10 +30,22 @@ export interface StepOptions {
 
 type AnyStepOptions<T> = { type?: Schema<T> | undefined; keepFailure?: boolean | undefined; timeoutMs?: number | undefined };
 
-/** What a handler can store in a queue. In a room with history, these methods reject as `room-not-a-queue`. */
+/** What a handler can store in its queue. */
 export interface JobSteps {
   /** Reports how far the job is, in at most 256 bytes. The queue stores at most one report a second. It need not be awaited. */
   progress(text: string): Promise<void>;
+  /** Runs a step with a time-out. Its work gets a signal, which aborts at that time and with the job's signal. */
+  step<T>(
+    name: string,
+    work: (signal: AbortSignal) => T | PromiseLike<T>,
+    options: StepOptions & { timeoutMs: number },
+  ): Promise<T extends Uint8Array ? Uint8Array : T>;
+  /** Runs a step with a time-out, and gives its stored value as a schema reads it. */
+  step<T>(
+    name: string,
+    work: (signal: AbortSignal) => unknown,
+    options: { type: Schema<T>; keepFailure?: boolean | undefined; timeoutMs: number },
+  ): Promise<T>;
   /**
    * Gives the stored value of a step, or calls `work` and stores its value. Each further use of a name is a new step.
    * The value is a `Uint8Array`, a JSON value or `undefined`. Others, such as a `Date`, would not come back the same, and are refused.
@@ -53,20 +65,6 @@ export interface JobSteps {
   sleep(name: string, durationMs: number): Promise<void>;
 }
 
-/** A step with a time-out. Its work gets a signal, which aborts at that time and with the job's signal. */
-export interface TimedSteps {
-  step<T>(
-    name: string,
-    work: (signal: AbortSignal) => T | PromiseLike<T>,
-    options: StepOptions & { timeoutMs: number },
-  ): Promise<T extends Uint8Array ? Uint8Array : T>;
-  step<T>(
-    name: string,
-    work: (signal: AbortSignal) => unknown,
-    options: { type: Schema<T>; keepFailure?: boolean | undefined; timeoutMs: number },
-  ): Promise<T>;
-}
-
 /** The queue, or a fake of it. */
 export interface StepStore extends ValueStore {
   progress(text: string): Promise<unknown>;
@@ -75,7 +73,7 @@ export interface StepStore extends ValueStore {
 
 type Work = (...signal: AbortSignal[]) => unknown;
 
-export function stepsOf(queue: StepStore, currentRun: () => StepRun): JobSteps & TimedSteps {
+export function stepsOf(queue: StepStore, currentRun: () => StepRun): JobSteps {
   const progress = async (text: string) => {
     const run = currentRun();
     await (run.abort.signal.aborted ? run.refuseReport() : queue.progress(text));

@@ -17,7 +17,7 @@ export interface Content {
   readonly data: Uint8Array;
 }
 
-/** The content of a job or a result. A `URL` object from `pathToFileURL` stands for the content of that file. More than 896 KiB need a queue. */
+/** The content of a job or a result. A `URL` object from `pathToFileURL` stands for the content of that file. */
 export type JobBody = Body | URL;
 
 /** A received job or result of any size. Beyond 16 MiB, its `data`, `text` and `json` throw `too-large`. */
@@ -74,7 +74,7 @@ export interface RoomInfo {
   readonly history?: { readonly maxAgeMs: number; readonly maxBytes: number };
   /** Is true if the room is a queue. */
   readonly queue?: boolean;
-  /** Is true for a queue with flows. Only creating, joining and upgrading a room tell it. */
+  /** Is true for a queue, unless it needs `Room.upgrade`. Only creating, joining and upgrading a room tell it. */
   readonly flows?: boolean;
 }
 
@@ -196,7 +196,6 @@ export interface RateLimit {
   periodMs: number;
 }
 
-/** `delayMs` and the options after it need a queue. */
 export interface SubmitOptions extends Abortable {
   /** Makes submitting repeatable: the same key gives the same job. */
   key?: string | undefined;
@@ -241,60 +240,11 @@ export interface ScheduleRequest extends Omit<JobRequest, 'key' | 'delayMs' | 'a
 export type JobPhase = 'waiting' | 'delayed' | 'running' | 'done' | 'failed' | 'cancelled';
 
 export interface JobListOptions extends Abortable {
-  /** Needs a queue, which by default lists its open and its failed jobs. */
+  /** By default, the open and the failed jobs are listed. */
   phases?: readonly JobPhase[] | undefined;
-  /** Lists only the jobs of this group. Needs a queue. */
+  /** Lists only the jobs of this group. */
   group?: string | undefined;
   limit?: number | undefined;
-}
-
-/**
- * A job as it was when it was looked up. Only a queue gives `phase` and the fields after it.
- * Only the submitter and the owners of the queue may cancel, retry or forget a job.
- * @deprecated Use `SubmittedJob`.
- */
-export interface Job {
-  readonly id: string;
-  readonly service: string;
-  readonly key?: string;
-  readonly state: 'waiting' | 'running' | 'done' | 'failed' | 'expired';
-  readonly attempts: number;
-  readonly maxAttempts: number;
-  readonly submittedAt: Date;
-  readonly submitter: string;
-  readonly submitterName?: string;
-  readonly worker?: string;
-  readonly workerName?: string;
-  /** The code with which the job has failed. */
-  readonly error?: string;
-  /** Is true if the submission has found an earlier job with its key. */
-  readonly duplicate?: boolean;
-  readonly phase?: JobPhase;
-  readonly priority?: number;
-  readonly group?: string;
-  /** The name of the schedule that has made this job. */
-  readonly schedule?: string;
-  readonly dueAt?: Date;
-  readonly endedAt?: Date;
-  /** Is true if the job was cancelled, and its handler has not stopped yet. */
-  readonly cancelling?: boolean;
-  readonly progress?: string;
-  /** The names of the stored steps and sleeps. */
-  readonly steps?: readonly string[];
-  readonly errors?: readonly FailedAttempt[];
-  /**
-   * Waits for the result, and rejects with a `CallError` if the job fails. Giving up leaves the job alone.
-   * `timeoutMs` includes the download of a result of up to 16 MiB. A larger one is downloaded by its `chunks`.
-   */
-  result(options?: Abortable & { timeoutMs?: number | undefined }): Promise<WithJson<JobResult> & LargeContent>;
-  /** Fetches what was submitted. Rejects as `expired` when the job has ended, and the queue no longer has it. */
-  content(options?: Abortable): Promise<WithJson<JobContent> & LargeContent>;
-  /** Cancels the job, and gives false if it has ended before. A running job ends when its handler has stopped. */
-  cancel(options?: Abortable): Promise<boolean>;
-  /** Gives a failed job all its attempts again, and gives false if it is not failed. It keeps its steps. */
-  retry(options?: Abortable): Promise<boolean>;
-  /** Drops a failed job and frees its key. Gives false if it is not failed. */
-  forget(options?: Abortable): Promise<boolean>;
 }
 
 /** One job for `spawnAll`. Its priority is added to that of its parent, plus 1. */
@@ -389,7 +339,7 @@ export interface FailedAttempt {
   readonly message: string;
 }
 
-/** What was submitted as a job, with the options that {@link Job} lacks. */
+/** What was submitted as a job, with the options that a `SubmittedJob` lacks. */
 export interface JobContent extends Content {
   readonly headers: Readonly<Record<string, string>>;
   readonly leaseMs: number;
@@ -471,8 +421,6 @@ export interface CreateRoomOptions extends Abortable {
   history?: boolean | { maxAgeMs?: number; maxBytes?: number } | undefined;
   /** Makes a queue, which keeps each job until it has ended. `history` then gives its size, and how long it keeps ended jobs. */
   queue?: boolean | undefined;
-  /** Makes a queue with flows; see `Room.upgrade`. */
-  flows?: boolean | undefined;
   /** The rights of members who get none of their own; see `Room.allow`. */
   membersMay?: string | undefined;
   /** One's own name in the room. */

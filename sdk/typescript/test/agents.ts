@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { RetryAfterError } from 'unibus';
 import { type AgentOptions, agent, approve, currentTurn, idempotencyKey, type Turn } from 'unibus/agents';
 import { FakeConversation, FakeJob } from 'unibus/testing';
-import { SMALL, sharedRoom, test, until } from './fixture.js';
+import { sharedRoom, test, until } from './fixture.js';
+import { linesOf, NEW } from './scripted.js';
 
 /** Says what it remembers. */
 async function recite(turn: Turn<string>): Promise<string[]> {
@@ -31,7 +32,7 @@ function refusal(status: number, message = 'secret'): Promise<never> {
 }
 
 test('a queue keeps a conversation, and a payment that ends after a Stop', async () => {
-  const [queue] = await sharedRoom('agents.memory', { queue: true, flows: true });
+  const [queue] = await sharedRoom('agents.memory', { queue: true });
   let isPaying = false;
   const pay = async () => {
     await approve('Pay?');
@@ -64,13 +65,8 @@ test('a queue keeps a conversation, and a payment that ends after a Stop', async
   assert.deepEqual(await queue.conversations(), []);
 });
 
-test('an agent fails at once in a queue without flows', async () => {
-  const [queue] = await sharedRoom('agents.plain', { queue: true, history: SMALL });
-  await using _ = await queue.work('support', agent(recite));
-  const job = await queue.submit('support', 'Hello', { group: 'anna' });
-
-  await assert.rejects(job.result(), { code: 'queue-not-upgraded' });
-  assert.equal((await job.info()).attempts, 1);
+test('an agent fails with the refusal of a queue that needs an upgrade', async () => {
+  assert.deepEqual(await linesOf(NEW, agent(recite)), ['finish queue-not-upgraded permanent']);
 });
 
 test('a turn waits out a busy model, and keeps only the text of the last try', async () => {

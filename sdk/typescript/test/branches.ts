@@ -5,12 +5,9 @@ import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { type AskingJob, RetryAfterError, type WorkerJob } from 'unibus';
+import { RetryAfterError, type WorkerJob } from 'unibus';
 import { FakeJob } from 'unibus/testing';
 import { packageRoot, test } from './fixture.js';
-
-// Programs may implement the released interfaces, so these must not get the new methods.
-true satisfies Extract<keyof AskingJob, 'withdraw'> extends never ? true : false;
 
 const DAY = 86_400_000;
 const KEEP = { keepFailure: true };

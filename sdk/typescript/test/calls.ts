@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { CallError } from 'unibus';
-import { alice, bob, find, next, reported, sharedRoom, test, texts, until } from './fixture.js';
+import { CallError, PermanentError } from 'unibus';
+import { alice, bob, find, next, reported, SMALL, sharedRoom, test, texts, until } from './fixture.js';
 
 test('a request has its caller, headers and bytes', async () => {
   const [worker, caller] = await sharedRoom('calls.request');
@@ -131,10 +131,10 @@ test('a service that closes finishes its calls, and cancels those that outstay t
 });
 
 test('a job waits for its worker, and comes again when it was given up', async () => {
-  const [worker, submitter] = await sharedRoom('calls.jobs', { history: true });
+  const [worker, submitter] = await sharedRoom('calls.jobs', { queue: true, history: SMALL });
   const job = await submitter.submit('upper', 'abc', { key: 'one', leaseMs: 1000 });
   await using _ = await worker.work('upper', (job) => {
-    if (job.text === '') throw new CallError('empty', 'nothing to do');
+    if (job.text === '') throw new PermanentError('empty', 'nothing to do');
     return job.attempt === 1 ? job.giveUp() : job.text.toUpperCase();
   });
 
@@ -143,7 +143,7 @@ test('a job waits for its worker, and comes again when it was given up', async (
   assert.equal((await submitter.job(job.id)).state, 'done');
   await assert.rejects((await submitter.submit('upper', '')).result(), { name: 'CallError', code: 'empty' });
   assert.deepEqual(
-    (await submitter.jobs()).map(({ error }) => error),
-    [undefined, 'empty'],
+    (await submitter.jobs({ phases: ['failed', 'done'] })).map(({ error }) => error),
+    ['empty', undefined],
   );
 });

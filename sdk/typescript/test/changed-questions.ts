@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { Room, SubmittedJob, WorkerJob } from 'unibus';
 import { open, SMALL, test, until } from './fixture.js';
 
-const QUEUE = { flows: true, history: SMALL };
+const QUEUE = { queue: true, history: SMALL };
 
 /** Answers the questions of a job until it asks `legal`, and gives it to new code, which has another text for `sales`. */
 async function withChangedText(

@@ -1,18 +1,15 @@
 import assert from 'node:assert/strict';
-import { type FlowJob, type Job, json, PermanentError, type QueueJob, type Values } from 'unibus';
+import { json, PermanentError, type Values, type WorkerJob } from 'unibus';
 import { FakeJob, FakeValues } from 'unibus/testing';
-import { alice, bob, next, SMALL, sharedRoom, test, texts } from './fixture.js';
+import { alice, bob, next, SMALL, sharedRoom, test } from './fixture.js';
 
-// Programs may implement the released interfaces, so these must not get the new methods.
-true satisfies Extract<keyof Job, 'signal' | 'output'> | Extract<keyof QueueJob, 'emit' | 'spawn' | 'join'> extends never ? true : false;
-
-function double(job: FlowJob): number {
+function double(job: WorkerJob): number {
   if (job.text === 'odd') throw new PermanentError('no-number', 'give a number');
   return 2 * Number(job.text);
 }
 
 /** Handlers with the result or the code that both a queue and a fake give them. Each job gets the signal `go`. */
-const cases: [string, (job: FlowJob) => Promise<unknown>][] = [
+const cases: [string, (job: WorkerJob) => Promise<unknown>][] = [
   [
     'n[0] 2,n[1] no-number,n ↻2 deadline',
     async ({ spawn, spawnAll, joinSettled }) => {
@@ -51,7 +48,7 @@ function outcomeOf(result: Promise<{ text: string }>): Promise<string> {
 }
 
 test('flows: a queue joins children, hears signals, and repeats no permanent failure', async () => {
-  const queue = await alice.createRoom('flows.cases', { flows: true });
+  const queue = await alice.createRoom('flows.cases', { queue: true });
   const jobs = await queue.submitAll(cases.map((_, index) => ({ service: 'case', body: json(index), backoffMs: 600_000 })));
   await Promise.all(jobs.map((job) => job.signal('go', 'yes')));
   await using _children = await queue.work('double', double);
@@ -71,7 +68,7 @@ test('flows: a fake job does what a queue does', async (t) => {
 
 test('flows: a fake job shows its replays, and never hangs', async () => {
   const fake = new FakeJob('', { children: { double } });
-  const handler = async ({ emit, spawn, join, waitForSignal }: FlowJob) => {
+  const handler = async ({ emit, spawn, join, waitForSignal }: WorkerJob) => {
     await emit('run');
     await join([await spawn('a', 'double', '4', { priority: 2 })]);
     await waitForSignal('go');
@@ -87,10 +84,10 @@ test('flows: a fake job shows its replays, and never hangs', async () => {
 test('flows: a fake job ends a handler that waits again after each time-out', async (t) => {
   t.mock.method(console, 'warn', () => {});
   const steps = Object.fromEntries(Array.from({ length: 990 }, (_, index) => [index, '']));
-  const remind = async ({ waitForSignal }: FlowJob) => {
+  const remind = async ({ waitForSignal }: WorkerJob) => {
     for (let turn = 0; turn < 20; turn++) await waitForSignal('go', { timeoutMs: 1 });
   };
-  const poll = async ({ spawn, joinSettled }: FlowJob) => {
+  const poll = async ({ spawn, joinSettled }: WorkerJob) => {
     const child = await spawn('a', 'nobody');
     for (let turn = 0; turn < 20; turn++) await joinSettled([child], { timeoutMs: 1 });
   };
@@ -99,7 +96,7 @@ test('flows: a fake job ends a handler that waits again after each time-out', as
 });
 
 test('flows: a fake child that waits stays open', async (t) => {
-  const ask = t.mock.fn((child: FlowJob) => child.waitForSignal('go'));
+  const ask = t.mock.fn((child: WorkerJob) => child.waitForSignal('go'));
   const fake = new FakeJob('', { children: { ask } });
   const joining = (timeoutMs?: number) => fake.run(async ({ spawn, join }) => join([await spawn('a', 'ask')], { timeoutMs }));
 
@@ -108,20 +105,18 @@ test('flows: a fake child that waits stays open', async (t) => {
   assert.equal(ask.mock.callCount(), 1);
 });
 
-test('flows: output needs no upgrade, and a signal does', async () => {
+test('flows: a new queue has output and signals, and an upgrade changes nothing', async () => {
   const [queue, ofBob] = await sharedRoom('flows.upgrade', { queue: true, history: SMALL });
+  assert.deepEqual([queue.flows, ofBob.flows], [true, true]);
   await using _service = await queue.work('ask', async ({ emit, waitForSignal }) => {
     for (const word of ['may', 'I']) void emit(word);
     return (await waitForSignal('approve', { allow: [bob.endpoint] })).senderName;
   });
-  const job = await ofBob.submit('ask', '', { backoffMs: 600_000 });
-  assert.deepEqual(await texts(job.output()), ['may', 'I']);
-  await assert.rejects(job.result(), { code: 'queue-not-upgraded' });
-  assert.equal(queue.flows, false);
+  const job = await ofBob.submit('ask');
+  await using output = job.output();
+  assert.deepEqual([(await next(output)).text, (await next(output)).text], ['may', 'I']);
 
   await queue.upgrade();
-  assert.deepEqual([queue.flows, (await alice.room(queue.roomId)).flows], [true, true]);
-  await job.retry();
   assert.deepEqual([await job.signal('other'), await job.signal('other'), await job.signal('approve')], [true, false, true]);
   assert.equal((await job.result()).text, 'bob');
 });
@@ -143,6 +138,6 @@ async function useValues(values: Values): Promise<void> {
 }
 
 test('flows: the values of a queue', async () =>
-  useValues((await alice.createRoom('flows.values', { flows: true, name: 'alice' })).values));
+  useValues((await alice.createRoom('flows.values', { queue: true, name: 'alice' })).values));
 
 test('flows: fake values', () => useValues(new FakeValues()));

@@ -64,7 +64,7 @@ test('the guides to jobs', async () => {
 });
 
 test('the guides to flows, output and values', async () => {
-  const room = await alice.createRoom('guide.flows', { flows: true, history: SMALL });
+  const room = await alice.createRoom('guide.flows', { queue: true, history: SMALL });
 
   assert.equal(await run('job-flows.md', 'job.spawn', { room }), 'HIGH TIDE');
   const effects: string[] = [];

@@ -45,18 +45,17 @@ test('the hook', async (t) => {
     await assertEnded('call talk ok');
   });
 
-  await t.test('surrounds single and bulk jobs, and adds no header outside a queue', async () => {
+  await t.test('surrounds single and bulk jobs', async () => {
     await room.work('do', describe);
     for (const job of [await room.submit('do'), ...(await room.submitAll([{ service: 'do' }, { service: 'do' }]))]) {
       const expected = { ...common, kind: 'work', service: 'do', headers: { trace: 'submit' }, jobId: job.id, attempt: 1 };
       assert.deepEqual((await job.result()).json(), expected);
     }
-    await (await bus.createRoom('hook.history', { history: true })).submit('old');
-    await assertEnded('submit do ok', 'submit do ok', 'submit old ok', 'work do ok', 'work do ok', 'work do ok');
+    await assertEnded('submit do ok', 'submit do ok', 'work do ok', 'work do ok', 'work do ok');
   });
 
   await t.test('surrounds a spawn as a submit', async () => {
-    const queue = await bus.createRoom('hook.flows', { flows: true, history: SMALL });
+    const queue = await bus.createRoom('hook.flows', { queue: true, history: SMALL });
     await queue.work('split', async ({ spawn, join }) => {
       const [result] = await join([await spawn('a', 'part', '', { headers: Object.freeze({ own: '1' }) })]);
       return result.text;

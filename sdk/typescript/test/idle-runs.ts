@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { RetryAfterError, type Room, type WorkerJob } from 'unibus';
 import { alice, open, SMALL, sharedGateway, socketPath, test, testBus, until } from './fixture.js';
 
-const QUEUE = { flows: true, history: SMALL };
+const QUEUE = { queue: true, history: SMALL };
 
 test('idle runs: one parks after its late step, and says what comes too late', async () => {
   const lines: string[] = [];

@@ -1,7 +1,6 @@
-// What a run says to a scripted gateway, also to an older one and after a worker in another language.
+// What a run says to a scripted gateway, also after a worker in another language.
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { WorkerJob } from 'unibus';
 import { test } from './fixture.js';
 import { type Event, linesOf, NEW } from './scripted.js';
 
@@ -41,11 +40,4 @@ test('order: a step that was cancelled does not start again', async () => {
   const events = [event('begin', 'card'), event('cancel', 'card', { age_ms: 600_000 })];
   const lines = await linesOf({ steps: ['other'], events }, ({ step }) => Promise.race([step('card', String), pause(20, 'late')]));
   assert.deepEqual(lines, ['runs.past', 'runs.note held true', 'runs.note held false', 'finish late']);
-});
-
-test('order: an older gateway gets a wait after the steps beside it, and no race', async () => {
-  const lines = await linesOf(undefined, ({ step, sleep }) => Promise.all([sleep('nap', 1), step('a', () => pause(20, ''))]));
-  assert.deepEqual(lines, ['steps.find a', 'steps.find a ↻failed', 'steps.store a', 'sleep nap', 'cancel']);
-  const race = ({ sleep, waitForSignal }: WorkerJob) => Promise.race([sleep('nap', 1), waitForSignal('go')]).catch(String);
-  assert.deepEqual(await linesOf(undefined, race), ['finish step-overlap']);
 });

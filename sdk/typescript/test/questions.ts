@@ -1,14 +1,11 @@
 import assert from 'node:assert/strict';
-import type { AskingJob, FlowJob, JobHandle, WorkerJobHandler } from 'unibus';
+import type { WorkerJob, WorkerJobHandler } from 'unibus';
 import { FakeJob } from 'unibus/testing';
 import { bob, SMALL, sharedRoom, test, until } from './fixture.js';
 
-// Programs may implement the released interfaces, so these must not get the new methods.
-true satisfies Extract<keyof JobHandle, 'answer'> | Extract<keyof FlowJob, 'ask'> extends never ? true : false;
-
 test('questions: each answer of a fake serves once', async () => {
   const fake = new FakeJob('');
-  const handler = async ({ ask }: AskingJob) => {
+  const handler = async ({ ask }: WorkerJob) => {
     const { text, comment, senderName } = await ask('a', 'Pay?', { choices: ['Yes', 'No'], allow: ['bob'] });
     return `${text} ${comment} ${senderName} ${(await ask('a', 'Why?')).text} ${await ask('a', 'More?', { timeoutMs: 5 })}`;
   };
@@ -44,7 +41,7 @@ test('questions: one that is not awaited yet is no unhandled rejection', async (
 
 test('questions: mistakes fail the job although they are caught', async () => {
   let amount = 0;
-  const mistakes: Record<string, (job: AskingJob) => Promise<unknown>> = {
+  const mistakes: Record<string, (job: WorkerJob) => Promise<unknown>> = {
     'question-changed': ({ ask }) => ask('a', `Pay ${amount++}?`),
     'invalid-question': ({ ask }) => ask('a', 'Pay?', { choices: ['Yes', 'yes'] }),
   };
@@ -71,7 +68,7 @@ test('questions: an answer that was acted on is never contradicted', async () =>
 });
 
 test('questions: people see them together, and answer them', async () => {
-  const [queue, bobs] = await sharedRoom('questions.turns', { flows: true, history: SMALL });
+  const [queue, bobs] = await sharedRoom('questions.turns', { queue: true, history: SMALL });
   const names = ['a', 'b'];
   const options = { choices: ['Yes', 'No'], allow: ['bob'], timeoutMs: 3_600_000 };
   await queue.work('pay', async ({ ask, step }) => {

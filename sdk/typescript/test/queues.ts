@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { PermanentError, type QueueJob, RetryAfterError } from 'unibus';
-import { alice, reported, sharedRoom, test, until } from './fixture.js';
+import { PermanentError, RetryAfterError, type WorkerJob } from 'unibus';
+import { alice, reported, SMALL, sharedRoom, test, until } from './fixture.js';
 
 const HOUR = 3_600_000;
 let shared: ReturnType<typeof sharedRoom> | undefined;
@@ -39,6 +39,13 @@ test('Infinity asks for the most attempts and the longest times, not for the def
   assert.equal((await alice.rooms()).find((room) => room.roomId === roomId)?.history?.maxAgeMs, longestMs);
 });
 
+test('a room with history refuses jobs and workers', async () => {
+  const room = await alice.createRoom('queue.history', { history: SMALL });
+
+  await assert.rejects(room.submit('wrong'), { code: 'room-not-a-queue' });
+  await assert.rejects(room.work('wrong', String), { code: 'room-not-a-queue' });
+});
+
 test('steps have the same values in each attempt, and the handler chooses between retry and failure', async () => {
   const [mine, theirs] = await queue();
   const values = ['', '7', '\ud83d', Uint8Array.of(55), null, undefined, false, 1.5, { sent_at: [{ text: 'ü' }] }];
@@ -65,7 +72,7 @@ test('a job sleeps even if its handler catches that, and frees its slot', async 
   const [mine, theirs] = await queue();
   const errors = reported.length;
   const awake: string[] = [];
-  const handler = async (job: QueueJob) => {
+  const handler = async (job: WorkerJob) => {
     void job.progress('tired');
     await job.sleep('nap', Number(job.text)).catch(() => {});
     await job.step('wake', () => awake.push(job.text));

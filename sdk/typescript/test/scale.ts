@@ -19,7 +19,7 @@ test('a bulk submission says what was accepted', async () => {
 });
 
 test('flows: 1,000 children come back in pages and files', async () => {
-  const queue = await alice.createRoom('flows.many', { flows: true });
+  const queue = await alice.createRoom('flows.many', { queue: true });
   const bodies = Array.from({ length: 1000 }, (_, index) => `${index}`.padEnd(index === 7 ? 1 << 20 : 2500));
   await using _children = await queue.work('echo', ({ text }) => text, { concurrency: 64 });
   await using _parents = await queue.work('split', async ({ spawnAll, join }) => {
@@ -36,7 +36,7 @@ test('flows: 1,000 children come back in pages and files', async () => {
 });
 
 test('flows: watches keep no other stream out, and free their places', async () => {
-  const queue = await alice.createRoom('flows.watches', { flows: true });
+  const queue = await alice.createRoom('flows.watches', { queue: true });
   const watches = await Promise.all(Array.from({ length: 1024 }, () => queue.values.watch()));
 
   await assert.rejects(queue.values.watch(), { code: 'overloaded' });

@@ -6,25 +6,36 @@ import type { WorkerJob } from 'unibus';
 import { open, socketPath, until } from './fixture.js';
 
 export type Event = { kind: string; use: string; age_ms: number; loose?: boolean; counts?: string };
-type Params = { name?: string; text?: string; events?: Event[]; held?: boolean; error?: { code: string } };
+type Params = { name?: string; text?: string; events?: Event[]; held?: boolean; error?: { code: string; permanent?: boolean } };
 export type Past = { steps: string[]; events: Event[] };
 
-const HELLO = { protocol: 1, flows: true, limits: { line_bytes: 4096, requests: 4096, request_bytes: 4096, streams: 16 } };
+export const LIMITS = {
+  line_bytes: 4096,
+  requests: 4096,
+  request_bytes: 4096,
+  streams: 16,
+  waiting_calls: 16,
+  waiting_bytes: 4096,
+  waiting_results: 16,
+};
+const HELLO = { protocol: 1, version: '0.7.0', limits: LIMITS };
+const NOT_UPGRADED = { message: '', data: { code: 'queue-not-upgraded' } };
 export const NEW: Past = { steps: [], events: [] };
 
-function resultOf(method: string, { name = '', text }: Params, past: Past | undefined): object | undefined {
+function resultOf(method: string, { name = '', text }: Params, past: Past): object | undefined {
   return {
     hello: HELLO,
     'rooms.join': { room_id: 'r' },
-    'runs.past': { ...past, outcomes: [], count: past?.steps.length },
-    'steps.find': past?.steps.includes(name) ? { value: { type: 'text/plain', text: name } } : {},
+    'runs.past': { ...past, outcomes: [], count: past.steps.length },
+    'steps.find': past.steps.includes(name) ? { value: { type: 'text/plain', text: name } } : {},
     'steps.store': { type: 'text/plain', text },
-    sleep: past ? { ended_ms: 1 } : { asleep: true },
+    sleep: { ended_ms: 1 },
+    flush: { unstored: [] },
   }[method];
 }
 
-/** Runs one job, and gives what the library says and logs about it. Without a past, the gateway has no pending waits. */
-export async function linesOf(past: Past | undefined, handler: (job: WorkerJob) => unknown): Promise<string[]> {
+/** Runs one job, and gives what the library says and logs about it. Its queue needs an upgrade for turns. */
+export async function linesOf(past: Past, handler: (job: WorkerJob) => unknown): Promise<string[]> {
   const [path, lines] = [socketPath(randomUUID()), [] as string[]];
   await using _server = createServer((socket) => {
     const say = (message: object) => socket.write(`${JSON.stringify(message)}\n`);
@@ -34,15 +45,17 @@ export async function linesOf(past: Past | undefined, handler: (job: WorkerJob) 
       const detail =
         name ??
         text ??
-        error?.code ??
+        (error?.permanent ? `${error.code} permanent` : error?.code) ??
         (held === undefined ? undefined : `held ${held}`) ??
         events?.map(({ kind, use }) => `${kind} ${use}`).join(', ') ??
         '';
       if (params.stream === 'job' && method !== 'started') lines.push(`${method} ${detail}`.trim());
       if (method === 'work') {
-        const value = { stream: 'job', service: 's', type: 'text/plain', text: '', stored_steps: past?.steps.length, id: 'j' };
+        const value = { stream: 'job', service: 's', type: 'text/plain', text: '', stored_steps: past.steps.length, id: 'j' };
         say({ method: 'open', params: { stream: id } });
         say({ method: 'item', params: { stream: id, seq: 1, value } });
+      } else if (method === 'turns.begin') {
+        say({ id, error: NOT_UPGRADED });
       } else if (id || method === 'cancel') {
         say({ id: id ?? params.stream, result: resultOf(method, params, past) });
       }

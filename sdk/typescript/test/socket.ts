@@ -10,6 +10,7 @@ import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { deflateSync } from 'node:zlib';
 import { directory, HANG_LIMIT_MS, open, socketPath, test, until } from './fixture.js';
+import { LIMITS } from './scripted.js';
 
 const SEED = `SU${'A'.repeat(56)}`;
 const OTHER_SEED = `SU${'B'.repeat(56)}`;
@@ -20,18 +21,19 @@ const RESULTS: Record<string, object> = {
   'rooms.list': { rooms: [] },
   'rooms.join': { room_id: 'r' },
   'jobs.get': { id: 'j', service: 's' },
+  flush: { unstored: [] },
   'jobs.wait': { type: 'text/plain', text: 'done' },
   'steps.store': { type: 'text/plain', text: '' },
   'files.get': { id: 'f', size: PARTS.join('').length, safe_name: 'report' },
 };
 
 function scriptedGateway(t: TestContext, path = socketPath(randomUUID())) {
-  const limits = { line_bytes: 4096, requests: 4096, request_bytes: 4096, streams: 16, waiting_results: 16 };
-  const hello = { protocol: 1, endpoint: 'first', seed_sha256: createHash('sha256').update(SEED).digest('hex'), limits };
+  const digest = createHash('sha256').update(SEED).digest('hex');
+  const hello = { protocol: 1, version: '0.7.0', endpoint: 'first', seed_sha256: digest, limits: LIMITS };
   const methods: string[] = [];
   const connections: Socket[] = [];
   const heldMethods = new Set(['files.read']);
-  const held: { id: number; params: { kept?: string; timeout_ms?: number } }[] = [];
+  const held: { id: number; params: { flows?: boolean; kept?: string; timeout_ms?: number } }[] = [];
   const server = createServer((socket) => {
     connections.push(socket);
     createInterface(socket).on('line', (line) => {
@@ -89,12 +91,44 @@ test('the socket is read as people type it', async (t) => {
   assert.deepEqual(await bus.rooms(), []);
 });
 
+test('an old gateway is refused with its version', async (t) => {
+  const { env, hello } = scriptedGateway(t);
+  for (const version of ['0.6.0', '0.6.12-SNAPSHOT', '0.2.0']) {
+    hello.version = version;
+    const message = `The gateway is unibus ${version}, and this package needs 0.7.0 or later: upgrade the gateway`;
+    await assert.rejects(open({ env }), { name: 'GatewayError', code: 'gateway-incompatible', message });
+  }
+  for (const version of ['0.7.0', '0.8.0-SNAPSHOT', '0.10.0', '1.0.0']) {
+    hello.version = version;
+    await using bus = await open({ env });
+    assert.equal(bus.version, version);
+  }
+});
+
+test('a new queue asks for flows, and an old one gains them', async (t) => {
+  const { env, heldMethods, held, say } = scriptedGateway(t);
+  heldMethods.add('rooms.create');
+  await using bus = await open({ env });
+  const rooms = Promise.all([bus.createRoom('room'), bus.createRoom('queue', { queue: true })]);
+  await until(() => held.length === 2);
+  for (const { id } of held) say({ id, result: {} });
+  await rooms;
+  assert.deepEqual(
+    held.map(({ params }) => params.flows),
+    [undefined, true],
+  );
+
+  const old = await bus.room('r');
+  assert.equal(old.flows, false);
+  await old.upgrade();
+  assert.equal(old.flows, true);
+});
+
 /** Offers the service `s`, whose jobs race a step against their signal. A step runs until the test ends it. */
-async function scriptedWorker(t: TestContext, concurrency: number, hello = {}) {
+async function scriptedWorker(t: TestContext, concurrency: number) {
   const gateway = scriptedGateway(t);
   const { env, heldMethods, held, say } = gateway;
-  Object.assign(gateway.hello, hello);
-  heldMethods.add('work').add('flush');
+  heldMethods.add('work');
   const log: string[] = [];
   const bus = await open({ env, log: (line) => log.push(line) });
   const steps: { id: string; end(value: string): void }[] = [];
@@ -136,22 +170,21 @@ test('work that outlives its gateway keeps its slot, and its job waits for it', 
   for (const { end } of steps) end('');
 });
 
-test("a closing bus waits for its outcomes within a service's grace, if the gateway can", async (t) => {
-  for (const flushes of [true, false]) {
-    const { bus, service, methods, held, log, steps, say, deliver, endOffer } = await scriptedWorker(t, 1, { flushes });
-    deliver('a');
-    await until(() => steps.length === 1);
-    const closing = service.close({ graceMs: 10 * HANG_LIMIT_MS }).then(() => bus.close());
-    endOffer();
-    steps[0]?.end('');
-    if (flushes) {
-      await until(() => held.length === 2);
-      say({ id: held[1]?.id, result: { unstored: [{ id: 'a', service: 's' }] } });
-      assert(Number(held[1]?.params.timeout_ms) > HANG_LIMIT_MS);
-    }
-    await closing;
-    assert.deepEqual([methods.at(-1), /job a of the service s/.test(log.join())], [flushes ? 'flush' : 'finish', flushes]);
-  }
+test("a closing bus waits for its outcomes within a service's grace", async (t) => {
+  const { bus, service, methods, heldMethods, held, log, steps, say, deliver, endOffer } = await scriptedWorker(t, 1);
+  heldMethods.add('flush');
+  deliver('a');
+  await until(() => steps.length === 1);
+  const closing = service.close({ graceMs: 10 * HANG_LIMIT_MS }).then(() => bus.close());
+  endOffer();
+  steps[0]?.end('');
+  await until(() => held.length === 2);
+  say({ id: held[1]?.id, result: { unstored: [{ id: 'a', service: 's' }] } });
+  await closing;
+
+  assert(Number(held[1]?.params.timeout_ms) > HANG_LIMIT_MS);
+  assert.equal(methods.at(-1), 'flush');
+  assert.match(log.join(), /job a of the service s/);
 });
 
 test('a late gateway is awaited, and gets pulses', async (t) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
-import { json, PermanentError, type QueueJob } from 'unibus';
+import { json, PermanentError, type WorkerJob } from 'unibus';
 import { FakeCall, FakeJob } from 'unibus/testing';
 import { z } from 'zod';
 import { alice, reported, test } from './fixture.js';
@@ -95,7 +95,7 @@ test('the text of an error does not change how its job fails', async () => {
 
 test('failures of jobs show their cause', async () => {
   const room = await alice.createRoom('steps.failures', { queue: true });
-  const handler = ({ text }: QueueJob) => (text === 'own' ? room.job('abcdef') : text === 'map' ? new Map() : refuse());
+  const handler = ({ text }: WorkerJob) => (text === 'own' ? room.job('abcdef') : text === 'map' ? new Map() : refuse());
   await using _plain = await room.work('plain', handler);
   await using _open = await room.work('open', handler, { errorDetails: true });
   const before = reported.length;

@@ -23,7 +23,7 @@ async def reply(turn: Turn) -> list[str]:
 
 
 async def filled_queue(bus: unibus.Bus, conversations: int) -> unibus.Room:
-    queue = await bus.create_room(flows=True)
+    queue = await bus.create_room(queue=True)
     await queue.work("support", agent(reply))
     short = [f"guest {number}" for number in range(conversations - len(LONG_CONVERSATIONS))]
     groups = LONG_CONVERSATIONS * RECALLED_TURNS + short

@@ -9,7 +9,7 @@ const JOBS_PER_MAIL = 100;
 const [tree, queue] = process.argv.slice(2);
 const bus = await (await importLibrary(tree)).connect();
 const room = await bus.room(queue);
-/** @type {import('unibus').AskingJobHandle[]} */
+/** @type {import('unibus').SubmittedJob[]} */
 let orders = [];
 let orderedAt = 0;
 

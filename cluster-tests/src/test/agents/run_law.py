@@ -92,7 +92,7 @@ def comparable(result: str) -> str:
 
 async def talk_with_kills(talks: list[Talk], first: list[str], later: list[str]) -> None:
     async with unibus.connect() as bus:
-        queue = await bus.create_room("team.jobs", queue=True, flows=True, history=unibus.Retention(max_bytes=256 << 20))
+        queue = await bus.create_room("team.jobs", queue=True, history=unibus.Retention(max_bytes=256 << 20))
         (worker := LawWorker(first)).start()
         try:
             await worker.until(Path("ready").exists)

@@ -88,7 +88,7 @@ async def all_pass(options: argparse.Namespace) -> bool:
     kind = ForkedWorker if options.tier == "ci" and Path(options.program).match("with_*.py") else Worker
     is_chosen = re.compile(options.only).search
     async with ScriptedModel() as model, unibus.connect() as bus:
-        queue = await bus.create_room("team.jobs", queue=True, flows=True)
+        queue = await bus.create_room("team.jobs", queue=True)
         worker = kind([options.interpreter, options.program], service, queue, model, busy_seconds=120 if options.tier == "full" else 4)
         worker.start()
         try:

@@ -224,7 +224,7 @@ class RoomInfo:
     history: Retention | None
     queue: bool = False
     flows: bool = False
-    """True for a queue with flows. `Bus.rooms` does not know it, and gives false."""
+    """True for a queue, unless it needs `Room.upgrade`. `Bus.rooms` does not know it, and gives false."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -417,7 +417,7 @@ class OutputPart(Content):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class JobInfo:
-    """The state of a job at one moment. Only a queue gives `phase` and the fields after it."""
+    """The state of a job at one moment. An expired job lacks `phase` and the fields after it."""
 
     id: str
     service: str

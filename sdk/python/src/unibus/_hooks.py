@@ -31,7 +31,7 @@ class Operation:
     service: str
     """Is empty for a `Room.submit_all` to several services."""
     headers: dict[str, str] = field(repr=False)
-    """A hook may change those that go out. Jobs have headers only in a queue. Those of a `Room.submit_all` are set on each job."""
+    """A hook may change those that go out. Those of a `Room.submit_all` are set on each job."""
     peer: str | None = None
     """The endpoint of the caller or submitter. For ``call`` it is that of the worker, once the reply is complete."""
     job_id: str | None = None

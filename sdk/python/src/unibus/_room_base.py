@@ -43,7 +43,7 @@ class _RoomBase:
         return Operation(kind=kind, room=self.subject, room_id=self.id, service=wire["service"], headers=dict(wire.get("headers", ())))
 
     def _with_headers(self, params: Json, operation: Operation) -> Json:
-        return params | {"headers": operation.headers or None} if operation.kind == "call" or self.info.queue else params
+        return params | {"headers": operation.headers or None}
 
     def _handler_scope(self, kind: Literal["serve", "work"], item: Json, peer: str) -> Scope:
         if self._hook is None:

@@ -12,7 +12,7 @@ from ._streams import Stream
 
 
 class RoomValues:
-    """The named values of a queue with flows. Each read sees all writes that were acknowledged before it began.
+    """The named values of a queue. Each read sees all writes that were acknowledged before it began.
 
     A value has at most 64 KiB, and stays until it is deleted. A name has 1 to 256 characters. A write needs the right ``send``.
     """

@@ -62,7 +62,7 @@ def _is_acquiring(coroutine: object) -> bool:
 
 
 class BranchPause:
-    """Gives a branch some time to begin an operation, for the hosts that cannot let a run idle. That operation cancels the pause."""
+    """Gives a branch some time to begin an operation, for the fake host, which cannot let a run idle. That operation cancels the pause."""
 
     def __init__(self, seconds: float, clock: Clock) -> None:
         self._seconds = seconds

@@ -14,7 +14,7 @@ const KEEP_FORMAT = 'if you have wrapped replies(...) in a function, give replie
 export const formats = new WeakMap<object, string>();
 
 /**
- * Makes the handler of an agent, for a queue with flows. Each job is one turn, and the jobs of a group are one conversation.
+ * Makes the handler of an agent. Each job is one turn, and the jobs of a group are one conversation.
  * The result of a job is the last text that the model has said, or the structured answer of a framework as JSON.
  */
 export function agent<Message = unknown>(reply: AgentReply<Message>, options: AgentOptions = {}): (job: WorkerJob) => Promise<string> {

@@ -6,7 +6,7 @@ import type { Page, StepPages } from './pages.js';
 
 const EVENTS_PER_LINE = 200;
 
-/** A queue behind a gateway that has pending waits. */
+/** The queue, as a run reaches it through the gateway. */
 export class GatewayHost implements RunHost {
   readonly #gateway: Gateway;
   readonly #job: { stream: StreamId; signal: AbortSignal };

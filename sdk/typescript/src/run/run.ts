@@ -135,8 +135,7 @@ export class StepRun {
         if (error instanceof CallError && FATAL.includes(error.code)) this.#fail(new PermanentError(error.code, error.message));
         throw error;
       });
-      if (answer === 'asleep') this.#fallAsleep();
-      return typeof answer === 'string' ? 'pending' : { kind: 'end', ...answer };
+      return answer === 'pending' ? answer : { kind: 'end', ...answer };
     });
   }
 
@@ -291,10 +290,6 @@ export class StepRun {
     await this.failures.store();
     this.#notes.send();
     await this.#host.park(waits.map(({ stored }) => stored));
-    this.#fallAsleep();
-  }
-
-  #fallAsleep(): void {
     this.#isLate = false;
     this.abort.abort(new JobSleep('The job waits: let this error end the handler'));
     realTimers.setImmediate(() => {

@@ -66,7 +66,7 @@ export class FakeFlows implements FlowStore {
     if (timeoutMs !== undefined) this.#budget.countAsStep(name);
     this.#joins.add(name);
     const poll = this.#host.poll(name, { timeoutMs, providedAt: () => this.#endOf(children) }, () => this.#outcomesOf(children, timeoutMs));
-    if (typeof poll === 'string') return poll;
+    if (poll === 'pending') return poll;
     await this.#endOf(children); // a changed handler may join further children under this name
     return { ...poll, value: this.#outcomesOf(children, timeoutMs) };
   }

@@ -42,7 +42,7 @@ class SharedNode {
     child.on('error', ({ message }) => this.#stop(`Cannot start '${executable}' (${message}). ${advice}`));
     child.on('close', () => {
       this.#closed.resolve();
-      this.#stop('The test node, which needs unibus 0.3 or newer, has ended');
+      this.#stop('The test node has ended');
     });
     if (child.pid === undefined) return;
 

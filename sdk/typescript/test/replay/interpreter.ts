@@ -1,5 +1,5 @@
 // Runs the generated handlers of ReplayIT, and reports what happens. Op.java describes them, and ProcessInterpreter.java the lines.
-import { type AskingJob, type Bus, CallError, type ChildJob, PermanentError } from 'unibus';
+import { type Bus, CallError, type ChildJob, PermanentError, type WorkerJob } from 'unibus';
 import { FakeJob } from 'unibus/testing';
 import { ask, obey, outcomeOf, say } from './lines.js';
 
@@ -24,7 +24,7 @@ type Script = { seed: number; allow: string[]; signals: string[]; answers: Answe
 
 const fakes = new Map<number, FakeJob>();
 
-function meet(job: AskingJob, [fate, text = '']: string[]): unknown {
+function meet(job: WorkerJob, [fate, text = '']: string[]): unknown {
   if (fate === 'OK') return text;
   if (fate === 'INVALID') return new Date();
   if (fate === 'LARGE') return 'x'.repeat(17 << 20);
@@ -32,7 +32,7 @@ function meet(job: AskingJob, [fate, text = '']: string[]): unknown {
   throw new (fate === 'FAIL' ? PermanentError : CallError)(text, 'as planned');
 }
 
-async function handle(job: AskingJob): Promise<string> {
+async function handle(job: WorkerJob): Promise<string> {
   const { seed, allow, handler } = job.json<Script>();
   const [run, ...changes] = (await ask(seed, 0, 'run')).map(Number);
   const outcomes = new Map<number, string>();
@@ -118,7 +118,7 @@ async function handle(job: AskingJob): Promise<string> {
   return 'done';
 }
 
-async function child(job: AskingJob): Promise<unknown> {
+async function child(job: WorkerJob): Promise<unknown> {
   const [seed, id] = job.text.split(' ');
   return meet(job, await ask(seed, 0, 'work', id));
 }

@@ -99,7 +99,7 @@ class Files(_Twinned[_files.Files]):
 
 
 class RoomValues(_Twinned[_room_values.RoomValues]):
-    """The named values of a queue with flows. Each read sees all writes that were acknowledged before it began."""
+    """The named values of a queue. Each read sees all writes that were acknowledged before it began."""
 
     def __init__(self, twin: _room_values.RoomValues) -> None:
         self._twin = twin
@@ -167,7 +167,7 @@ class Room(_Twinned[_room.Room]):
     call = converted(forwarded(_room.Room.call), Call)
 
     def upgrade(self) -> None:
-        """Gives a queue children, signals and values, like `unibus.Room.upgrade`."""
+        """Gives an old queue children, questions and values, like `unibus.Room.upgrade`."""
         run_here(self._twin.upgrade())
         self.info = self._twin.info
 

@@ -51,19 +51,17 @@ class TestBus:
         """Creates an encrypted room with a history. ``async with`` gives it as a new client of each user has it, and closes the clients."""
         return self._create(subject, owner, members, queue=False)
 
-    def queue(self, subject: str, owner: str, *members: str, flows: bool = False) -> AbstractAsyncContextManager[tuple[Room, ...]]:
-        """Creates a queue for jobs, like `room`. With `flows`, it has children, signals and values."""
-        return self._create(subject, owner, members, queue=True, flows=flows)
+    def queue(self, subject: str, owner: str, *members: str) -> AbstractAsyncContextManager[tuple[Room, ...]]:
+        """Creates a queue for jobs, like `room`."""
+        return self._create(subject, owner, members, queue=True)
 
     @asynccontextmanager
-    async def _create(
-        self, subject: str, owner: str, members: tuple[str, ...], *, queue: bool, flows: bool = False
-    ) -> AsyncIterator[tuple[Room, ...]]:
+    async def _create(self, subject: str, owner: str, members: tuple[str, ...], *, queue: bool) -> AsyncIterator[tuple[Room, ...]]:
         connecting = [self.connect(name) for name in (owner, *members)]
         starts = [asyncio.ensure_future(each) for each in connecting]
         try:
             host, *guests = await asyncio.gather(*starts)
-            room = await host.create_room(subject, history=_HISTORY, queue=queue, flows=flows, name=owner)
+            room = await host.create_room(subject, history=_HISTORY, queue=queue, name=owner)
             for name, guest in zip(members, guests, strict=True):
                 await room.invite(guest.endpoint, name=name)
             yield room, *await asyncio.gather(*(guest.room(room.id) for guest in guests))
@@ -85,19 +83,17 @@ class TestBus:
         """Creates a room like `room`, with blocking clients. Use it with ``with``."""
         return self._create_sync(subject, owner, members, queue=False)
 
-    def queue_sync(self, subject: str, owner: str, *members: str, flows: bool = False) -> AbstractContextManager[tuple[sync.Room, ...]]:
+    def queue_sync(self, subject: str, owner: str, *members: str) -> AbstractContextManager[tuple[sync.Room, ...]]:
         """Creates a queue like `queue`, with blocking clients. Use it with ``with``."""
-        return self._create_sync(subject, owner, members, queue=True, flows=flows)
+        return self._create_sync(subject, owner, members, queue=True)
 
     @contextmanager
-    def _create_sync(
-        self, subject: str, owner: str, members: tuple[str, ...], *, queue: bool, flows: bool = False
-    ) -> Iterator[tuple[sync.Room, ...]]:
+    def _create_sync(self, subject: str, owner: str, members: tuple[str, ...], *, queue: bool) -> Iterator[tuple[sync.Room, ...]]:
         connecting = [self.connect(name) for name in (owner, *members)]
         with ExitStack() as clients:
             with ThreadPoolExecutor() as pool:
                 host, *guests = pool.map(lambda each: clients.enter_context(sync.Bus(each)), connecting)
-            room = host.create_room(subject, history=_HISTORY, queue=queue, flows=flows, name=owner)
+            room = host.create_room(subject, history=_HISTORY, queue=queue, name=owner)
             for name, guest in zip(members, guests, strict=True):
                 room.invite(guest.endpoint, name=name)
             yield room, *(guest.room(room.id) for guest in guests)

@@ -77,7 +77,7 @@ class _Node:
         return text
 
     def _read_answer(self) -> str:
-        failure = [f"the test node, which needs unibus 0.3 or newer, has ended or did not answer within {_ANSWER_SECONDS} s"]
+        failure = [f"the test node has ended or did not answer within {_ANSWER_SECONDS} s"]
         for data in self._output:
             line = data.decode(errors="replace").rstrip("\n")
             if line.startswith(("ok ", "error ")):
