@@ -29,6 +29,8 @@ import io.unibus.client.job.JobSignal;
 import io.unibus.client.job.OpenQuestion;
 import io.unibus.client.job.SharedValue;
 import io.unibus.client.job.StepOption;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.bus.keys.KeyLogin;
@@ -53,12 +55,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,7 +74,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <p>{@code node/src/test/resources/releases} has what a release really stored, with its snapshots and responses.
  * {@code dev/make-release-fixtures VERSION COMMIT} makes these archives, and this test opens them: add each release
  * here, in {@code ReleasedRunsIT} and in {@code ReleasedStateDirectoryTest}. The messages and files of 0.1 to 0.6 expire from December 2036 on.
- * {@code ReleasedExamplesIT} runs the examples of 0.0.
  */
 final class ReleasedDataIT {
     private static final Duration QUESTION_TIME_OUT = Duration.ofDays(3650);
@@ -639,7 +642,8 @@ final class ReleasedDataIT {
 
             assertThat(now.statusCode()).as("%s", then).isEqualTo(then.status());
             if (then.status() == 200) {
-                assertThat(withoutLaterFields(now.body(), then)).as("%s", then).isEqualTo(then.body());
+                Json old = Json.parse(then.body());
+                assertThat(withoutLaterFields(Json.parse(now.body()), old)).as("%s", then).isEqualTo(old);
                 if (then.path().contains("/keys/")) {
                     RoomKey key = RoomKey.fromJson(json(now.body()));
                     RoomId room = new RoomId(then.path().split("/", -1)[2]);
@@ -651,9 +655,20 @@ final class ReleasedDataIT {
         assertThat(keys).as("keys that were opened").isGreaterThanOrEqualTo(6);
     }
 
-    /** Leaves out {@code joined_at} where the release did not send it: 0.1 added it to a member's list of rooms. */
-    private static String withoutLaterFields(String body, ReleaseFixture.Answer then) {
-        return then.body().contains("joined_at") ? body : body.replaceAll(",\"joined_at\":\"[^\"]*\"", "");
+    /** Leaves out the fields that the release did not send, at any depth. */
+    private static Json withoutLaterFields(Json now, Json then) {
+        if (now instanceof JsonMap object && then instanceof JsonMap old) {
+            Map<String, Json> kept = new LinkedHashMap<>(object.fields());
+            kept.keySet().retainAll(old.fields().keySet());
+            kept.replaceAll((name, value) -> withoutLaterFields(value, old.get(name).orElseThrow()));
+            return JsonMap.of(kept);
+        }
+        if (now instanceof Json.Array array && then instanceof Json.Array old && array.values().size() == old.values().size()) {
+            return Json.array(IntStream.range(0, old.values().size())
+                    .mapToObj(i -> withoutLaterFields(array.values().get(i), old.values().get(i)))
+                    .toList());
+        }
+        return now;
     }
 
     private void assertSameSnapshot(ReleaseFixture fixture, Path dataDir) {
