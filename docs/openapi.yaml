@@ -129,14 +129,13 @@ paths:
           description: |
             The room id or the subject is in use, or the id was that of a deleted room: `room-exists`, `subject-taken`. The
             histories of all rooms would exceed their limit: `history-full`. Those of the caller, or its rooms, would: `user-limit`.
-            The room is a queue or limits its members, and a node of the cluster is not known to support that: `nodes-outdated`.
           content:
             application/problem+json:
               schema:
                 title: CreateRoomConflictProblem
                 allOf:
                   - $ref: "#/components/schemas/Problem"
-                  - properties: { code: { enum: [room-exists, subject-taken, history-full, user-limit, nodes-outdated] } }
+                  - properties: { code: { enum: [room-exists, subject-taken, history-full, user-limit] } }
         "413": { $ref: "#/components/responses/BodyTooLarge" }
         "415": { $ref: "#/components/responses/ContentCoded" }
         "421": { $ref: "#/components/responses/HostNotAllowed" }
@@ -263,7 +262,7 @@ paths:
                 title: InviteMemberConflictProblem
                 allOf:
                   - $ref: "#/components/schemas/Problem"
-                  - properties: { code: { enum: [epoch-conflict, chain-conflict, member-exists, rekey-required, room-full, user-revoked, nodes-outdated] } }
+                  - properties: { code: { enum: [epoch-conflict, chain-conflict, member-exists, rekey-required, room-full, user-revoked] } }
         "413": { $ref: "#/components/responses/BodyTooLarge" }
         "415": { $ref: "#/components/responses/ContentCoded" }
         "421": { $ref: "#/components/responses/HostNotAllowed" }
@@ -356,7 +355,7 @@ paths:
             The room does not have the state that the request expects. `epoch-conflict` (with `current_epoch`), `chain-conflict` (the link does
             not follow the last one, which is in `head`), `last-owner` (`remove` names all owners), `room-not-encrypted`,
             `user-limit` (the owner to whom the room would pass cannot take it). A link that raises the limits of the history can also get
-            `history-full` and `user-limit`.
+            `history-full` and `user-limit`, and `nodes-outdated` while a node of the cluster is not known to support that.
           content:
             application/problem+json:
               schema:
@@ -645,7 +644,7 @@ paths:
       parameters:
         - name: all
           in: query
-          description: Also lists unfinished uploads and the files that a queue holds. A node of 0.3.0 ignores it.
+          description: Also lists unfinished uploads and the files that a queue holds.
           schema: { type: boolean, default: false }
         - name: after
           in: query
@@ -950,7 +949,7 @@ paths:
         - $ref: "#/components/parameters/Usage"
         - name: rooms
           in: query
-          description: Limits the list to these rooms, given as 1 to 50 ids with commas between them. Nodes before 0.3 ignore it.
+          description: Limits the list to these rooms, given as 1 to 50 ids with commas between them.
           schema: { type: string, pattern: "^[A-Za-z0-9_-]{1,64}(,[A-Za-z0-9_-]{1,64}){0,49}$" }
       responses:
         "200":
@@ -987,7 +986,7 @@ paths:
       summary: List the nodes of the bus
       description: |
         For any active user. Lists the node that answers and, in a cluster, the other nodes that it has heard from in the last
-        seconds. Nodes of unibus 0.0, which do not announce the address of their bus, are left out.
+        seconds.
       responses:
         "200":
           description: The nodes, ordered by name.
@@ -1298,7 +1297,7 @@ paths:
                 title: RegisterInvitationConflictProblem
                 allOf:
                   - $ref: "#/components/schemas/Problem"
-                  - properties: { code: { enum: [handle-taken, invitation-exists, user-limit, nodes-outdated] } }
+                  - properties: { code: { enum: [handle-taken, invitation-exists, user-limit] } }
         "413": { $ref: "#/components/responses/BodyTooLarge" }
         "415": { $ref: "#/components/responses/ContentCoded" }
         "421": { $ref: "#/components/responses/HostNotAllowed" }
@@ -1640,7 +1639,7 @@ paths:
       parameters:
         - name: lease
           in: query
-          description: With `true`, a yes also keeps the other nodes from beginning a repair for a minute. Nodes before 0.5 ignore it.
+          description: With `true`, a yes also keeps the other nodes from beginning a repair for a minute.
           schema: { type: boolean, default: false }
       security: [{}, { callerByName: [] }]
       responses:
@@ -2162,7 +2161,7 @@ components:
         total: { type: integer, minimum: 0, description: "The number of all entries." }
         matching: { type: integer, minimum: 0, description: "The number of those that contain `q`." }
         offset: { type: integer, minimum: 0 }
-        silent_nodes: { type: array, items: { type: string }, description: "Nodes that are down or older than 0.2; their peers are missing." }
+        silent_nodes: { type: array, items: { type: string }, description: "Nodes that do not answer; their peers are missing." }
         peers: { type: array, items: { $ref: "#/components/schemas/ConnectedPeer" } }
     ConnectedPeer:
       type: object
@@ -2940,15 +2939,15 @@ components:
     FileConflict:
       description: |
         `file-conflict`: the request contradicts what is stored under this id. `file-incomplete`: the upload is not finished.
-        `files-full`, `user-limit`: the file exceeds the limit that the detail names. `nodes-outdated`: a node does not support
-        files. `room-not-a-queue`: only a queue holds files. `file-lost`: a damaged disk has lost the chunk, and no node has a copy.
+        `files-full`, `user-limit`: the file exceeds the limit that the detail names.
+        `room-not-a-queue`: only a queue holds files. `file-lost`: a damaged disk has lost the chunk, and no node has a copy.
       content:
         application/problem+json:
           schema:
             title: FileConflictProblem
             allOf:
               - $ref: "#/components/schemas/Problem"
-              - properties: { code: { enum: [file-conflict, file-incomplete, file-lost, files-full, user-limit, nodes-outdated, room-not-a-queue] } }
+              - properties: { code: { enum: [file-conflict, file-incomplete, file-lost, files-full, user-limit, room-not-a-queue] } }
     FilesUnavailable:
       description: |
         Files cannot be reached now. Every request may be repeated. `files-unavailable`, `busy`, `quorum-unconfirmed`,

@@ -73,6 +73,17 @@ public final class JoinNegotiation {
         List<String> troubles();
     }
 
+    /** A condition on the other nodes that must hold before this one joins. It is checked in each round. */
+    public interface Precondition {
+        /**
+         * Returns why this node cannot join yet; empty if it can.
+         *
+         * @param running the names of the nodes whose servers are members of the cluster
+         * @throws JoinRefusedException when it must not join them
+         */
+        Optional<String> reasonToWait(Set<String> running);
+    }
+
     /**
      * Creates the negotiation. Call {@link #await} to begin.
      *
@@ -108,7 +119,7 @@ public final class JoinNegotiation {
      * @throws JoinRefusedException when it can never join in the current situation
      * @throws BootstrapException at the time limit, naming what was waited for; or when interrupted, with the flag set
      */
-    public ClusterAdmission await(Meeting meeting, Duration limit) {
+    public ClusterAdmission await(Meeting meeting, Precondition precondition, Duration limit) {
         begun = timing.nanoTime().getAsLong();
         changed = begun;
         Connection connection = meeting.connection();
@@ -121,7 +132,7 @@ public final class JoinNegotiation {
                 connection.publish(
                         question.getReplyTo(), claim(meeting.serverId()).toJson());
             });
-            return talk(meeting, inbox, limit);
+            return talk(meeting, precondition, inbox, limit);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new BootstrapException("interrupted before the node had joined its cluster", e);
@@ -130,12 +141,13 @@ public final class JoinNegotiation {
         }
     }
 
-    private ClusterAdmission talk(Meeting meeting, String inbox, Duration limit) throws InterruptedException {
+    private ClusterAdmission talk(Meeting meeting, Precondition precondition, String inbox, Duration limit)
+            throws InterruptedException {
         long logged = LOG_AFTER_MILLIS - LOG_EVERY_MILLIS;
         while (!meeting.isOver()) {
             ask(meeting, inbox);
             timing.sleeper().sleep(ROUND_MILLIS);
-            JoinPolicy.Decision decision = decide(meeting);
+            JoinPolicy.Decision decision = subjectTo(precondition, decide(meeting));
             if (decision instanceof JoinPolicy.Decision.Join join) {
                 log.info(
                         "joining cluster {} after {} ms{}",
@@ -157,6 +169,17 @@ public final class JoinNegotiation {
             }
         }
         throw new BootstrapException("the node was stopped before it had joined its cluster", null);
+    }
+
+    private JoinPolicy.Decision subjectTo(Precondition precondition, JoinPolicy.Decision decision) {
+        Optional<String> reason = precondition.reasonToWait(fresh().stream()
+                .map(Heard::claim)
+                .filter(JoinClaim::running)
+                .map(JoinClaim::name)
+                .collect(Collectors.toSet()));
+        return reason.isPresent() && decision instanceof JoinPolicy.Decision.Join
+                ? new JoinPolicy.Decision.Wait(reason.get())
+                : decision;
     }
 
     private void ask(Meeting meeting, String inbox) {

@@ -6,7 +6,7 @@ public final class JoinRefusedException extends RuntimeException {
 
     private final boolean diverged;
 
-    JoinRefusedException(String message, boolean diverged) {
+    public JoinRefusedException(String message, boolean diverged) {
         super(message);
         this.diverged = diverged;
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.bootstrap.health.Heartbeat;
 import io.unibus.bootstrap.health.HeartbeatExchange;
+import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.bootstrap.health.ReplicaKeeper;
 import io.unibus.store.records.Bucket;
 import io.unibus.testsupport.HangLimit;
@@ -71,7 +72,7 @@ class ClusterMonitoringIT {
                         "",
                         "off",
                         now,
-                        1,
+                        RecordKind.LEAST_LEVEL,
                         0),
                 InstantSource.system());
         closers.add(heartbeats);

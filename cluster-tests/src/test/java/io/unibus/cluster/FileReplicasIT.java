@@ -86,7 +86,7 @@ final class FileReplicasIT {
                 .object("files");
     }
 
-    /** Repeats a request during elections, and until the nodes of a new cluster have heard each other. */
+    /** Repeats a request during elections. */
     private String send(ClusterNode node, String method, String path, String body) {
         ControlPlaneClient client = ControlPlaneClient.of(node.url(), admin);
         List<byte[]> answers = new ArrayList<>();
@@ -94,7 +94,7 @@ final class FileReplicasIT {
             try {
                 return answers.add(client.request(method, path, body.getBytes(StandardCharsets.UTF_8)));
             } catch (ProblemException e) {
-                if (e.status() != 503 && !e.code().equals("nodes-outdated")) {
+                if (e.status() != 503) {
                     throw e;
                 }
                 return false;

@@ -4,25 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.unibus.bootstrap.health.RecordKind;
+import io.unibus.client.BusRoom;
 import io.unibus.client.Identity;
 import io.unibus.client.ProblemException;
-import io.unibus.client.Rooms;
-import io.unibus.protocol.Room;
+import io.unibus.client.UnibusClient;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
-import io.unibus.protocol.chain.MemberRights;
 import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests that a cluster remembers which records all its nodes read. A room with limited members needs the level of 0.4.0. */
+/** Tests that a cluster remembers which records all its nodes read. A resize needs the level of 0.7.0. */
 final class RecordLevelIT {
     private static final int OWN_LEVEL = RecordKind.levelOf(RecordKind.KNOWN);
+
+    private static final HistoryPolicy SMALL = new HistoryPolicy(Duration.ofDays(1), 1L << 26);
+    private static final HistoryPolicy LARGER = new HistoryPolicy(Duration.ofDays(1), 1L << 27);
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -35,31 +39,31 @@ final class RecordLevelIT {
 
         cutPowerAndStartTwo(cluster);
 
-        assertThat(createLimitedRoom(cluster).policy().encrypted()).isTrue();
+        assertThat(resizeANewRoom(cluster)).isEqualTo(LARGER);
     }
 
     @Test
     void nodeThatGoesBackLowersTheLevelAndNeverServesWhatItCannotRead() {
-        Path older = ReleasedTree.of(scenario.unibus(), "0.3.0").resolve("node/target/unibus.jar");
+        Path older = ReleasedTree.of(scenario.unibus(), "0.6.0").resolve("node/target/unibus.jar");
         Cluster cluster = start();
         ClusterNode third = cluster.node(3);
 
         third.stop();
         third.install(older).restart();
-        awaitRemembered(cluster.others(third), RecordKind.LIMITS.level() - 1);
+        awaitRemembered(cluster.others(third), RecordKind.RESIZES.level() - 1);
         cutPowerAndStartTwo(cluster);
         assertThatExceptionOfType(ProblemException.class)
-                .isThrownBy(() -> createLimitedRoom(cluster))
+                .isThrownBy(() -> resizeANewRoom(cluster))
                 .matches(refusal -> refusal.hasCode("nodes-outdated"));
 
         third.install(Unibus.jar()).restart();
         awaitRemembered(cluster.nodes(), OWN_LEVEL);
         cutPowerAndStartTwo(cluster);
-        createLimitedRoom(cluster);
+        resizeANewRoom(cluster);
         third.install(older).start();
 
         assertThat(third.process().awaitExit(ClusterNode.START_LIMIT)).isEqualTo(78);
-        assertThat(third.log()).contains("unknown field rights", "run the version of unibus that wrote it");
+        assertThat(third.log()).contains("unknown field resized", "run the version of unibus that wrote it");
     }
 
     private Cluster start() {
@@ -97,10 +101,16 @@ final class RecordLevelIT {
         returning.forEach(ClusterNode::awaitReady);
     }
 
-    private Room createLimitedRoom(Cluster cluster) {
-        Rooms rooms = new Rooms(cluster.node(1).patientClient(admin), admin);
-        return Retries.value(
-                "a room with limits",
-                () -> rooms.create(Optional.empty(), RoomPolicy.DEFAULT, Optional.empty(), MemberRights.READ));
+    private HistoryPolicy resizeANewRoom(Cluster cluster) {
+        try (UnibusClient client = Retries.value(
+                "a connection",
+                () -> UnibusClient.builder(cluster.node(1).url())
+                        .identity(admin)
+                        .stateless()
+                        .connect())) {
+            BusRoom room = Retries.value(
+                    "a room", () -> client.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withHistory(SMALL)));
+            return Retries.value("the resize", () -> room.resize(present -> LARGER));
+        }
     }
 }

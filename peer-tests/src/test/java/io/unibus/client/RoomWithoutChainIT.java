@@ -113,6 +113,7 @@ final class RoomWithoutChainIT {
                     Optional.of(room), Optional.empty(), RoomPolicy.DEFAULT, Map.of(alice, sealedFor(alice)));
             inStore(store ->
                     valueOf(NewRoom.decide(creation, room, alice, STORED_AT).flatMap(store::createRoom)));
+            awaitMember(alice);
         }
 
         @Test
@@ -208,6 +209,10 @@ final class RoomWithoutChainIT {
             inStore(store -> store.commit(
                             valueOf(store.findRoom(room).orElseThrow().invite(request, STORED_AT)))
                     .orElseThrow());
+            awaitMember(member);
+        }
+
+        private void awaitMember(Endpoint member) {
             ControlPlaneClient client = node.client(owner);
             await().atMost(HangLimit.DURATION)
                     .ignoreExceptionsInstanceOf(ProblemException.class)

@@ -12,8 +12,6 @@ public final class BusSubjects {
     public static final String ALL_WRITTEN = "_W.>";
     /** Matches the messages that the histories of all rooms have stored. */
     public static final String ALL_LOGGED = "_L.>";
-    /** Matches the hints for all endpoints. */
-    public static final String ALL_HINTS = "_N.>";
     /** Matches the requests of all endpoints for further rooms. */
     public static final String ALL_GRANT_REQUESTS = "_G.*";
     /** Matches the inboxes of all endpoints, to which replies are published. */

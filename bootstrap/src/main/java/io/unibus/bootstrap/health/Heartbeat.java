@@ -37,6 +37,11 @@ public record Heartbeat(
         int recordLevel,
         int clusterLevel) {
 
+    /** Returns whether the node cannot read all that this release writes without asking a {@link RecordGate}. */
+    boolean isTooOld() {
+        return recordLevel < RecordKind.LEAST_LEVEL;
+    }
+
     byte[] toJson() {
         return JsonWriter.object(json -> {
             json.field("name", name);

@@ -28,7 +28,7 @@ class HeartbeatTableTest {
                         "S",
                         "soft",
                         now,
-                        1,
+                        RecordKind.LEAST_LEVEL,
                         0),
                 now);
     }
@@ -44,6 +44,16 @@ class HeartbeatTableTest {
 
         time.pass(Duration.ofSeconds(3));
         assertThat(table.alive()).isEmpty();
+    }
+
+    @Test
+    void nodeThatIsTooOldMustBeStopped() {
+        Instant now = time.instant();
+        table.heard(new Heartbeat("n2", "a", "0.3.0", 3, now, "", "", List.of(), "S", "soft", now, 3, 0), now);
+
+        assertThat(table.problems().values())
+                .containsExactly(
+                        "node n2 has version 0.3.0, this one 1.0: it is too old for this cluster, so stop it now and upgrade it");
     }
 
     @Test

@@ -78,7 +78,7 @@ final class BusAccounts {
     static ServerConfig.Builder linkHistories(ServerConfig.Builder server, String nodeName) {
         SharedSubjects node = SharedSubjects.ofNode(nodeName);
         return server.link(new OneWayLink(
-                        PEERS, BusSubjects.ALL_WRITTEN, HISTORY, HistorySubjects.ONE_WAY.of(BusSubjects.ALL_WRITTEN)))
+                        PEERS, BusSubjects.ALL_WRITTEN, HISTORY, HistorySubjects.oneWay(BusSubjects.ALL_WRITTEN)))
                 .link(new OneWayLink(PEERS, BusSubjects.ALL_WRITTEN, HISTORY, node.written() + ">"))
                 .forward(HISTORY, BusSubjects.ALL_LOGGED, PEERS, BusSubjects.ALL_LOGGED)
                 .forward(HISTORY, node.receipts() + ">", PEERS, BusSubjects.ALL_LOGGED)

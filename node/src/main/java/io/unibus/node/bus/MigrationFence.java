@@ -52,7 +52,7 @@ final class MigrationFence implements AutoCloseable {
     }
 
     private void answer(Connection connection, Message request) {
-        String error = request.getData().length == 0 ? "" : pause().orElse("");
+        String error = pause().orElse("");
         try {
             connection.publish(request.getReplyTo(), error.getBytes(StandardCharsets.UTF_8));
         } catch (IllegalStateException e) {

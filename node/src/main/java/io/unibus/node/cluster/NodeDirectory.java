@@ -77,7 +77,7 @@ public final class NodeDirectory {
         return texts.stream().map(URI::create).toList();
     }
 
-    /** Converts a heartbeat. Returns nothing for a node of unibus 0.0, whose heartbeat has no URL of the bus. */
+    /** Converts a heartbeat. Returns nothing if its URLs are not valid. */
     private static Optional<BusNode> node(Heartbeat heartbeat) {
         try {
             return Optional.of(new BusNode(

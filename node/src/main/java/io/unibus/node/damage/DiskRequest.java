@@ -37,7 +37,7 @@ public record DiskRequest(Action action, List<String> streams) {
         /** Repairs the present damage, also without the automatic repair. */
         REPAIR,
         ACCEPT_LOSS,
-        /** Begins no repair for a while, or else answers that it is repairing. Release 0.4 takes it for a {@link #REPORT}. */
+        /** Begins no repair for a while, or else answers that it is repairing. */
         LEASE
     }
 
@@ -69,7 +69,7 @@ public record DiskRequest(Action action, List<String> streams) {
     }
 
     /**
-     * Returns the answer of a node; empty if nobody takes the question, as on a node older than 0.4.
+     * Returns the answer of a node; empty if nobody takes the question.
      *
      * @throws IOException when the node falls silent, or makes no progress
      */

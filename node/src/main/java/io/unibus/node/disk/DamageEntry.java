@@ -75,9 +75,7 @@ public record DamageEntry(String stream, List<FileFault> faults, Instant foundAt
     void writeFields(JsonWriter json) {
         json.field("stream", stream);
         json.field("found_at", foundAt);
-        // Release 0.4 would forget all entries for a phase that it does not know.
-        json.field("phase", (phase == Phase.LOST ? Phase.DAMAGED : phase).name().toLowerCase(Locale.ROOT));
-        json.field("lost", phase == Phase.LOST);
+        json.field("phase", phase.name().toLowerCase(Locale.ROOT));
         json.array("faults", faults, (fault, object) -> {
             object.field("text", fault.text());
             object.field("first", fault.first());
@@ -93,7 +91,7 @@ public record DamageEntry(String stream, List<FileFault> faults, Instant foundAt
                                 fault.requiredString("text"), fault.requiredLong("first"), fault.requiredLong("last")))
                         .toList(),
                 json.requiredInstant("found_at"),
-                json.bool("lost").orElse(false)
+                json.bool("lost").orElse(false) // as the releases 0.5.0 to 0.7.0 store this phase
                         ? Phase.LOST
                         : Phase.valueOf(json.requiredString("phase").toUpperCase(Locale.ROOT)));
     }

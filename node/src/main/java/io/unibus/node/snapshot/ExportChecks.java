@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 
-/** Checks the disk from which one export reads. A node older than 0.4 cannot tell, and counts as whole. Not thread-safe. */
+/** Checks the disk from which one export reads. A node that takes no request to check it counts as whole. Not thread-safe. */
 public final class ExportChecks {
     private final Consumer<String> warnings;
     private boolean hasWarned;

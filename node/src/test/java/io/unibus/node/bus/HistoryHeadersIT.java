@@ -32,6 +32,7 @@ import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -73,7 +74,7 @@ final class HistoryHeadersIT {
     @ValueSource(booleans = {true, false})
     void blocksOfAMemberHideNoOtherMessage(boolean isShared) throws Exception {
         try (RawBusClient member = RawBusClient.connect(node.bus(), alice)) {
-            assertReadWhole(member, isShared ? SHARED : KEPT, HistorySubjects.DIRECT, blocks().toList());
+            assertReadWhole(member, isShared ? SHARED : KEPT, UnaryOperator.identity(), blocks().toList());
         }
     }
 
@@ -86,7 +87,7 @@ final class HistoryHeadersIT {
             assertReadWhole(
                     inside,
                     KEPT,
-                    HistorySubjects.ONE_WAY,
+                    HistorySubjects::oneWay,
                     blocks().filter(block -> block.length() > 1).toList());
         }
     }
@@ -153,7 +154,8 @@ final class HistoryHeadersIT {
 
     /** Publishes a message with each block, which the stream may refuse, and after each one without headers. */
     private static void assertReadWhole(
-            RawBusClient publisher, RoomPolicy policy, HistorySubjects subjects, List<String> blocks) throws Exception {
+            RawBusClient publisher, RoomPolicy policy, UnaryOperator<String> subjects, List<String> blocks)
+            throws Exception {
         List<String> good =
                 IntStream.range(0, blocks.size()).mapToObj(i -> "good " + i).toList();
         try (UnibusClient client = UnibusClient.builder(node.http())
@@ -164,7 +166,7 @@ final class HistoryHeadersIT {
             BlockingQueue<String> heard = new LinkedBlockingQueue<>();
             room.subscribe(message -> heard.add(new String(message.bytes(), StandardCharsets.ISO_8859_1)));
             room.publish("begin").get(HangLimit.SECONDS, TimeUnit.SECONDS);
-            String subject = subjects.of(BusSubjects.written(room.id()));
+            String subject = subjects.apply(BusSubjects.written(room.id()));
 
             for (int i = 0; i < blocks.size(); i++) {
                 String block = blocks.get(i);

@@ -216,31 +216,17 @@ class CliTest {
     }
 
     @Test
-    void statusKeepsTheReleasedLinesBelowItsVerdict() throws IOException {
+    void statusNamesFailedChecksAndTheClusterBelowItsVerdict() throws IOException {
         assertThat(statusLines("""
                 {"ready":false,"checks":{"nats":"it restarts"},"bus_auth":"off","nats":{"address":"n:4222"},
                  "health":{"verdict":"not-ready","summary":"This node cannot serve now.","problems":[]},
-                 "node":{"name":"n","version":"0.2.0","started_at":"2020-01-01T00:00:00Z"},
+                 "node":{"name":"n","version":"1.0.0","data_dir":"/d","started_at":"2020-01-01T00:00:00Z"},
                  "store":{"kind":"kv","replicas":3},
                  "cluster":{"name":"c","quorum":true,"failure_tolerance":1,"nodes":[],"buckets":[]}}
                 """))
                 .startsWith("NOT READY: This node cannot serve now.")
                 .containsOnlyOnce(
                         "not ok: nats: it restarts", "Cluster c: works, and survives the loss of 1 more node");
-    }
-
-    @Test
-    void statusOfANodeWithoutAVerdictHasTheReleasedOrder() throws IOException {
-        String headline = "Cluster c: works, and the loss of one more node stops it";
-        List<String> lines = statusLines("""
-                {"ready":true,"checks":{},"bus_auth":"off","nats":{"address":"n:4222"},
-                 "node":{"name":"n","version":"0.1.0-SNAPSHOT","started_at":"2020-01-01T00:00:00Z"},
-                 "store":{"kind":"kv","replicas":3},
-                 "cluster":{"name":"c","quorum":true,"failure_tolerance":0,"problems":["2 of 3 servers answer"]}}
-                """);
-
-        assertThat(lines.get(0)).startsWith("NODE");
-        assertThat(lines).containsOnlyOnce(headline).containsSequence("", headline, "  2 of 3 servers answer", "");
     }
 
     private List<String> statusLines(String answer) throws IOException {
@@ -356,7 +342,7 @@ class CliTest {
         assertThat(both.exitCode()).isEqualTo(2);
         assertThat(run("status", "--data-dir", nowhere, "--url", "http://127.0.0.1:1")
                         .err())
-                .as("status takes both, as in version 0.0")
+                .as("status takes both")
                 .contains("cannot connect to http://127.0.0.1:1");
         assertThat(run("status", "--url", "http://127.0.0.1:1", "-v").err()).contains("asking http://127.0.0.1:1\n");
     }

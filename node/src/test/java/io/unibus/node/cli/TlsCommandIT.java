@@ -92,7 +92,7 @@ final class TlsCommandIT {
         assertThat(run("status", "--url", url, "--ca", file).exitCode()).isZero();
         assertThat(run("status", "--url", url, "--ca", file, "--data-dir", "elsewhere")
                         .exitCode())
-                .as("--url wins, as in version 0.0")
+                .as("--url wins")
                 .isZero();
         String seed = directory.resolve("bob.seed").toString();
         run("identity", "new", seed);

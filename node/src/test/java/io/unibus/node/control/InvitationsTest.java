@@ -55,7 +55,6 @@ final class InvitationsTest {
     private final List<Endpoint> hinted = new ArrayList<>();
     private Instant now = Instant.parse("2026-11-21T08:50:00Z");
     private final InstantSource clock = () -> now;
-    private RecordGate gate = RecordGate.standalone(RecordKind.KNOWN);
     private final Endpoint admin = user("admin", UserRole.ADMIN);
     private final Endpoint bob = user("bob", UserRole.MEMBER);
 
@@ -82,7 +81,7 @@ final class InvitationsTest {
                 (changed, endpoints) -> {},
                 TestHistories.of(store),
                 UserLimits.NONE,
-                () -> gate);
+                () -> RecordGate.standalone(RecordKind.KNOWN));
         invitations = new InvitationControl(control, store, clock);
         redeemer = redeemerWith(BusAuth.ENFORCE);
     }
@@ -310,15 +309,6 @@ final class InvitationsTest {
         assertThat(Stream.of(guest, colleague, bob)
                         .filter(one -> store.findUser(one).orElseThrow().isActive()))
                 .containsExactly(colleague, bob);
-    }
-
-    @Test
-    void guestsWaitForTheUpgradeOfAllNodes() {
-        gate = new RecordGate(4, 3, List.of("old"), List.of());
-
-        assertThat(new Invited(Optional.empty(), Optional.of(new Handle("guest")), UserRole.MEMBER, 1, true)
-                        .registerAs(admin))
-                .isEqualTo("nodes-outdated");
     }
 
     /** An invitation with its key. Its methods return the code of the answer. */

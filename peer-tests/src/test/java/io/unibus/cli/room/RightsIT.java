@@ -84,7 +84,7 @@ final class RightsIT {
             assertNodeFollowsRights(node);
             done("snapshot export DIR/snapshot --data-dir DIR/second --no-histories");
         }
-        assertThat(Files.readAllLines(directory.resolve("snapshot")).get(0)).isEqualTo("{\"unibus_snapshot\":7}");
+        assertThat(Files.readAllLines(directory.resolve("snapshot")).get(0)).isEqualTo("{\"unibus_snapshot\":8}");
         done("snapshot import DIR/snapshot --data-dir DIR/third");
         try (TestNode node = start("third", "sqlite")) {
             assertThat(asAlice("room members prod --json", node))

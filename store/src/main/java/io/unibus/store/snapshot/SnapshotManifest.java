@@ -15,6 +15,9 @@ import java.util.Map;
  * @param sections one entry for each section
  */
 public record SnapshotManifest(Map<SnapshotSection, Part> sections) {
+    /** The one version whose manifest always has the invitations. Later ones leave out an empty section. */
+    private static final int VERSION_WITH_REQUIRED_INVITATIONS = 5;
+
     private static final String FIELD = "manifest";
 
     /**
@@ -85,7 +88,7 @@ public record SnapshotManifest(Map<SnapshotSection, Part> sections) {
                 json.object(FIELD).orElseThrow(() -> new MalformedException("manifest", "it has no field " + FIELD));
         Map<SnapshotSection, Part> sections = new EnumMap<>(SnapshotSection.class);
         for (SnapshotSection section : SnapshotSection.values()) {
-            boolean isLeftOut = version > SnapshotWriter.VERSION_WITHOUT_QUEUES
+            boolean isLeftOut = version > VERSION_WITH_REQUIRED_INVITATIONS
                     && section == SnapshotSection.INVITATIONS
                     && fields.object(section.toString()).isEmpty();
             if (!section.isIn(version) || isLeftOut) {

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * SnapshotException} that names the file and the line. Not thread-safe; closes its stream.
  */
 final class SnapshotReader implements SnapshotCursor {
+    private static final int LAST_VERSION_WITHOUT_HISTORIES = 3;
+
     private final String name;
     private final InputStream in;
     private final LineReader lines;
@@ -81,7 +83,7 @@ final class SnapshotReader implements SnapshotCursor {
 
     /** Returns whether histories follow the records. Call it only after their end was reached. */
     boolean hasHistories() {
-        return version > SnapshotWriter.VERSION_WITHOUT_HISTORIES;
+        return version > LAST_VERSION_WITHOUT_HISTORIES;
     }
 
     /** Returns the next line after the manifest of the records. */

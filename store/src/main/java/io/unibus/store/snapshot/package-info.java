@@ -14,8 +14,7 @@
  *
  * <p>In the file, histories follow the manifest: for each a line {@code history}, then one {@code message} for each,
  * and last a {@code history_manifest}. Before that, a partial snapshot has a line {@code incomplete_history} for each
- * history that is missing or ends early. The version is written before these are known, so it does not tell of them;
- * 0.2.0 refuses the file at such a line.
+ * history that is missing or ends early.
  */
 @NullMarked
 package io.unibus.store.snapshot;

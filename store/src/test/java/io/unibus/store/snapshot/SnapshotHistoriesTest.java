@@ -33,6 +33,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SnapshotHistoriesTest {
     private static final HistoryPolicy KEPT = new HistoryPolicy(Duration.ofHours(1), 1L << 24);
@@ -60,7 +62,7 @@ final class SnapshotHistoriesTest {
         SnapshotSummary written = write(Map.of(FULL, List.of(message(7, "x"), message(8, "y"))));
 
         List<String> lines = Files.readAllLines(file());
-        assertThat(lines.get(0)).isEqualTo("{\"unibus_snapshot\":4}");
+        assertThat(lines.get(0)).isEqualTo("{\"unibus_snapshot\":8}");
         assertThat(lines.subList(lines.size() - 6, lines.size()))
                 .containsExactly(
                         "{\"history\":{\"room_id\":\"a\",\"last\":8}}",
@@ -70,6 +72,15 @@ final class SnapshotHistoriesTest {
                         "{\"history\":{\"room_id\":\"c\",\"last\":1}}",
                         "{\"history_manifest\":{\"histories\":3,\"messages\":2,\"sha256\":\""
                                 + written.histories().sha256() + "\"}}");
+        assertThat(open().summary()).isEqualTo(written);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 6, 7})
+    void historiesOfAnEarlierVersionAreRead(int version) throws IOException {
+        SnapshotSummary written = write(Map.of(FULL, List.of(message(7, "x"), message(8, "y"))));
+        Files.writeString(file(), Files.readString(file()).replace("snapshot\":8}", "snapshot\":" + version + "}"));
+
         assertThat(open().summary()).isEqualTo(written);
     }
 

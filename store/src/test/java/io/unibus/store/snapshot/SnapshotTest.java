@@ -56,8 +56,8 @@ final class SnapshotTest {
         fill("source.db");
         export("source.db", "snapshot");
         List<String> lines = Files.readAllLines(file("snapshot"));
-        assertThat(lines).hasSize(1 + 3 + 2 + 5 + 6 + 5 + 1 + 1);
-        assertThat(lines.get(0)).isEqualTo("{\"unibus_snapshot\":3}");
+        assertThat(lines).hasSize(1 + 3 + 2 + 5 + 6 + 5 + 1 + 2);
+        assertThat(lines.get(0)).isEqualTo("{\"unibus_snapshot\":8}");
         assertThat(lines.get(1))
                 .isEqualTo("{\"user\":{\"endpoint\":\"" + endpoint(1) + "\",\"handle\":\"admin-" + endpoint(1) + "\","
                         + "\"role\":\"admin\",\"status\":\"active\",\"created_at\":\"2026-11-21T08:50:00.123Z\","
@@ -82,21 +82,18 @@ final class SnapshotTest {
     }
 
     @Test
-    void aQueueNeedsTheSixthVersion() throws IOException {
+    void queueIsReadFromTheSixthVersionOn() throws IOException {
         RoomPolicy queue = RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofDays(7), 1L << 26));
         try (SqliteStore store = SqliteStore.open(file("source.db"), HangLimit.DURATION)) {
             done(store.createRoom(StoreFixtures.newRoom(
                     new RoomId("jobs"), new Subject("jobs"), queue, endpoint(1), StoreFixtures.NOW)));
         }
         export("source.db", "snapshot");
-        assertThat(Files.readAllLines(file("snapshot"))).startsWith("{\"unibus_snapshot\":6}");
-        importInto("copy.db", "snapshot");
-        export("copy.db", "again");
-        assertThat(file("again")).hasSameBinaryContentAs(file("snapshot"));
+        assertReadAsVersions(6, 7, 8);
     }
 
     @Test
-    void invitationsAloneNeedTheFifthVersion() throws IOException {
+    void invitationsAreReadFromTheFifthVersionOn() throws IOException {
         fill("source.db");
         try (SqliteStore store = SqliteStore.open(file("source.db"), HangLimit.DURATION)) {
             StoreFixtures.add(store, StoreFixtures.registered(1, Optional.empty()));
@@ -105,14 +102,39 @@ final class SnapshotTest {
         }
         export("source.db", "snapshot");
         assertThat(Files.readAllLines(file("snapshot")))
-                .startsWith("{\"unibus_snapshot\":5}")
                 .anyMatch(line -> line.startsWith("{\"invitation\":{\"id\":\"" + StoreFixtures.invitationId(1)));
         importInto("copy.db", "snapshot");
         try (SqliteSnapshotSource copy = SqliteSnapshotSource.open(file("copy.db"), HangLimit.DURATION)) {
             Integrity.require(copy); // though a room has the invitation's id
         }
-        export("copy.db", "again");
-        assertThat(file("again")).hasSameBinaryContentAs(file("snapshot"));
+        assertReadAsVersions(5, 6, 7, 8);
+    }
+
+    @Test
+    void recordsAreReadFromTheThirdAndTheFourthVersion() throws IOException {
+        fill("source.db");
+        export("source.db", "snapshot");
+        assertReadAsVersions(3, 4);
+    }
+
+    /** Asserts that the file {@code snapshot}, in the form of each version, is imported whole. */
+    private void assertReadAsVersions(int... versions) throws IOException {
+        for (int version : versions) {
+            Files.write(file("v" + version), bytes(linesAsVersion(version)));
+            importInto(version + ".db", "v" + version);
+            export(version + ".db", "from-v" + version);
+            assertThat(file("from-v" + version)).hasSameBinaryContentAs(file("snapshot"));
+        }
+    }
+
+    /** Returns the lines of the file {@code snapshot} with another version. Up to the third, the records' manifest ends a file. */
+    private List<String> linesAsVersion(int version) throws IOException {
+        List<String> lines = new ArrayList<>(Files.readAllLines(file("snapshot")));
+        lines.set(0, "{\"unibus_snapshot\":" + version + "}");
+        if (version <= 3) {
+            lines.remove(lines.size() - 1);
+        }
+        return lines;
     }
 
     @Test
@@ -228,7 +250,7 @@ final class SnapshotTest {
         }
         List<String> lines = Files.readAllLines(file("snapshot"));
         assertRefused(bytes(lines.subList(0, 10)), "line 11: the file ends without its manifest: it is truncated");
-        assertRefused(Arrays.copyOf(whole, whole.length - 10), "line 24: the file ends in the middle of a line");
+        assertRefused(Arrays.copyOf(whole, whole.length - 10), "line 25: the file ends in the middle of a line");
         assertRefused(new byte[0], "line 1: the file is empty");
     }
 
@@ -268,7 +290,7 @@ final class SnapshotTest {
                 "line 1: the snapshot has version 9, but this unibus can read versions 1 to 8");
         assertEdited(lines -> lines.set(0, "{\"unibus_snapshot\":0}"), "line 1: the snapshot has version 0");
         assertEdited(lines -> lines.set(0, "{\"what\":1}"), "line 1: the file is not a snapshot of unibus");
-        assertEdited(lines -> lines.add("{}"), "line 25: there is more after the manifest");
+        assertEdited(lines -> lines.add("{}"), "line 26: there is more after the manifest");
         assertEdited(lines -> lines.add(4, "x".repeat(600_000)), "line 5: the line is longer than");
         assertEdited(lines -> lines.add(4, "{\"thing\":{}}"), "line 5: the line is neither a record nor a manifest");
     }
@@ -365,8 +387,7 @@ final class SnapshotTest {
             done(store.createRoom(encryptedRoom(new RoomId("room"), endpoint(1))));
         }
         export("source.db", "snapshot");
-        List<String> lines = new ArrayList<>(Files.readAllLines(file("snapshot")));
-        lines.set(0, "{\"unibus_snapshot\":1}");
+        List<String> lines = linesAsVersion(1);
         int last = lines.size() - 1;
         lines.set(last, lines.get(last).replaceFirst(",\"links\":\\{[^}]*\\},\"deleted_rooms\":\\{[^}]*\\}", ""));
         Files.write(file("earlier"), bytes(lines));

@@ -367,7 +367,7 @@ final class KvSnapshotTest {
             target.putMarker(new KvSnapshotTarget.Marker("other", 12, StoreFixtures.NOW));
             assertThat(target.marker()).contains(new KvSnapshotTarget.Marker("other", 12, StoreFixtures.NOW));
         }
-        assertThat(Files.readAllLines(exported(buckets))).hasSize(2);
+        assertThat(Files.readAllLines(exported(buckets))).hasSize(3);
     }
 
     @Test

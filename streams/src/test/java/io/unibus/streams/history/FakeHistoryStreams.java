@@ -41,9 +41,6 @@ final class FakeHistoryStreams implements HistoryStreams {
     /** The rooms whose streams lack their limits. */
     final Set<RoomId> behindRooms = ConcurrentHashMap.newKeySet();
 
-    /** The answer of {@link #hasOneWay}. */
-    volatile boolean anyIsOneWay;
-
     /** The number of servers that can hold a replica. */
     volatile int servers = 3;
 
@@ -107,12 +104,6 @@ final class FakeHistoryStreams implements HistoryStreams {
     public void replicate(String stream, int count, Duration limit) {
         requireAnswer();
         replicas.put(stream, count);
-    }
-
-    @Override
-    public boolean hasOneWay(Duration limit) {
-        requireAnswer();
-        return anyIsOneWay;
     }
 
     @Override

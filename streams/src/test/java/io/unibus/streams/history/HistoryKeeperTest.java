@@ -18,7 +18,6 @@ import io.unibus.store.RoomChange;
 import io.unibus.store.RoomState;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.streams.history.stream.HistoryRange;
-import io.unibus.streams.history.stream.HistorySubjects;
 import io.unibus.streams.keeper.KeeperServices;
 import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
@@ -46,12 +45,11 @@ final class HistoryKeeperTest {
     private final FakeHistoryStreams streams = new FakeHistoryStreams();
     private final AtomicInteger replicas = new AtomicInteger(3);
     private volatile boolean leads = true;
-    private volatile HistorySubjects subjects = HistorySubjects.ONE_WAY;
     private final KeeperServices keepers = new KeeperServices(Duration.ofMillis(10), System::nanoTime);
     private final AtomicLong nanos = new AtomicLong();
     private final FirstPositions positions = new FirstPositions(Instant.EPOCH.plusSeconds(1), nanos::get);
     private final HistoryKeeper keeper =
-            new HistoryKeeper(store, streams, () -> subjects, replicas::get, () -> leads, () -> {}, keepers, positions);
+            new HistoryKeeper(store, streams, replicas::get, () -> leads, () -> {}, keepers, positions);
 
     @AfterEach
     void end() {
@@ -191,44 +189,24 @@ final class HistoryKeeperTest {
     }
 
     @Test
-    void streamsAreConvertedOnceAllNodesCanFeedThemAndEachOnItsOwn() {
+    void streamsAreConvertedEachOnItsOwn() {
         for (String id : List.of("a", "b", "c")) {
             keeper.created(room(id, MEBIBYTE), MEBIBYTE, HangLimit.DURATION);
             streams.direct.add("ROOM_" + id);
         }
         streams.tooLarge = Set.of("ROOM_b");
-        subjects = HistorySubjects.DIRECT;
-        for (String id : List.of("d", "e")) { // the second proves that the pass before it is over
-            room(id, MEBIBYTE);
-            keeper.deleted();
-            await(() -> streams.names(HangLimit.DURATION).contains("ROOM_" + id));
-        }
-        assertThat(streams.direct).hasSize(3);
 
-        subjects = HistorySubjects.ONE_WAY;
         keeper.start();
 
         await(() -> streams.direct.equals(Set.of("ROOM_b")));
     }
 
     @Test
-    void conversionGoesOnAfterTheLevelsOfNodesAreForgotten() {
-        keeper.created(room("a", MEBIBYTE), MEBIBYTE, HangLimit.DURATION);
-        streams.direct.add("ROOM_a");
-        streams.anyIsOneWay = true;
-        subjects = HistorySubjects.DIRECT;
-
-        keeper.start();
-
-        await(streams.direct::isEmpty);
-    }
-
-    @Test
     void streamsOfUnknownRoomsStay() {
         keeper.created(room("a", MEBIBYTE), MEBIBYTE, HangLimit.DURATION);
         FakeHistoryStreams same = streams;
-        HistoryKeeper other = new HistoryKeeper(
-                new MemoryStore(), same, () -> subjects, () -> 1, () -> true, () -> {}, keepers, positions);
+        HistoryKeeper other =
+                new HistoryKeeper(new MemoryStore(), same, () -> 1, () -> true, () -> {}, keepers, positions);
         other.start();
         other.close();
         assertThat(same.replicas(HangLimit.DURATION)).containsOnlyKeys("ROOM_a");

@@ -18,7 +18,6 @@ import io.unibus.protocol.RoomId;
 import io.unibus.store.kv.Deadline;
 import io.unibus.streams.history.shared.ShardStreams;
 import io.unibus.streams.history.stream.HistoryRange;
-import io.unibus.streams.history.stream.HistorySubjects;
 import io.unibus.streams.history.stream.JetStreamHistory;
 import io.unibus.streams.jetstream.Freshness;
 import io.unibus.streams.jetstream.JetStreamClient;
@@ -52,8 +51,7 @@ final class StaleAnswersIT {
     private static NatsServer server;
     private static Connection connection;
 
-    private final JetStreamHistory streams =
-            new JetStreamHistory(() -> connection, () -> HistorySubjects.DIRECT, System::nanoTime);
+    private final JetStreamHistory streams = new JetStreamHistory(() -> connection, System::nanoTime);
     private final JetStreamClient client = new JetStreamClient(() -> connection, System::nanoTime);
     private Dispatcher replicas;
 
@@ -148,8 +146,7 @@ final class StaleAnswersIT {
     void damagedLeaderIsBelievedOnlyWithoutAWholeReplica() {
         replicas.subscribe("$JS.API.STREAM.INFO.*", request -> answer(request, info(LEADER, 7)));
         ToldDamage damage = new ToldDamage();
-        JetStreamHistory wary =
-                new JetStreamHistory(() -> connection, () -> HistorySubjects.DIRECT, damage, System::nanoTime);
+        JetStreamHistory wary = new JetStreamHistory(() -> connection, damage, System::nanoTime);
 
         damage.nodes.add("b");
         assertThat(wary.range(ROOM, HangLimit.DURATION).last()).isEqualTo(7);

@@ -1,7 +1,5 @@
 package io.unibus.streams.history;
 
-import io.unibus.bootstrap.health.RecordGate;
-import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.store.Store;
 import io.unibus.streams.damage.StreamDamage;
 import io.unibus.streams.history.shared.SharedBus;
@@ -29,14 +27,12 @@ public final class TestHistories {
                             throw new UnsupportedOperationException("shared histories are tested with a server");
                         },
                         onLogin -> {},
-                        SharedSubjects.ofNode("test"),
-                        () -> false),
+                        SharedSubjects.ofNode("test")),
                 new HistorySettings(
                         new HistoryLimits(1L << 40, Long.MAX_VALUE, 1L << 40),
                         OptionalLong.empty(),
                         () -> 1,
                         () -> true,
-                        () -> RecordGate.standalone(RecordKind.KNOWN),
                         () -> 1L << 40),
                 StreamDamage.NONE,
                 HangLimit.DURATION,

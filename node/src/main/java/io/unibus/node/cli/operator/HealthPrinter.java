@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Prints the parts of a node's status that nodes of unibus 0.1 do not have: the verdict, the budgets, the histories and the files. */
+/** Prints the verdict, the budgets, the histories and the files in a node's status. */
 final class HealthPrinter {
     private HealthPrinter() {}
 

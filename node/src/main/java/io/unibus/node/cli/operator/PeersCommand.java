@@ -89,7 +89,7 @@ public final class PeersCommand extends BaseCommand implements Callable<Integer>
 
     private void tellWhatIsMissing(JsonObject page) {
         for (String node : page.strings("silent_nodes")) {
-            tell("the peers of " + node + " are missing: it is down, or older than 0.2; see `unibus status`");
+            tell("the peers of " + node + " are missing: it does not answer; see `unibus status`");
         }
         long matching = page.requiredLong("matching");
         if (matching > MOST) {

@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * A room of a revoked user, as {@code unibus user revoke} lists it.
  *
- * @param upkeep empty when it is not known, as from a node before 0.4.0
+ * @param upkeep empty when it is not known
  */
 record RevokedMembership(MemberRoom room, Optional<RoomUpkeep> upkeep) {
     /** Reads the rooms of a user who was revoked, ordered by room id. */

@@ -223,7 +223,7 @@ public final class VerifyCommand extends BaseCommand implements Callable<Integer
                 .ask(control, progress)
                 .orElseThrow(() -> new FatalException(
                         ExitCode.UNAVAILABLE,
-                        "the running node is older than unibus 0.4, and cannot check its disk: upgrade or stop it"));
+                        "the running node takes no request to check its disk: try again, or stop it"));
     }
 
     private static void print(DiskReport report, PrintWriter out) {

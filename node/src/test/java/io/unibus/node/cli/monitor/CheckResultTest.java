@@ -2,8 +2,10 @@ package io.unibus.node.cli.monitor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.MalformedException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,9 +39,8 @@ class CheckResultTest {
     }
 
     @Test
-    void nodeWithoutAVerdictIsNeverOk() {
-        assertThat(of("{'ready':true}").state()).isEqualTo(CheckResult.State.UNKNOWN);
-        assertThat(of("{'ready':false}").state()).isEqualTo(CheckResult.State.CRITICAL);
+    void answerWithoutAVerdictIsNotThatOfANode() {
+        assertThatThrownBy(() -> of("{'ready':true}")).isInstanceOf(MalformedException.class);
     }
 
     private static CheckResult withProblem(String verdict, String severity, String text) {

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class StatusCommandTest {
-    private static final String WORKS = "Cluster c: works, and survives the loss of 1 more node";
+    private static final String WORKS = "HEALTHY: All is well.";
 
     @Test
     void summarySaysWhatWaitsForWhichNodes() {
@@ -34,12 +34,14 @@ final class StatusCommandTest {
 
     private static List<String> summary(RecordGate gate) {
         StringWriter out = new StringWriter();
-        JsonObject status = JsonObject.parse(JsonWriter.object(all -> all.object("cluster", json -> {
-            json.field("name", "c");
-            json.field("quorum", true);
-            json.field("failure_tolerance", 1);
-            json.object("record_level", gate::writeFields);
-        })));
+        JsonObject status = JsonObject.parse(JsonWriter.object(all -> {
+            all.object("health", json -> {
+                json.field("verdict", "healthy");
+                json.field("summary", "All is well.");
+                json.strings("problems", List.of());
+            });
+            all.object("cluster", json -> json.object("record_level", gate::writeFields));
+        }));
         StatusCommand.printSummary(status, new PrintWriter(out, true));
         return out.toString().lines().toList();
     }

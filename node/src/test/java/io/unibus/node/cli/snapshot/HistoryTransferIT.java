@@ -128,7 +128,7 @@ final class HistoryTransferIT {
                 .contains("1 histories left out and not counted");
 
         assertThat(directory.resolve("rescued")).hasSameBinaryContentAs(directory.resolve("exported"));
-        assertThat(Files.readAllLines(directory.resolve("bare"))).first().isEqualTo("{\"unibus_snapshot\":3}");
+        assertThat(Files.readAllLines(directory.resolve("bare"))).noneMatch(line -> line.startsWith("{\"history\":"));
     }
 
     @Test

@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that commands write no queue into a cluster with a node of an earlier release. */
+/** Tests that commands write nothing into a cluster with a node whose release is too old. */
 final class QueueImportIT {
     @TempDir
     private Path directory;
@@ -45,18 +45,18 @@ final class QueueImportIT {
                     "migrate-to-kv --db DIR/source/unibus.db --cluster-key DIR/target/cluster.key --nats-url "
                             + target.bus())) {
                 CommandRun refused = run(command);
-                assertThat(refused.err()).contains("these nodes do not support: old.");
+                assertThat(refused.err()).contains("node old ", "stop all nodes");
                 assertThat(refused.exitCode()).isEqualTo(78);
             }
-            assertThat(SnapshotStores.readCluster(bus, DamagedReplicas.NONE, SnapshotSource::hasQueues))
-                    .isFalse();
+            assertThat(SnapshotStores.readCluster(bus, DamagedReplicas.NONE, SnapshotSource::count))
+                    .isZero();
         }
     }
 
     private static void repeatAsOldNode(Connection bus, Message heartbeat) {
         String old = new String(heartbeat.getData(), StandardCharsets.UTF_8)
                 .replace("node-1", "old")
-                .replaceAll("\"record_level\":\\d+", "\"record_level\":2");
+                .replaceAll("\"record_level\":\\d+", "\"record_level\":3");
         bus.publish("unibus.node.old", old.getBytes(StandardCharsets.UTF_8));
     }
 

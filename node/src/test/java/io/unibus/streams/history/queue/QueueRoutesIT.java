@@ -136,7 +136,7 @@ final class QueueRoutesIT {
     @Test
     void fullLogRefusesFramesUntilItsOnlyCheckpointArrives() {
         long last = queue.append(16, 500_000);
-        account.connection().publish(HistorySubjects.ONE_WAY.of(BusSubjects.written(queue.room)), new byte[500_000]);
+        account.connection().publish(HistorySubjects.oneWay(BusSubjects.written(queue.room)), new byte[500_000]);
         long cut = queue.append(1, 10);
         queue.assertFrames(storage, List.of(1L, cut), List.of(1L, cut));
 
@@ -174,7 +174,7 @@ final class QueueRoutesIT {
                 new Headers().put("Nats-Rollup", "all"),
                 new Headers().put("Nats-Rollup", "sub"),
                 new Headers().put("Nats-TTL", "1s"))) {
-            account.connection().publish(HistorySubjects.ONE_WAY.of(BusSubjects.written(queue.room)), headers, STATE);
+            account.connection().publish(HistorySubjects.oneWay(BusSubjects.written(queue.room)), headers, STATE);
         }
         queue.append(1, 100);
 

@@ -50,7 +50,7 @@ public final class TestQueue {
     public TestQueue(ConnectionSource account, RoomId room) {
         this.account = account;
         this.room = room;
-        this.streams = new JetStreamHistory(account, () -> HistorySubjects.ONE_WAY, System::nanoTime);
+        this.streams = new JetStreamHistory(account, System::nanoTime);
         this.stream = streams.queue(room, () -> HangLimit.DURATION);
     }
 
@@ -80,7 +80,7 @@ public final class TestQueue {
         long before = lengths.size();
         lengths.addAll(Collections.nCopies(count, length));
         for (long position = before + 1; position <= lengths.size(); position++) {
-            account.connection().publish(HistorySubjects.ONE_WAY.of(BusSubjects.written(room)), frame(position));
+            account.connection().publish(HistorySubjects.oneWay(BusSubjects.written(room)), frame(position));
         }
         await("the frames are stored", () -> stream.log().range().last() == lengths.size());
         return lengths.size();

@@ -93,7 +93,7 @@ final class FailingHistoryIT {
             String subject = BusSubjects.written(failing);
             streams.addStream(StreamConfiguration.builder()
                     .name("IN_THE_WAY")
-                    .subjects(subject, HistorySubjects.ONE_WAY.of(subject))
+                    .subjects(subject, HistorySubjects.oneWay(subject))
                     .build());
 
             CommandRun partial = run("snapshot import DIR/complete --data-dir DIR/new");
@@ -162,7 +162,7 @@ final class FailingHistoryIT {
 
     @Test
     void aHistoryWithoutAStreamIsNotTakenForEmpty() {
-        JetStreamHistory streams = new JetStreamHistory(account, () -> HistorySubjects.ONE_WAY, System::nanoTime);
+        JetStreamHistory streams = new JetStreamHistory(account, System::nanoTime);
         assertThatThrownBy(() -> streams.range(new RoomId("lost"), Duration.ofSeconds(20)))
                 .isInstanceOf(HistoryMissingException.class);
     }
@@ -170,8 +170,7 @@ final class FailingHistoryIT {
     @Test
     void restoreThatBreaksOffLeavesNoStream() throws Exception {
         RoomId room = new RoomId("broken");
-        HistoryImport copying = new HistoryImport(
-                new HistoryImport.Target(account, HistorySubjects.ONE_WAY, 1, false), ProgressListener.NONE);
+        HistoryImport copying = new HistoryImport(new HistoryImport.Target(account, 1, false), ProgressListener.NONE);
 
         copying.copy(new RefusedHistories(List.of(new SnapshotHistory(room, KEPT, 3)), 3));
 
@@ -182,8 +181,7 @@ final class FailingHistoryIT {
 
     @Test
     void migrationStopsAtAHistoryThatItCannotCopy() {
-        HistoryImport copying = new HistoryImport(
-                new HistoryImport.Target(account, HistorySubjects.ONE_WAY, 1, true), ProgressListener.NONE);
+        HistoryImport copying = new HistoryImport(new HistoryImport.Target(account, 1, true), ProgressListener.NONE);
         HistorySource source = new RefusedHistories(List.of(new SnapshotHistory(new RoomId("moved"), KEPT, 3)), 3);
 
         assertThatThrownBy(() -> copying.copy(source))

@@ -12,7 +12,6 @@ import io.unibus.streams.history.BadDiskServer;
 import io.unibus.streams.history.ToldDamage;
 import io.unibus.streams.history.stream.HistoryRange;
 import io.unibus.streams.history.stream.HistoryReader;
-import io.unibus.streams.history.stream.HistorySubjects;
 import io.unibus.streams.history.stream.JetStreamHistory;
 import io.unibus.streams.history.stream.RecordPage;
 import io.unibus.streams.history.stream.RecordVisibility;
@@ -54,7 +53,7 @@ final class DamagedShardIT {
         streams = new ShardStreams(server, System::nanoTime);
         histories = new SharedHistories(
                 new MemoryStore(),
-                new SharedBus(server, onLogin -> {}, SharedSubjects.ofNode("a"), () -> false),
+                new SharedBus(server, onLogin -> {}, SharedSubjects.ofNode("a")),
                 DAMAGE,
                 () -> 1,
                 () -> 1L << 30,
@@ -94,10 +93,8 @@ final class DamagedShardIT {
     }
 
     private static RecordPage read(SharedRoom room) {
-        HistoryReader reader = new HistoryReader(
-                new JetStreamHistory(server, () -> HistorySubjects.ONE_WAY, System::nanoTime),
-                System::nanoTime,
-                HangLimit.DURATION);
+        HistoryReader reader =
+                new HistoryReader(new JetStreamHistory(server, System::nanoTime), System::nanoTime, HangLimit.DURATION);
         return histories.read(
                 room,
                 POLICY,

@@ -21,7 +21,7 @@ final class StreamLimitsTest {
 
     @Test
     void historyTakesOnlyTheLimitsOfALaterEpoch() {
-        StreamConfiguration first = JetStreamHistory.configuration(HistorySubjects.ONE_WAY, ROOM, SMALL, 1, 1);
+        StreamConfiguration first = JetStreamHistory.configuration(ROOM, SMALL, 1, 1);
         assertThat(StreamLimits.isBehind(first, room(RoomPolicy.DEFAULT.withHistory(SMALL), 2)))
                 .isFalse();
 
@@ -36,7 +36,7 @@ final class StreamLimitsTest {
 
     @Test
     void logThatHasGrownForAResizeWithoutACommitNeverShrinks() {
-        StreamConfiguration first = JetStreamHistory.logConfiguration(HistorySubjects.ONE_WAY, ROOM, SMALL, 1, 1);
+        StreamConfiguration first = JetStreamHistory.logConfiguration(ROOM, SMALL, 1, 1);
 
         StreamConfiguration log =
                 fit(fit(first, RoomPolicy.DEFAULT.withQueue(LARGE), 2), RoomPolicy.DEFAULT.withQueue(SMALL), 3);

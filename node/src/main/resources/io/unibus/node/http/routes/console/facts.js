@@ -8,7 +8,7 @@ export function factsCard({ node, nats, bus_auth: mode, tls, backup, disk, healt
   const now = node.now ? Date.parse(node.now) : Date.now();
   /** @type {(kind: string, text: string) => Element | string} */
   const judged = (kind, text) => {
-    const problem = health?.problems.find((one) => one.kind === kind);
+    const problem = health.problems.find((one) => one.kind === kind);
     return problem ? state(problem.severity, text) : text;
   };
   const restarts = nats.restarts > 0 ? `, ${counted(nats.restarts, 'restart')}` : '';

@@ -19,7 +19,7 @@
 /**
  * @typedef {object} Status
  * @property {boolean} ready
- * @property {Health} [health] absent from nodes before 0.2
+ * @property {Health} health
  * @property {{name: string, version: string, started_at: string, now?: string}} node
  * @property {{free_bytes: number, total_bytes: number}} [disk]
  * @property {{kind: string, records?: {users: number, rooms: number}}} store
