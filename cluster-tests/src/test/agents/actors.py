@@ -34,7 +34,6 @@ class Worker:
     """The process of an agent, with its queue and its model. It can reach only loopback."""
 
     command: list[str]
-    service: str
     queue: unibus.Room
     model: ScriptedModel
     busy_seconds: float
@@ -126,7 +125,7 @@ class Customer:
 
     async def send(self, *replies: Reply, attempts: int = 1) -> unibus.Job:
         self.script = self.worker.model.add(replies)
-        return await self.worker.queue.submit(self.worker.service, self.script.name, group=self.conversation.group, attempts=attempts)
+        return await self.worker.queue.submit("support", self.script.name, group=self.conversation.group, attempts=attempts)
 
     async def approve(self, job: unibus.Job) -> None:
         await job.answer("Approve", question=(await self.until(job.question)).id)

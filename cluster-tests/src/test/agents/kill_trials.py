@@ -93,5 +93,8 @@ class Follower:
             self.text = ("" if part.restarted else self.text) + part.text
 
 
-OF_THE_RELEASED_RECIPE = [kill_in_a_stream_at_a_question_and_in_a_payment]
-ALL = [*OF_THE_RELEASED_RECIPE, followers_see_each_text_once_after_a_kill, random_kills_lose_no_turn_and_change_no_key]
+ALL = [
+    kill_in_a_stream_at_a_question_and_in_a_payment,
+    followers_see_each_text_once_after_a_kill,
+    random_kills_lose_no_turn_and_change_no_key,
+]

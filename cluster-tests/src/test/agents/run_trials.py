@@ -25,7 +25,6 @@ from unibus.testing import TestBus
 
 HERE = Path(__file__).resolve().parent
 SDK = HERE.parents[3] / "sdk"
-RELEASED_RECIPE = "loop.py"
 MISLEADING_WARNINGS = re.compile(r"waits after its step|in vain|without its stored step|uses the name|already waits|never retrieved")
 
 _T = TypeVar("_T")
@@ -34,7 +33,7 @@ _T = TypeVar("_T")
 def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("interpreter")
-    parser.add_argument("program", help=f"an example of either library, or {RELEASED_RECIPE}")
+    parser.add_argument("program", help="an example of either library")
     parser.add_argument("--tier", choices=["ci", "full"], default="ci", help="full has two minutes of 429, and cold restarts")
     parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
     parser.add_argument("--only", default="", help="a pattern for the names of trials")
@@ -44,9 +43,7 @@ def parse_options() -> argparse.Namespace:
 def copy_program(program: str) -> None:
     """Copies an example as it is, except for the functions that stand for a database and a bank."""
     shutil.copy(HERE / "backend.py", ".")
-    if program == RELEASED_RECIPE:
-        shutil.copytree(HERE / "released", ".", dirs_exist_ok=True)
-    elif program.endswith(".ts"):
+    if program.endswith(".ts"):
         shutil.copytree(SDK / "typescript/examples/agents", ".", dirs_exist_ok=True)
         shutil.copy(HERE / "shop.ts", ".")
     else:
@@ -81,19 +78,15 @@ async def passes(trial: Callable[[_T], Awaitable[None]], actor: _T) -> bool:
 
 
 async def all_pass(options: argparse.Namespace) -> bool:
-    if options.program == RELEASED_RECIPE:
-        service, talks, kills = "agent", trials.OF_THE_RELEASED_RECIPE, kill_trials.OF_THE_RELEASED_RECIPE
-    else:
-        service, talks, kills = "support", trials.ALL, kill_trials.ALL
     kind = ForkedWorker if options.tier == "ci" and Path(options.program).match("with_*.py") else Worker
     is_chosen = re.compile(options.only).search
     async with ScriptedModel() as model, unibus.connect() as bus:
         queue = await bus.create_room("team.jobs", queue=True)
-        worker = kind([options.interpreter, options.program], service, queue, model, busy_seconds=120 if options.tier == "full" else 4)
+        worker = kind([options.interpreter, options.program], queue, model, busy_seconds=120 if options.tier == "full" else 4)
         worker.start()
         try:
-            verdicts = await asyncio.gather(*(passes(each, Customer(worker)) for each in talks if is_chosen(each.__name__)))
-            verdicts += [await passes(each, worker) for each in kills if is_chosen(each.__name__)]
+            verdicts = await asyncio.gather(*(passes(each, Customer(worker)) for each in trials.ALL if is_chosen(each.__name__)))
+            verdicts += [await passes(each, worker) for each in kill_trials.ALL if is_chosen(each.__name__)]
         finally:
             worker.kill()
     return set(verdicts) == {True}

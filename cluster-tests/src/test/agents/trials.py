@@ -169,6 +169,3 @@ async def wrong_calls_run_nothing_and_spoil_no_later_turn(anna: Customer) -> Non
     await anna.result(await anna.send(wrong, cut, DONE))
     await anna.talk(DONE)
     expect((anna.effects(), anna.questions), ([], []))
-
-
-OF_THE_RELEASED_RECIPE = [large_result_and_two_approvals_are_remembered, declined_refund_is_not_paid, error_of_a_tool_goes_to_the_model]

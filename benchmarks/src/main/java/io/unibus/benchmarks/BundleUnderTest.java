@@ -88,13 +88,6 @@ record BundleUnderTest(BenchmarkRun run, Path tree, NodeUnderTest node, BusAdmin
         return command(user, "node", run.probe(name), tree.toString(), queue);
     }
 
-    /** Returns whether programs can share a gateway, which they cannot before 0.5.0. */
-    boolean canShareGateway() throws IOException, InterruptedException {
-        Path help = node.data().resolveSibling("help.txt");
-        ChildProcess.secondsOf(unibus(worker, "gateway", "--help").redirectOutput(help.toFile()));
-        return Files.readString(help).contains("--socket");
-    }
-
     ProcessBuilder unibus(Profile user, String... words) {
         return command(user, tree.resolve(BUNDLE + "/bin/unibus").toString(), words);
     }

@@ -92,7 +92,7 @@ final class CostBenchmark {
             String room = startEcho(group, own);
             String oldRoom = startEcho(group, old);
             ProcessBuilder sharing = group.shareGateway(own);
-            ProcessBuilder oldSharing = old.canShareGateway() ? group.shareGateway(old) : old.probe(old.worker());
+            ProcessBuilder oldSharing = group.shareGateway(old);
             Callable<Double> start = () -> millisToFirstReply(own.probe(own.worker()), room);
             Callable<Double> oldStart = () -> millisToFirstReply(old.probe(old.worker()), oldRoom);
             inTurns(1, start, oldStart); // the first call is slow for those who answer it too
@@ -146,14 +146,13 @@ final class CostBenchmark {
                     .filter(run::wants)
                     .toList()) {
                 boolean isShared = row == BenchmarkRow.FOUR;
-                boolean isOldShared = isShared && old.canShareGateway();
                 int workers = isShared ? 4 : 1;
                 String what = isShared ? "four workers, shared" : "one worker, private";
                 run.eachRound(what, round -> {
                     ReleasePair<WorkCost> costs = inTurns(
                             round,
                             () -> workInQueue(own, submitter, workers, isShared),
-                            () -> workInQueue(old, oldSubmitter, workers, isOldShared));
+                            () -> workInQueue(old, oldSubmitter, workers, isShared));
                     compareWork(what, costs.own(), RELEASE, costs.old());
                     if (bullSubmitter.isPresent()) {
                         try (ProcessGroup crew = new ProcessGroup()) {

@@ -69,7 +69,7 @@ final class AgentLawIT {
     }
 
     private Path release() {
-        return ReleasedTree.of(scenario.unibus(), "0.6.0");
+        return ReleasedTree.provide(scenario.unibus());
     }
 
     private static String first(List<String> command) {

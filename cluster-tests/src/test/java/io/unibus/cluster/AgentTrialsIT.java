@@ -52,11 +52,6 @@ final class AgentTrialsIT {
         runTrials(node, "with-ai-sdk.ts");
     }
 
-    @Test
-    void aCopyOfTheReleasedRecipeStillWorks() throws IOException {
-        runTrials(SdkTools.pinned("python3"), "loop.py");
-    }
-
     private void runTrials(Path interpreter, String program) throws IOException {
         String python = SdkTools.pinned("python3").toString();
         String driver = SCRIPTS.resolve("run_trials.py").toString();

@@ -74,7 +74,7 @@ final class ContainersIT {
 
     @Test
     void volumeAndSettingsOfTheReleasedImageKeepWorking() {
-        provideRelease(ReleasedTree.VERSION);
+        provideRelease(ReleasedTree.COMMIT);
         String start = """
                 docker build -f packaging/Dockerfile -t unibus .
                 docker run -d --name node -v data:/var/lib/unibus -v ./node.properties:/etc/node.properties:ro \
@@ -99,11 +99,11 @@ final class ContainersIT {
         assertThat(printed).endsWith("alice: from the host\nalice: after the upgrade\n");
     }
 
-    /** The nodes of 0.4.0 have other names, and their invitations lead into their own network by default. */
+    /** The volumes of 0.4.0 (7d03c53) belong to nodes with other names, and their invitations lead into their own network by default. */
     @ParameterizedTest
-    @CsvSource({ReleasedTree.VERSION + ", " + INNER_URLS, "0.5.0, " + INNER_URLS, "0.4.0, ''"})
-    void volumesAndPeersOfTheReleasedComposeFileKeepWorking(String version, String inviteOptions) {
-        provideRelease(version);
+    @CsvSource({ReleasedTree.COMMIT + ", " + INNER_URLS, "7d03c53, ''"})
+    void volumesAndPeersOfTheReleasedComposeFileKeepWorking(String commit, String inviteOptions) {
+        provideRelease(commit);
         variables.put("INVITE_OPTIONS", inviteOptions);
 
         String printed = type("""
@@ -128,9 +128,10 @@ final class ContainersIT {
         assertThat(printed).endsWith("bob: before the upgrade\nbob: after the upgrade\n");
     }
 
-    private void provideRelease(String version) {
+    private void provideRelease(String commit) {
         variables.put(
-                "RELEASED_TREE", ReleasedTree.of(scenario.unibus(), version).toString());
+                "RELEASED_TREE",
+                ReleasedTree.ofCommit(scenario.unibus(), commit).toString());
     }
 
     private static String manual(String text) {

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests that a cluster remembers which records all its nodes read. A resize needs the level of 0.7.0. */
 final class RecordLevelIT {
     private static final int OWN_LEVEL = RecordKind.levelOf(RecordKind.KNOWN);
+    private static final String RELEASE_0_6 = "7a975587";
 
     private static final HistoryPolicy SMALL = new HistoryPolicy(Duration.ofDays(1), 1L << 26);
     private static final HistoryPolicy LARGER = new HistoryPolicy(Duration.ofDays(1), 1L << 27);
@@ -44,7 +45,7 @@ final class RecordLevelIT {
 
     @Test
     void nodeThatGoesBackLowersTheLevelAndNeverServesWhatItCannotRead() {
-        Path older = ReleasedTree.of(scenario.unibus(), "0.6.0").resolve("node/target/unibus.jar");
+        Path older = ReleasedTree.ofCommit(scenario.unibus(), RELEASE_0_6).resolve("node/target/unibus.jar");
         Cluster cluster = start();
         ClusterNode third = cluster.node(3);
 

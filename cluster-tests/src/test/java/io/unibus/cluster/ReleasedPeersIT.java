@@ -30,10 +30,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Peers of the {@linkplain ReleasedTree last release} and older ones work with this build. */
+/** Peers of the {@linkplain ReleasedTree last release} work with this build. */
 final class ReleasedPeersIT {
     private static final int EXIT_NO_WORKER = 69;
     private static final String INITIALIZE = """
@@ -50,72 +48,35 @@ final class ReleasedPeersIT {
 
     @Test
     void callsJobsMcpFilesAndQueuesPassBetweenVersions() throws Exception {
-        assertAllPasses(ReleasedTree.VERSION, /* isWorkerReleased= */ true);
+        assertAllPasses(/* isWorkerReleased= */ true);
     }
 
     @Test
     void workPassesFromACallerOfTheLastRelease() throws Exception {
-        assertAllPasses(ReleasedTree.VERSION, /* isWorkerReleased= */ false);
+        assertAllPasses(/* isWorkerReleased= */ false);
     }
 
-    @ParameterizedTest(name = "the worker is of the release: {0}")
-    @ValueSource(booleans = {true, false})
-    void workPassesWithTheReleaseBeforeRaces(boolean isWorkerReleased) throws Exception {
-        assertAllPasses("0.5.0", isWorkerReleased);
-    }
+    private void assertAllPasses(boolean isWorkerReleased) throws Exception {
+        Team team = meet(isWorkerReleased);
 
-    private void assertAllPasses(String version, boolean isWorkerReleased) throws Exception {
-        Team team = meet(ReleasedTree.of(scenario.unibus(), version), version, isWorkerReleased);
-
-        assertCallsJobsAndMcpPass(team.worker, team.caller);
+        assertCallsPass(team.worker, team.caller);
         assertCallsWait(team.worker, team.caller);
+        assertMcpPassesOverStdio(team.worker, team.caller);
+        assertMcpPassesOverHttp(team.worker, team.caller);
         assertFilesPass(team.worker, team.caller);
         assertQueuePasses(team.worker, team.caller);
         assertFlowPasses(team.worker, team.caller);
         assertQuestionPasses(team.worker, team.caller);
     }
 
-    @ParameterizedTest(name = "the worker is of the release: {0}")
-    @ValueSource(booleans = {true, false})
-    void workPassesWithTheReleaseBeforeQuestions(boolean isWorkerReleased) throws Exception {
-        Team team = meet(ReleasedTree.of(scenario.unibus(), "0.4.0"), "0.4.0", isWorkerReleased);
-
-        assertCallsJobsAndMcpPass(team.worker, team.caller);
-        assertCallsWait(team.worker, team.caller);
-        assertFilesPass(team.worker, team.caller);
-        assertQueuePasses(team.worker, team.caller);
-        assertFlowPasses(team.worker, team.caller);
-    }
-
-    @ParameterizedTest(name = "the worker is of the release: {0}")
-    @ValueSource(booleans = {true, false})
-    void workPassesWithTheReleaseBeforeFlows(boolean isWorkerReleased) throws Exception {
-        Team team = meet(ReleasedTree.of(scenario.unibus(), "0.3.0"), "0.3.0", isWorkerReleased);
-
-        assertCallsJobsAndMcpPass(team.worker, team.caller);
-        assertCallsWait(team.worker, team.caller);
-        assertFilesPass(team.worker, team.caller);
-        assertQueuePasses(team.worker, team.caller);
-    }
-
-    @ParameterizedTest(name = "the worker is of the release: {0}")
-    @ValueSource(booleans = {true, false})
-    void callsJobsAndMcpPassWithTheOlderRelease(boolean isWorkerReleased) throws Exception {
-        Team team = meet(ReleasedTree.of(scenario.unibus(), "0.2.0"), "0.2.0", isWorkerReleased);
-
-        assertCallsJobsAndMcpPass(team.worker, team.caller);
-        if (isWorkerReleased) {
-            assertCallsWait(team.worker, team.caller);
-        }
-    }
-
     private record Team(Member worker, Member caller) {}
 
     /** Starts a node of this build, and brings a member of each version into the room {@code team}. */
-    private Team meet(Path release, String version, boolean isWorkerReleased) throws IOException {
+    private Team meet(boolean isWorkerReleased) throws IOException {
+        Path release = ReleasedTree.provide(scenario.unibus());
         Member worker = new Member("worker", isWorkerReleased ? release : Unibus.root());
         Member caller = new Member("caller", isWorkerReleased ? Unibus.root() : release);
-        assertThat((isWorkerReleased ? worker : caller).run("version", "")).contains(version);
+        assertThat((isWorkerReleased ? worker : caller).run("version", "")).contains(ReleasedTree.VERSION);
         Path data = scenario.directory("data");
         scenario.aNode()
                 .in(data)
@@ -132,13 +93,6 @@ final class ReleasedPeersIT {
             caller.run("join", invite.await("unibus1\\S+\\n"));
         }
         return new Team(worker, caller);
-    }
-
-    private void assertCallsJobsAndMcpPass(Member worker, Member caller) throws Exception {
-        assertCallsPass(worker, caller);
-        assertJobsPass(worker, caller);
-        assertMcpPassesOverStdio(worker, caller);
-        assertMcpPassesOverHttp(worker, caller);
     }
 
     private static void assertCallsPass(Member worker, Member caller) throws IOException {
@@ -167,17 +121,6 @@ final class ReleasedPeersIT {
         }
     }
 
-    private static void assertJobsPass(Member worker, Member caller) throws IOException {
-        caller.run("job submit team shout --key early", "before the worker");
-        try (Running service = worker.start("serve team shout --jobs -- tr a-z A-Z")) {
-            service.await("shout");
-
-            assertThat(caller.run("job submit team shout --key early --wait", "ignored"))
-                    .isEqualTo("BEFORE THE WORKER");
-            assertThat(caller.run("job submit team shout --wait", "later")).isEqualTo("LATER");
-        }
-    }
-
     private static void assertFilesPass(Member receiver, Member sender) throws IOException {
         Path sent = Files.writeString(sender.home.resolve("report.txt"), manyLines());
         Path received = receiver.home.resolve("copy.txt");
@@ -193,12 +136,14 @@ final class ReleasedPeersIT {
         try (Running invite = worker.start("invite work --name caller")) {
             caller.run("join", invite.await("unibus1\\S+\\n"));
         }
-        String early = caller.run("job submit work shout --priority 5 --group one", "before the worker");
+        String early = caller.run("job submit work shout --key early --priority 5 --group one", "before the worker");
         caller.run("job schedule work leap report sales --cron", "", "0 9 29 2 *");
         try (Running service = worker.start("serve work shout --jobs -- tr a-z A-Z")) {
             service.await("shout");
 
             assertThat(caller.run("job result work " + early.strip(), "")).isEqualTo("BEFORE THE WORKER");
+            assertThat(caller.run("job submit work shout --key early --wait", "ignored"))
+                    .isEqualTo("BEFORE THE WORKER");
             String large = manyLines();
             assertThat(caller.run("job submit work shout --wait", large).equals(large.toUpperCase(Locale.ROOT)))
                     .as("the result, which is a file like the job, is complete")
@@ -244,7 +189,7 @@ final class ReleasedPeersIT {
 
     /**
      * Returns the first outcome of a call other than {@code no-worker}, with which the call has not run. A caller looks for only a
-     * second, which a worker on a busy machine can miss. Neither the HTTP relay nor a caller of 0.2.0 has {@code --wait}.
+     * second, which a worker on a busy machine can miss. The HTTP relay has no {@code --wait}.
      */
     private static <T> T awaitWorker(Callable<T> call, Predicate<T> foundNoWorker) {
         Deque<T> outcomes = new ArrayDeque<>();

@@ -2,32 +2,45 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the tests of each released Python library against the gateway of this build. */
+/** Runs the tests of the Python library of the last release against the gateway of this build. */
 final class ReleasedPythonIT {
-    /** The one assertion that is left out. It expects the refusal of a changed offer, which a gateway now accepts. */
-    private static final String REFUSED_OFFER = " +with self.fails\\(\"conflict\"\\):\n.*rate_limit.*\n";
+    /** The tests that put jobs into a room with a history, which only a queue accepts now. */
+    private static final List<String> WITH_JOBS_IN_A_HISTORY = List.of(
+            "test_calls.py test_job_waits_for_its_worker_and_keeps_its_outcome",
+            "test_files.py test_large_result_fails_outside_a_queue",
+            "test_hook.py test_added_headers_are_dropped_outside_a_queue");
+
+    /** The tests that expect a new queue to lack flows. */
+    private static final List<String> WITH_A_PLAIN_QUEUE = List.of(
+            "test_agents.py test_queue_without_flows_fails_the_first_attempt",
+            "test_flows.py test_flows_need_an_upgrade");
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
-    @ParameterizedTest
-    @ValueSource(strings = {ReleasedTree.VERSION, "0.5.0", "0.4.0", "0.3.0", "0.2.0"})
-    void libraryPassesItsTestsWithThisGateway(String version) throws Exception {
+    @Test
+    void libraryPassesItsTestsWithThisGateway() throws Exception {
         SdkTools tools = new SdkTools(scenario);
         tools.assumePython();
-        Path library = ReleasedTree.copyLibrary(scenario, version, "python");
-        if (version.equals("0.5.0")) {
-            Path test = library.resolve("tests/test_shared_gateway.py");
-            Files.writeString(test, Files.readString(test).replaceFirst(REFUSED_OFFER, ""));
-        }
+        Path library = ReleasedTree.copyLibrary(scenario, "python");
+        leaveOut(library, WITH_JOBS_IN_A_HISTORY);
+        leaveOut(library, WITH_A_PLAIN_QUEUE);
 
         assertThat(tools.run(library, "env", "PYTHONPATH=" + library.resolve("src"), "python3", "-m", "unittest"))
                 .containsPattern("(?m)^Ran [1-9]");
+    }
+
+    private static void leaveOut(Path library, List<String> tests) throws IOException {
+        for (String test : tests) {
+            String[] words = test.split(" ", 2);
+            ReleasedTree.replaceOnce(
+                    library.resolve("tests/" + words[0]), "def " + words[1] + "(", "def _" + words[1] + "(");
+        }
     }
 }

@@ -7,16 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 
 /** Provides the built source trees of the last release and of older ones. Tests only read them. */
 final class ReleasedTree {
     static final String VERSION = "0.7.0";
+    static final String COMMIT = "54e4ab6f";
 
-    private static final String COMMIT = "54e4ab6f";
-    private static final Map<String, String> OLDER_COMMITS =
-            Map.of("0.2.0", "97c37d5", "0.3.0", "30164f1", "0.4.0", "7d03c53", "0.5.0", "e022c526", "0.6.0", "7a975587");
     private static final String PROPERTY = "unibus.release.tree";
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
 
@@ -35,18 +31,18 @@ final class ReleasedTree {
         return ofCommit(unibus, COMMIT);
     }
 
-    static Path of(Unibus unibus, String version) {
-        return version.equals(VERSION)
-                ? provide(unibus)
-                : ofCommit(unibus, Objects.requireNonNull(OLDER_COMMITS.get(version)));
+    /** Returns a copy of a library, since its tests write into its directory. They also read the POM and the manual. */
+    static Path copyLibrary(Scenario scenario, String library) throws IOException {
+        Path copy = Files.createDirectory(scenario.directory("release"));
+        new SdkTools(scenario).run(provide(scenario.unibus()), "cp", "-R", "sdk", "docs", "pom.xml", copy.toString());
+        return copy.resolve("sdk").resolve(library);
     }
 
-    /** Returns a copy of a library, since its tests write into its directory. They also read the POM and the manual. */
-    static Path copyLibrary(Scenario scenario, String version, String library) throws IOException {
-        Path copy = Files.createDirectory(scenario.directory("release"));
-        new SdkTools(scenario)
-                .run(of(scenario.unibus(), version), "cp", "-R", "sdk", "docs", "pom.xml", copy.toString());
-        return copy.resolve("sdk").resolve(library);
+    /** Changes the one place of a text in a {@linkplain #copyLibrary copied} file. */
+    static void replaceOnce(Path file, String text, String replacement) throws IOException {
+        String content = Files.readString(file);
+        assertThat(content).containsOnlyOnce(text);
+        Files.writeString(file, content.replace(text, replacement));
     }
 
     /** Returns the tree of any release. The first caller builds it, while the others wait. */

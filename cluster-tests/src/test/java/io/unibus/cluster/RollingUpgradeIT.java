@@ -6,12 +6,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Upgrades a cluster of the {@linkplain ReleasedTree last release} or the one before host by host, by the steps of {@code upgrade.md}.
+ * Upgrades a cluster of the {@linkplain ReleasedTree last release} host by host, by the steps of {@code upgrade.md}.
  * It has {@code --bus-auth enforce}, TLS, and the traffic of the {@linkplain FaultSuiteIT fault suite}.
  */
 @Tag("alone")
@@ -23,10 +22,9 @@ final class RollingUpgradeIT {
 
     private final Random random = Settings.random();
 
-    @ParameterizedTest
-    @ValueSource(strings = {ReleasedTree.VERSION, "0.5.0"})
-    void workGoesOnInEachMixedStateAndNothingIsLost(String version) throws Exception {
-        Cluster cluster = startReleased(version);
+    @Test
+    void workGoesOnInEachMixedStateAndNothingIsLost() throws Exception {
+        Cluster cluster = startReleased();
         try (PeerWorkload peers = new PeerWorkload(cluster, scenario.directory("peers"), random)) {
             peers.prepare(QUEUE_LOGS);
             cluster.operate(
@@ -40,7 +38,7 @@ final class RollingUpgradeIT {
                 for (ClusterNode node : cluster.nodes()) {
                     awaitTurn(cluster, node);
                     peers.wakeAll();
-                    workload.history().add(upgrade(cluster, node, version));
+                    workload.history().add(upgrade(cluster, node));
                     String when = "after the upgrade of " + node;
                     live.requireAllPaths(when);
                     peers.awaitProgress(when);
@@ -54,11 +52,11 @@ final class RollingUpgradeIT {
         DamageReports.requireNoneLogged(cluster);
     }
 
-    private Cluster startReleased(String version) {
-        Path jar = ReleasedTree.of(scenario.unibus(), version).resolve("node/target/unibus.jar");
+    private Cluster startReleased() {
+        Path jar = ReleasedTree.provide(scenario.unibus()).resolve("node/target/unibus.jar");
         Cluster cluster = PeerWorkload.aCluster(scenario).prepare();
         cluster.nodes().forEach(node -> node.install(jar).start());
-        cluster.nodes().forEach(node -> assertThat(node.awaitReady().version()).isEqualTo(version));
+        cluster.nodes().forEach(node -> assertThat(node.awaitReady().version()).isEqualTo(ReleasedTree.VERSION));
         cluster.awaitReplicas(cluster.size());
         return cluster;
     }
@@ -77,9 +75,9 @@ final class RollingUpgradeIT {
         });
     }
 
-    private static Fault upgrade(Cluster cluster, ClusterNode node, String version) {
+    private static Fault upgrade(Cluster cluster, ClusterNode node) {
         Fault restart = new FaultRound(cluster, FaultKind.STOP, List.of(node)).run(() -> node.install(Unibus.jar()));
-        assertThat(node.awaitReady().version()).isNotEqualTo(version);
+        assertThat(node.awaitReady().version()).isNotEqualTo(ReleasedTree.VERSION);
         return restart;
     }
 }

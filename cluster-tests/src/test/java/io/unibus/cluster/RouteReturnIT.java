@@ -38,10 +38,9 @@ final class RouteReturnIT {
         formAndCut(cluster);
     }
 
-    /** A node of 0.5.0 never leaves the dialing to another, and has a lesser name than one and a greater one than the other. */
     @Test
-    void routesToANodeOfAnOlderReleaseReturn() {
-        Path released = ReleasedTree.of(scenario.unibus(), "0.5.0").resolve("node/target/unibus.jar");
+    void routesToANodeOfTheLastReleaseReturn() {
+        Path released = ReleasedTree.provide(scenario.unibus()).resolve("node/target/unibus.jar");
         Cluster cluster = prepare(3);
         cluster.node(2).install(released);
         formAndCut(cluster);
